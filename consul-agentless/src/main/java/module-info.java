@@ -32,6 +32,10 @@ module io.paceline.consul {
       io.paceline.http;
   exports io.paceline.consul.cluster to
       io.paceline;
+  exports io.paceline.consul.embedded to
+      io.paceline,
+      io.paceline.http,
+      io.paceline.sidecar;
   exports io.paceline.consul.gossip to
       io.paceline;
   exports io.paceline.consul.json to
@@ -48,6 +52,10 @@ module io.paceline.consul {
       io.paceline;
   exports io.paceline.consul.register to
       io.paceline;
+  exports io.paceline.consul.settings to
+      io.paceline,
+      io.paceline.http,
+      io.paceline.sidecar;
   exports io.paceline.consul.sync to
       io.paceline;
 

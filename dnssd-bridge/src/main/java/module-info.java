@@ -21,11 +21,17 @@ module io.paceline.dns {
   requires static com.sun.jna;
 
   exports io.paceline.dns;
-  exports io.paceline.dns.config;
 
   // Not API.
+  exports io.paceline.dns.config to
+      io.paceline,
+      io.paceline.sidecar;
   exports io.paceline.dns.mdns to
-      io.paceline;
+      io.paceline,
+      io.paceline.sidecar;
   exports io.paceline.dns.resolve to
       io.paceline;
+  exports io.paceline.dns.server to
+      io.paceline,
+      io.paceline.sidecar;
 }

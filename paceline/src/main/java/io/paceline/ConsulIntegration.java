@@ -9,18 +9,18 @@ import io.paceline.catalog.registry.local.LocalRegistry;
 import io.paceline.catalog.source.CatalogSource;
 import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.common.validation.Names;
-import io.paceline.consul.AgentlessRegistration;
-import io.paceline.consul.ConsulServers;
 import io.paceline.consul.client.ServerDiscovery;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.cluster.ClusterMember;
-import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.config.ServiceSource;
+import io.paceline.consul.embedded.ConsulConnection;
+import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.merge.MergedSource;
 import io.paceline.consul.read.ServiceNameStore;
 import io.paceline.consul.reap.DeadPeerReaper;
 import io.paceline.consul.register.RegistrationEngine;
+import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.consul.sync.RegistrySync;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Metric;
@@ -54,7 +54,7 @@ public final class ConsulIntegration {
   private final boolean inLanPool;
   private final Parts parts;
 
-  private final ConsulServers servers;
+  private final ConsulConnection servers;
   private final RegistrationConfig ownNode;
   private final Optional<ServiceCatalog> catalog;
   private final Optional<CatalogSource> merged;
@@ -62,7 +62,7 @@ public final class ConsulIntegration {
   private final CompletableFuture<Void> nodeWanted = new CompletableFuture<>();
   private final CompletableFuture<Void> nodeRegistered = new CompletableFuture<>();
 
-  private volatile Optional<AgentlessRegistration> registration = Optional.empty();
+  private volatile Optional<NodeRegistration> registration = Optional.empty();
   private volatile Optional<RegistrySync> sync = Optional.empty();
   private volatile boolean ended;
 
@@ -89,7 +89,7 @@ public final class ConsulIntegration {
     this.inLanPool = settings.gossip().flatMap(GossipConfig::consulLanPool).isPresent();
     this.parts = parts;
 
-    servers = parts.add(ConsulServers.of(config.servers()));
+    servers = parts.add(ConsulConnection.of(config.servers()));
     parts.add(ServerDiscovery.start(servers.unwrap(ServerGroup.class)));
     ownNode = describeNode();
     ((LocalRegistry) members.registry()).addAcknowledger(this::acknowledged);
@@ -162,7 +162,7 @@ public final class ConsulIntegration {
       return;
     }
     log.debug("registering the local services in Consul, on node {}", ownNode.node());
-    AgentlessRegistration own = AgentlessRegistration.start(servers, ownNode);
+    NodeRegistration own = NodeRegistration.start(servers, ownNode);
     parts.<AutoCloseable>add(own::abort); // only leave() deregisters
     registration = Optional.of(own);
     // The catalog has the local node, so a change of its address shows there.
@@ -244,7 +244,7 @@ public final class ConsulIntegration {
   }
 
   /** Returns the client for Consul's servers. */
-  public ConsulServers servers() {
+  public ConsulConnection servers() {
     return servers;
   }
 
@@ -282,7 +282,7 @@ public final class ConsulIntegration {
    * Returns the registration of the local services, or empty if the member has not been activated
    * or does not register in Consul.
    */
-  public Optional<AgentlessRegistration> registration() {
+  public Optional<NodeRegistration> registration() {
     return registration;
   }
 

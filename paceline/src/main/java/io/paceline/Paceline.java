@@ -21,17 +21,17 @@ import io.paceline.common.validation.Names;
 import io.paceline.common.validation.RequiredLibraries;
 import io.paceline.consul.agent.RemoteAgents;
 import io.paceline.consul.cluster.Cluster;
-import io.paceline.consul.config.ConsulCatalogConfig;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.config.ServiceSource;
 import io.paceline.consul.gossip.GossipCluster;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulCatalogConfig;
+import io.paceline.consul.settings.ConsulToken;
 import io.paceline.consul.sync.RegistrySync;
-import io.paceline.dns.DnsServer;
 import io.paceline.dns.MdnsBridge;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.MdnsConfig;
+import io.paceline.dns.server.UnicastServer;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Encryption;
 import io.paceline.gossip.cluster.GossipProfile;
@@ -110,7 +110,7 @@ public final class Paceline implements AutoCloseable {
   private final Optional<RemoteAgents> agents;
   private final CatalogFront catalog;
   private final OpenRegistrations registrations;
-  private final Optional<DnsServer> dns;
+  private final Optional<UnicastServer> dns;
   private final Optional<MdnsConfig> mdnsConfig;
   private final Optional<Thread> shutdownHook;
   private final Duration leaveTimeout;
@@ -202,7 +202,7 @@ public final class Paceline implements AutoCloseable {
    * Connects to the agents. If this process has a loopback address, its instances use the address
    * of the agent's node instead.
    */
-  private RemoteAgents connect(ConsulConfig config) {
+  private RemoteAgents connect(ClientConfig config) {
     boolean isLoopback = new InetSocketAddress(address(), 0).getAddress().isLoopbackAddress();
     return parts.add(new RemoteAgents(config, cluster, isLoopback ? "" : address()));
   }
@@ -225,7 +225,7 @@ public final class Paceline implements AutoCloseable {
     return shown;
   }
 
-  private DnsServer startDns(DnsConfig config, int ports) throws IOException {
+  private UnicastServer startDns(DnsConfig config, int ports) throws IOException {
     DnsConfig.Builder own = config.toBuilder().datacenter(datacenter).node(name());
     node.ifPresent(member -> own.roundTrips(member::roundTrips));
     return servers.add(
@@ -233,7 +233,7 @@ public final class Paceline implements AutoCloseable {
             ListenException.Protocol.DNS,
             config.bind(),
             ports,
-            address -> DnsServer.start(own.bind(address).build(), catalog)));
+            address -> UnicastServer.start(own.bind(address).build(), catalog)));
   }
 
   /**
@@ -379,7 +379,7 @@ public final class Paceline implements AutoCloseable {
   }
 
   /** Returns the DNS server, if one is configured. */
-  public Optional<DnsServer> dns() {
+  public Optional<UnicastServer> dns() {
     return dns;
   }
 
@@ -971,7 +971,7 @@ public final class Paceline implements AutoCloseable {
     }
 
     /** Customizes the connections to {@link #consul}, for example their timeouts. */
-    public Builder consulConnection(UnaryOperator<ConsulConfig.Builder> change) {
+    public Builder consulConnection(UnaryOperator<ClientConfig.Builder> change) {
       custom.consulConnection.add(requireNonNull(change, "change"));
       return this;
     }

@@ -16,7 +16,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.balancer.ServiceChooser;
-import io.paceline.consul.config.ConsulCatalogConfig;
+import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.testing.Allocation;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.embedded.ConsulConnection;
+import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.model.VirtualDriver.Link;
+import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.consul.status.ConsulException;
 import java.time.Duration;
 import java.util.Optional;
@@ -24,11 +26,11 @@ final class AgentlessRegistrationTest {
 
   private final BackgroundDriver driver = new BackgroundDriver();
   private final ConsulModel consul = driver.consul;
-  private final ConsulServers servers = new ConsulServers(driver.start());
-  private final AgentlessRegistration registration = start("web-1");
+  private final ConsulConnection servers = new ConsulConnection(driver.start());
+  private final NodeRegistration registration = start("web-1");
 
-  private AgentlessRegistration start(String node) {
-    return AgentlessRegistration.start(
+  private NodeRegistration start(String node) {
+    return NodeRegistration.start(
         servers, RegistrationConfig.builder(node, "10.0.0.1").expectedProcesses(1).build());
   }
 
@@ -116,7 +118,7 @@ final class AgentlessRegistrationTest {
 
   @Test
   void registration_alone_marks_a_killed_peer_critical() {
-    AgentlessRegistration peer = start("web-2");
+    NodeRegistration peer = start("web-2");
     assertThat(peer.register(web("p"))).succeedsWithin(PATIENCE);
     register("a");
     peer.abort();

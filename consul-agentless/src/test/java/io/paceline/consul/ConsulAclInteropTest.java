@@ -5,11 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.front.CatalogFront;
-import io.paceline.consul.config.ConsulCatalogConfig;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.config.ConsulToken;
-import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.embedded.ConsulConnection;
+import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.reap.FencedWrites;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulCatalogConfig;
+import io.paceline.consul.settings.ConsulToken;
+import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.testing.ConsulOverHttp;
 import io.paceline.testing.ConsulProcess;
@@ -73,10 +75,10 @@ final class ConsulAclInteropTest {
    * Servers as a process sees them that has a token with this policy. Queries are short: a change
    * of rules ends none.
    */
-  private static ConsulServers servers(String policy) throws Exception {
+  private static ConsulConnection servers(String policy) throws Exception {
     String token = consul.put("/v1/acl/token", "{\"Policies\":[{\"Name\":\"" + policy + "\"}]}");
-    return ConsulServers.of(
-        ConsulConfig.builder(consul.http())
+    return ConsulConnection.of(
+        ClientConfig.builder(consul.http())
             .token(ConsulToken.of(value(token, "SecretID")))
             .connectTimeout(Duration.ofSeconds(2))
             .requestTimeout(Duration.ofSeconds(10))
@@ -84,8 +86,8 @@ final class ConsulAclInteropTest {
             .build());
   }
 
-  private static AgentlessRegistration start(ConsulServers servers, String member) {
-    return AgentlessRegistration.start(
+  private static NodeRegistration start(ConsulConnection servers, String member) {
+    return NodeRegistration.start(
         servers,
         RegistrationConfig.builder(member, "127.0.0.1")
             .expectedProcesses(1)
@@ -93,7 +95,7 @@ final class ConsulAclInteropTest {
             .build());
   }
 
-  private static void register(AgentlessRegistration registration, String id) throws Exception {
+  private static void register(NodeRegistration registration, String id) throws Exception {
     String service = registration.node().replace("paceline", "shop");
     registration
         .register(ServiceInstance.builder(service).id(id).port(80).build())
@@ -107,8 +109,8 @@ final class ConsulAclInteropTest {
   @Test
   void documented_rules_are_enough_to_register_read_and_leave() throws Exception {
     allow("own-a", String.format(OWN, "a"));
-    try (ConsulServers servers = servers("own-a");
-        AgentlessRegistration registration = start(servers, "a");
+    try (ConsulConnection servers = servers("own-a");
+        NodeRegistration registration = start(servers, "a");
         CatalogFront catalog =
             CatalogFront.of(
                 servers.startCatalog(ConsulCatalogConfig.builder().followAll(true).build()))) {
@@ -126,14 +128,14 @@ final class ConsulAclInteropTest {
   void rules_for_peers_are_enough_to_keep_house_and_no_others_are() throws Exception {
     allow("own-dead", String.format(OWN, "dead"));
     allow("peer", MAY_READ + " node_prefix \"paceline-\" {policy=\"write\"}");
-    try (ConsulServers own = servers("own-dead");
-        AgentlessRegistration registration = start(own, "dead")) {
+    try (ConsulConnection own = servers("own-dead");
+        NodeRegistration registration = start(own, "dead")) {
       register(registration, "d1");
       registration.abort();
     }
     allow("stranger", String.format(OWN, "stranger"));
-    try (ConsulServers strangers = servers("stranger");
-        ConsulServers peers = servers("peer")) {
+    try (ConsulConnection strangers = servers("stranger");
+        ConsulConnection peers = servers("peer")) {
       assertThat(denied(strangers)).isEqualTo(ConsulException.Kind.DENIED);
       record(peers).turnCritical();
       assertThat(consul.get("/v1/health/service/shop-dead?passing")).doesNotContain("d1");
@@ -142,11 +144,11 @@ final class ConsulAclInteropTest {
     assertThat(consul.get("/v1/catalog/node/paceline-dead")).isEqualToIgnoringWhitespace("null");
   }
 
-  private static FencedWrites record(ConsulServers servers) throws ConsulException {
+  private static FencedWrites record(ConsulConnection servers) throws ConsulException {
     return new FencedWrites(servers.group(), "dead");
   }
 
-  private static ConsulException.Kind denied(ConsulServers servers) throws ConsulException {
+  private static ConsulException.Kind denied(ConsulConnection servers) throws ConsulException {
     try {
       record(servers).turnCritical();
       throw new AssertionError("a token without write access turned a peer critical");
@@ -158,8 +160,8 @@ final class ConsulAclInteropTest {
   @Test
   void token_that_loses_its_rights_costs_nothing_that_was_known() throws Exception {
     allow("own-b", String.format(OWN, "b"));
-    try (ConsulServers servers = servers("own-b");
-        AgentlessRegistration registration = start(servers, "b");
+    try (ConsulConnection servers = servers("own-b");
+        NodeRegistration registration = start(servers, "b");
         CatalogFront catalog =
             CatalogFront.of(
                 servers.startCatalog(

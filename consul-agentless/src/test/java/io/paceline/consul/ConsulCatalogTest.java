@@ -8,8 +8,9 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.client.ScriptedServer;
-import io.paceline.consul.config.ConsulCatalogConfig;
-import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.embedded.ConsulConnection;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.testing.Extended;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,15 +27,15 @@ final class ConsulCatalogTest {
   private static final Duration SHORT = Duration.ofSeconds(1);
 
   private ScriptedServer server;
-  private ConsulServers servers;
+  private ConsulConnection servers;
   private CatalogFront catalog;
 
   @BeforeEach
   void start() throws IOException {
     server = new ScriptedServer(ScriptedServer.always(200, ONE, "X-Consul-Index: 5"));
     servers =
-        ConsulServers.of(
-            ConsulConfig.builder(server.address().toString())
+        ConsulConnection.of(
+            ClientConfig.builder(server.address().toString())
                 .connectTimeout(SHORT)
                 .requestTimeout(SHORT)
                 .blockingQueryWait(SHORT)

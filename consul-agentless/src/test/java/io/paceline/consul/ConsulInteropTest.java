@@ -16,12 +16,14 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Weights;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.client.ConsulRequest;
-import io.paceline.consul.config.ConsulCatalogConfig;
-import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ReadConsistency;
-import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.embedded.ConsulConnection;
+import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.mapping.NodeIdentity;
 import io.paceline.consul.reap.FencedWrites;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulCatalogConfig;
+import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import io.paceline.testing.ConsulOverHttp;
@@ -57,7 +59,7 @@ class ConsulInteropTest {
 
   private ConsulServer consul;
   private String member = "";
-  private ConsulServers servers;
+  private ConsulConnection servers;
 
   ConsulServer startServer() throws IOException {
     return ConsulServer.start();
@@ -76,7 +78,7 @@ class ConsulInteropTest {
     running = consul;
     // a node and a service of its own for each test
     member = "m" + Integer.toHexString(test.getDisplayName().hashCode());
-    servers = ConsulServers.of(ConsulConfig.of(consul.address().toString()));
+    servers = ConsulConnection.of(ClientConfig.of(consul.address().toString()));
   }
 
   @AfterEach
@@ -122,14 +124,14 @@ class ConsulInteropTest {
     consul.close();
     consul = startServer();
     running = consul;
-    servers = ConsulServers.of(ConsulConfig.of(consul.address().toString()));
+    servers = ConsulConnection.of(ClientConfig.of(consul.address().toString()));
     // The last write of the server's own start, which may come after it is ready.
     await().until(() -> consul.log().contains("anti-entropy synced"));
   }
 
   @Test
   void service_whose_name_is_no_clean_path_is_read() throws Exception {
-    try (AgentlessRegistration registration = AgentlessRegistration.start(servers, config())) {
+    try (NodeRegistration registration = NodeRegistration.start(servers, config())) {
       get(registration.register(ServiceInstance.builder("a//b").id("unclean").port(80).build()));
       ServiceCatalog catalog = servers.startCatalog(ConsulCatalogConfig.DEFAULT);
 
@@ -153,7 +155,7 @@ class ConsulInteropTest {
             .zone("z1")
             .checks(List.of(check))
             .build();
-    try (AgentlessRegistration registration = AgentlessRegistration.start(servers, config());
+    try (NodeRegistration registration = NodeRegistration.start(servers, config());
         CatalogFront catalog = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT))) {
       get(registration.register(written));
       assertThat(consul.status(node(), liveness())).isEqualTo("passing");
@@ -170,7 +172,7 @@ class ConsulInteropTest {
   @Test
   void idle_registration_costs_no_raft_entry() throws Exception {
     replaceServer();
-    try (AgentlessRegistration registration = AgentlessRegistration.start(servers, config())) {
+    try (NodeRegistration registration = NodeRegistration.start(servers, config())) {
       get(registration.register(service("a")));
       get(registration.register(service("a")));
       long settled = consul.raftWrites();
@@ -183,7 +185,7 @@ class ConsulInteropTest {
 
   @Test
   void many_services_arrive_by_transactions() throws Exception {
-    try (AgentlessRegistration registration = AgentlessRegistration.start(servers, config())) {
+    try (NodeRegistration registration = NodeRegistration.start(servers, config())) {
       CompletableFuture<?>[] all = new CompletableFuture<?>[100];
       for (int i = 0; i < all.length; i++) {
         all[i] = registration.register(service("i" + i));
@@ -203,7 +205,7 @@ class ConsulInteropTest {
 
   @Test
   void member_that_a_peer_turned_critical_comes_back_by_itself() throws Exception {
-    try (AgentlessRegistration registration = AgentlessRegistration.start(servers, config())) {
+    try (NodeRegistration registration = NodeRegistration.start(servers, config())) {
       get(registration.register(service("a")));
       FencedWrites alive = peerRecord();
       alive.turnCritical();
@@ -219,7 +221,7 @@ class ConsulInteropTest {
 
   @Test
   void dead_member_is_turned_critical_and_removed_only_as_it_was_read() throws Exception {
-    try (AgentlessRegistration registration = AgentlessRegistration.start(servers, config())) {
+    try (NodeRegistration registration = NodeRegistration.start(servers, config())) {
       get(registration.register(service("a")));
       registration.abort();
     }
@@ -227,7 +229,7 @@ class ConsulInteropTest {
     first.turnCritical();
     assertThat(consul.status(node(), liveness())).isEqualTo("critical");
 
-    try (AgentlessRegistration back = AgentlessRegistration.start(servers, config())) {
+    try (NodeRegistration back = NodeRegistration.start(servers, config())) {
       get(back.register(service("a")));
       back.abort();
     }
@@ -240,7 +242,7 @@ class ConsulInteropTest {
   @Test
   void restart_claims_node_and_session_again() throws Exception {
     for (int i = 1; i <= 3; i++) {
-      try (AgentlessRegistration registration = AgentlessRegistration.start(servers, config())) {
+      try (NodeRegistration registration = NodeRegistration.start(servers, config())) {
         get(registration.register(service("a")));
         assertThat(registration.state().incarnation()).isEqualTo(i);
         assertThat(consul.status(node(), liveness())).isEqualTo("passing");
@@ -253,7 +255,7 @@ class ConsulInteropTest {
   @Test
   void leaving_takes_the_node_and_its_session_away_with_one_entry() throws Exception {
     replaceServer();
-    try (AgentlessRegistration registration = AgentlessRegistration.start(servers, config())) {
+    try (NodeRegistration registration = NodeRegistration.start(servers, config())) {
       get(registration.register(service("a")));
       long before = consul.raftWrites();
       assertThat(registration.leave(Duration.ZERO)).isTrue();
@@ -267,7 +269,7 @@ class ConsulInteropTest {
   void interrupt_leaves_all_as_it_is_where_leaving_is_skipped() throws Exception {
     replaceServer();
     RegistrationConfig skipping = config().toBuilder().skipLeaveOnInterrupt(true).build();
-    try (AgentlessRegistration registration = AgentlessRegistration.start(servers, skipping)) {
+    try (NodeRegistration registration = NodeRegistration.start(servers, skipping)) {
       get(registration.register(service("a")));
       long before = consul.raftWrites();
       registration.onInterrupt();
@@ -279,7 +281,7 @@ class ConsulInteropTest {
   @Test
   void node_of_an_agent_is_left_alone() throws Exception {
     consul.put("{\"Node\":\"" + node() + "\",\"Address\":\"10.0.0.3\"}", "catalog", "register");
-    try (AgentlessRegistration registration = AgentlessRegistration.start(servers, config())) {
+    try (NodeRegistration registration = NodeRegistration.start(servers, config())) {
       assertThat(registration.register(service("a")))
           .failsWithin(Duration.ofMinutes(1))
           .withThrowableThat()
@@ -292,7 +294,7 @@ class ConsulInteropTest {
   @Test
   void watcher_is_told_of_instances_that_come_change_and_go() throws Exception {
     List<CatalogEvent> events = new CopyOnWriteArrayList<>();
-    try (AgentlessRegistration registration = AgentlessRegistration.start(servers, config());
+    try (NodeRegistration registration = NodeRegistration.start(servers, config());
         CatalogFront catalog = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT))) {
       catalog.watch("s-" + member, events::add, ForkJoinPool.commonPool());
       await() // or the first full state would have the instance already
@@ -365,7 +367,7 @@ class ConsulInteropTest {
   @Test
   void what_a_restored_snapshot_does_not_have_is_there_again_soon() throws Exception {
     byte[] before = consul.snapshot();
-    try (AgentlessRegistration registration = AgentlessRegistration.start(servers, config());
+    try (NodeRegistration registration = NodeRegistration.start(servers, config());
         CatalogFront catalog = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT))) {
       get(registration.register(service("a")));
       await().until(() -> !catalog.lookup("s-" + member).isEmpty());
@@ -380,15 +382,15 @@ class ConsulInteropTest {
 
   @Test
   void server_that_stops_answering_costs_nothing_that_was_known() throws Exception {
-    ConsulConfig impatient =
-        ConsulConfig.builder(consul.address().toString())
+    ClientConfig impatient =
+        ClientConfig.builder(consul.address().toString())
             .connectTimeout(Duration.ofSeconds(1))
             .requestTimeout(Duration.ofSeconds(1))
             .blockingQueryWait(Duration.ofSeconds(1))
             .build();
     ConsulCatalogConfig config =
         ConsulCatalogConfig.builder().maxStale(Duration.ofSeconds(2)).build();
-    try (ConsulServers own = ConsulServers.of(impatient);
+    try (ConsulConnection own = ConsulConnection.of(impatient);
         CatalogFront catalog = CatalogFront.of(own.startCatalog(config))) {
       current(catalog, "consul");
       consul.pause();

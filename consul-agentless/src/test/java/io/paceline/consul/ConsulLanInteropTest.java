@@ -6,9 +6,11 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.embedded.ConsulConnection;
+import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.register.RegistrationEngine;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.MemberStatus;
@@ -126,8 +128,9 @@ final class ConsulLanInteropTest {
             .expectedProcesses(1)
             .lanPoolNode(node.localMember().tags().getOrDefault("id", ""))
             .build();
-    try (ConsulServers servers = ConsulServers.of(ConsulConfig.of(consul.address().toString()));
-        AgentlessRegistration registration = AgentlessRegistration.start(servers, early)) {
+    try (ConsulConnection servers =
+            ConsulConnection.of(ClientConfig.of(consul.address().toString()));
+        NodeRegistration registration = NodeRegistration.start(servers, early)) {
       registration.unwrap(RegistrationEngine.class).followLanPool(() -> true);
       registration
           .register(ServiceInstance.builder("early").port(80).build())
@@ -149,8 +152,9 @@ final class ConsulLanInteropTest {
             .expectedProcesses(1)
             .lanPoolNode(node.localMember().tags().getOrDefault("id", ""))
             .build();
-    try (ConsulServers servers = ConsulServers.of(ConsulConfig.of(consul.address().toString()));
-        AgentlessRegistration registration = AgentlessRegistration.start(servers, registered)) {
+    try (ConsulConnection servers =
+            ConsulConnection.of(ClientConfig.of(consul.address().toString()));
+        NodeRegistration registration = NodeRegistration.start(servers, registered)) {
       registration
           .register(ServiceInstance.builder("pooled").id("p1").port(80).build())
           .get(30, TimeUnit.SECONDS);

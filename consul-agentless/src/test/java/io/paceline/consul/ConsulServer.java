@@ -4,8 +4,8 @@ import com.google.gson.JsonElement;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.config.ConsulAddress;
-import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.RealProgram;
@@ -24,7 +24,7 @@ final class ConsulServer implements AutoCloseable {
   private ConsulServer(ConsulProcess process) {
     this.process = process;
     this.address = ConsulAddress.parse(process.http());
-    this.servers = ServerGroup.of(ConsulConfig.of(process.http()));
+    this.servers = ServerGroup.of(ClientConfig.of(process.http()));
   }
 
   /** Started, with a leader, and able to answer; with further options of its command line. */

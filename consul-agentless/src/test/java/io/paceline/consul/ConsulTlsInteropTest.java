@@ -9,11 +9,13 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ServerDiscovery;
-import io.paceline.consul.config.ConsulAddress;
-import io.paceline.consul.config.ConsulCatalogConfig;
-import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ConsulTls;
-import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.embedded.ConsulConnection;
+import io.paceline.consul.embedded.NodeRegistration;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulAddress;
+import io.paceline.consul.settings.ConsulCatalogConfig;
+import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import io.paceline.testing.ConsulProcess;
@@ -85,13 +87,13 @@ final class ConsulTlsInteropTest {
         .build();
   }
 
-  private static ConsulServers servers(String host, ConsulTls tls) throws IOException {
-    return ConsulServers.of(
-        ConsulConfig.builder("https://" + host + ":" + port).tls(tls.context()).build());
+  private static ConsulConnection servers(String host, ConsulTls tls) throws IOException {
+    return ConsulConnection.of(
+        ClientConfig.builder("https://" + host + ":" + port).tls(tls.context()).build());
   }
 
   private static ConsulException failure(String host, ConsulTls tls) throws IOException {
-    try (ConsulServers servers = servers(host, tls)) {
+    try (ConsulConnection servers = servers(host, tls)) {
       return catchThrowableOfType(ConsulException.class, () -> servers.group().call(READ));
     }
   }
@@ -99,7 +101,7 @@ final class ConsulTlsInteropTest {
   @Test
   void client_certificate_opens_a_server_that_asks_for_one() throws Exception {
     for (String host : List.of("127.0.0.1", "localhost")) {
-      try (ConsulServers servers = servers(host, withCertificate())) {
+      try (ConsulConnection servers = servers(host, withCertificate())) {
         assertThat(servers.group().call(READ).body()).contains("srv1");
       }
     }
@@ -120,18 +122,18 @@ final class ConsulTlsInteropTest {
 
   @Test
   void name_that_all_servers_share_is_verified_in_place_of_their_addresses() throws Exception {
-    ConsulConfig config =
-        ConsulConfig.builder("https://127.0.0.2:" + port).tls(withCertificate().context()).build();
-    try (ConsulServers servers =
-        ConsulServers.of(config.toBuilder().tlsServerName("server.dc1.consul").build())) {
+    ClientConfig config =
+        ClientConfig.builder("https://127.0.0.2:" + port).tls(withCertificate().context()).build();
+    try (ConsulConnection servers =
+        ConsulConnection.of(config.toBuilder().tlsServerName("server.dc1.consul").build())) {
       assertThat(servers.group().call(READ).body()).contains("srv1");
       servers.group().await(new ServerDiscovery(servers.group())::refresh);
       assertThat(servers.addresses())
           .as("what the catalog names is learnt")
           .contains(ConsulAddress.parse("https://127.0.0.1:" + port));
     }
-    try (ConsulServers servers =
-        ConsulServers.of(config.toBuilder().tlsServerName("server.dc2.consul").build())) {
+    try (ConsulConnection servers =
+        ConsulConnection.of(config.toBuilder().tlsServerName("server.dc2.consul").build())) {
       ConsulException refused =
           catchThrowableOfType(ConsulException.class, () -> servers.group().call(READ));
       assertThat(refused).hasMessageContaining("server.dc2.consul");
@@ -148,7 +150,7 @@ final class ConsulTlsInteropTest {
   @Test
   void replaced_ca_file_is_used_without_a_restart() throws Exception {
     Path ca = Files.copy(directory.resolve("stranger-agent-ca.pem"), directory.resolve("ca.pem"));
-    try (ConsulServers servers =
+    try (ConsulConnection servers =
         servers("localhost", withCertificate().toBuilder().caFile(ca).build())) {
       assertThatThrownBy(() -> servers.group().call(READ))
           .hasMessageContaining("certification path");
@@ -163,8 +165,8 @@ final class ConsulTlsInteropTest {
   void services_are_registered_and_read_over_tls() throws Exception {
     RegistrationConfig config =
         RegistrationConfig.builder("tls-1", "127.0.0.1").expectedProcesses(1).build();
-    try (ConsulServers servers = servers("localhost", withCertificate());
-        AgentlessRegistration registration = AgentlessRegistration.start(servers, config);
+    try (ConsulConnection servers = servers("localhost", withCertificate());
+        NodeRegistration registration = NodeRegistration.start(servers, config);
         CatalogFront catalog = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT))) {
       registration
           .register(io.paceline.catalog.ServiceInstance.builder("tls-web").port(1).build())

@@ -7,9 +7,11 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.client.HttpTransport;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.config.ConsulCatalogConfig;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.embedded.ConsulConnection;
+import io.paceline.consul.embedded.NodeRegistration;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulCatalogConfig;
+import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.testing.ConsulOverHttp;
 import io.paceline.testing.ConsulProcess;
 import java.time.Duration;
@@ -37,15 +39,15 @@ final class FailoverInteropTest {
   private static final int WATCHES = 50;
 
   private List<ConsulProcess> cluster = List.of();
-  private ConsulServers servers;
+  private ConsulConnection servers;
 
   @BeforeEach
   void start() throws Exception {
     cluster = ConsulProcess.startCluster(3);
-    ConsulConfig config =
-        ConsulConfig.of(cluster.stream().map(ConsulProcess::http).toArray(String[]::new));
+    ClientConfig config =
+        ClientConfig.of(cluster.stream().map(ConsulProcess::http).toArray(String[]::new));
     servers =
-        new ConsulServers(
+        new ConsulConnection(
             new ServerGroup(
                 config, new HttpTransport(config), System::nanoTime, new SplittableRandom(1)));
   }
@@ -62,7 +64,7 @@ final class FailoverInteropTest {
     return ServiceInstance.builder("s" + number).id("i" + number).port(port).build();
   }
 
-  private static void registerAll(AgentlessRegistration registration, int port) throws Exception {
+  private static void registerAll(NodeRegistration registration, int port) throws Exception {
     List<CompletableFuture<Void>> all = new ArrayList<>();
     for (int i = 0; i < WATCHES; i++) {
       all.add(registration.register(service(i, port)));
@@ -105,7 +107,7 @@ final class FailoverInteropTest {
   void servers_killed_one_by_one_under_50_watches_leave_no_gap_and_lose_nothing() throws Exception {
     RegistrationConfig own =
         RegistrationConfig.builder("failover", "127.0.0.1").expectedProcesses(1).build();
-    try (AgentlessRegistration registration = AgentlessRegistration.start(servers, own);
+    try (NodeRegistration registration = NodeRegistration.start(servers, own);
         CatalogFront catalog = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT));
         CatalogFront single =
             CatalogFront.of(

@@ -7,9 +7,10 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.front.CatalogFront;
-import io.paceline.consul.config.ConsulCatalogConfig;
-import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.mapping.HealthResponse;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.testing.Extended;
 import java.time.Duration;
 import java.util.List;
@@ -71,8 +72,8 @@ final class LargeCatalogInteropTest {
     }
   }
 
-  private static ConsulServers servers() {
-    return ConsulServers.of(ConsulConfig.of(consul.address().toString()));
+  private static ConsulConnection servers() {
+    return ConsulConnection.of(ClientConfig.of(consul.address().toString()));
   }
 
   /** Waits until the catalog shows what Consul's health endpoint shows after the change. */
@@ -91,7 +92,7 @@ final class LargeCatalogInteropTest {
 
   @Test
   void one_query_follows_every_kind_of_change() throws Exception {
-    try (ConsulServers servers = servers();
+    try (ConsulConnection servers = servers();
         CatalogFront catalog =
             CatalogFront.of(
                 servers.startCatalog(ConsulCatalogConfig.builder().followAll(true).build()))) {
@@ -113,7 +114,7 @@ final class LargeCatalogInteropTest {
   @Test
   void five_hundred_services_in_use_need_neither_their_own_connections_nor_the_whole_catalog()
       throws Exception {
-    try (ConsulServers servers = servers();
+    try (ConsulConnection servers = servers();
         CatalogFront catalog = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT))) {
       var watch = catalog.watch("s1", event -> {}, Runnable::run);
       IntStream.range(0, 500).forEach(i -> catalog.lookup("s" + i));

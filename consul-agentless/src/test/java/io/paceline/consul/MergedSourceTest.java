@@ -20,12 +20,13 @@ import io.paceline.catalog.source.MemorySource;
 import io.paceline.consul.ScriptedCatalog.Fault;
 import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.cluster.ClusterMember;
-import io.paceline.consul.config.ConsulCatalogConfig;
-import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.gossip.GossipCluster;
 import io.paceline.consul.merge.MergedSource;
 import io.paceline.consul.merge.SharedServices;
 import io.paceline.consul.read.ServiceNameStore;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
@@ -63,7 +64,7 @@ final class MergedSourceTest {
       ServiceInstance.builder("api").id("api-1").port(80).build();
 
   private ScriptedCatalog server;
-  private ConsulServers servers;
+  private ConsulConnection servers;
   private GossipNode node;
   private @Nullable CatalogFront consul;
   private @Nullable CatalogFront merged;
@@ -72,7 +73,7 @@ final class MergedSourceTest {
   @BeforeEach
   void start() throws Exception {
     server = new ScriptedCatalog();
-    servers = ConsulServers.of(ConsulConfig.of(server.address()));
+    servers = ConsulConnection.of(ClientConfig.of(server.address()));
     node = DefaultGossipNode.start(GossipConfig.local("ext").bind("127.0.0.1", 0).build());
     for (String service : List.of("db", "web", "only-gossip")) {
       node.registry().register(ServiceInstance.builder(service).port(666).build()).get();

@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.consul.client.ScriptedServer;
 import io.paceline.consul.client.ServerDiscovery;
-import io.paceline.consul.config.ConsulAddress;
-import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.embedded.ConsulConnection;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
 import java.io.IOException;
@@ -35,7 +36,7 @@ final class ServerDiscoveryInteropTest {
     String port = consul.http().split(":")[1];
     // The catalog lists 127.0.0.1. "localhost" may also resolve to ::1, where no server listens.
     for (String configured : new String[] {"127.0.0.2:", "localhost:"}) {
-      try (ConsulServers found = ConsulServers.of(ConsulConfig.of(configured + port))) {
+      try (ConsulConnection found = ConsulConnection.of(ClientConfig.of(configured + port))) {
         found.group().await(new ServerDiscovery(found.group())::refresh);
         assertThat(found.addresses())
             .extracting(ConsulAddress::toString)
@@ -48,7 +49,7 @@ final class ServerDiscoveryInteropTest {
   void server_that_answers_http_elsewhere_is_not_learnt() throws Exception {
     try (ScriptedServer proxy =
             new ScriptedServer(ScriptedServer.always(200, "[{\"Address\":\"127.0.0.9\"}]"));
-        ConsulServers found = ConsulServers.of(ConsulConfig.of(proxy.address().toString()))) {
+        ConsulConnection found = ConsulConnection.of(ClientConfig.of(proxy.address().toString()))) {
       found.group().await(new ServerDiscovery(found.group())::refresh);
       assertThat(found.addresses()).containsExactly(proxy.address());
     }

@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.client.ScriptedServer;
-import io.paceline.consul.config.ConsulCatalogConfig;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.embedded.ConsulConnection;
+import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.gossip.GossipCluster;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulCatalogConfig;
+import io.paceline.consul.settings.RegistrationConfig;
 import java.io.IOException;
 import java.io.InputStream;
 import org.junit.jupiter.api.Test;
@@ -51,7 +53,8 @@ final class WithoutGossipTest {
     public void execute() throws Exception {
       String web = "[{\"Node\":{\"Node\":\"n\"},\"Service\":{\"ID\":\"w\",\"Service\":\"web\"}}]";
       try (ScriptedServer server = new ScriptedServer(ScriptedServer.always(200, web));
-          ConsulServers servers = ConsulServers.of(ConsulConfig.of(server.address().toString()));
+          ConsulConnection servers =
+              ConsulConnection.of(ClientConfig.of(server.address().toString()));
           CatalogFront catalog =
               CatalogFront.of(
                   servers.startCatalog(ConsulCatalogConfig.builder().services("web").build()))) {
@@ -68,8 +71,8 @@ final class WithoutGossipTest {
       BackgroundDriver driver = new BackgroundDriver();
       RegistrationConfig config =
           RegistrationConfig.builder("a", "10.0.0.1").expectedProcesses(1).build();
-      try (ConsulServers servers = new ConsulServers(driver.start());
-          AgentlessRegistration registration = AgentlessRegistration.start(servers, config)) {
+      try (ConsulConnection servers = new ConsulConnection(driver.start());
+          NodeRegistration registration = NodeRegistration.start(servers, config)) {
         registration.register(ServiceInstance.builder("web").port(0).build()).get(60, SECONDS);
         assertThat(driver.get(() -> driver.consul.services(config.node()))).containsExactly("web");
       }

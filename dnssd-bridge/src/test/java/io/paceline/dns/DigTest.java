@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.records.InstanceName;
+import io.paceline.dns.server.UnicastServer;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.fakes.FakeSource;
@@ -22,9 +23,9 @@ import org.junit.jupiter.api.Test;
 @Interop
 class DigTest {
   private final String dig = RealProgram.DIG.path().toString();
-  private final DnsServer server = startServer();
+  private final UnicastServer server = startServer();
 
-  private static DnsServer startServer() {
+  private static UnicastServer startServer() {
     FakeSource catalog = ConsulVectorCatalog.load();
     catalog.instance(
         ServiceInstance.builder("web")
@@ -40,7 +41,7 @@ class DigTest {
             .browsingDomains(List.of("svc.example"))
             .build();
     try {
-      return DnsServer.start(config, catalog.front());
+      return UnicastServer.start(config, catalog.front());
     } catch (IOException e) {
       throw new java.io.UncheckedIOException(e);
     }

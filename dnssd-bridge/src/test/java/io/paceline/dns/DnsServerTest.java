@@ -17,6 +17,7 @@ import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.dns.server.EachTransport;
 import io.paceline.dns.server.NettyTransport;
+import io.paceline.dns.server.UnicastServer;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import io.paceline.testing.fakes.FakeSource;
@@ -62,8 +63,8 @@ class DnsServerTest {
   private static void assertAnswersByUdpAndTcp(String address, NettyTransport transport)
       throws IOException {
     DnsConfig config = config(address).bind(new InetSocketAddress(address, Ports.free())).build();
-    try (DnsServer server =
-        DnsServer.start(config, ConsulVectorCatalog.load().front(), transport)) {
+    try (UnicastServer server =
+        UnicastServer.start(config, ConsulVectorCatalog.load().front(), transport)) {
       byte[] query = WireExchange.query("_web._tcp.service.consul", Type.SRV);
       assertThat(udp(server, query).getSection(Section.ANSWER)).hasSize(3);
       assertThat(udp(server, query).getSection(Section.ADDITIONAL)).hasSize(3);
@@ -85,8 +86,8 @@ class DnsServerTest {
           ServiceInstance.builder("web").node("n1").id("i" + i).address("10.0.1." + i).port(i));
     }
     for (String address : List.of("127.0.0.1", "::1")) {
-      try (DnsServer server =
-          DnsServer.start(config(address).build(), catalog.front(), transport)) {
+      try (UnicastServer server =
+          UnicastServer.start(config(address).build(), catalog.front(), transport)) {
         Message whole = udp(server, WireExchange.query("web.service.consul", Type.SRV, 65_535));
         assertThat(whole.getSection(Section.ANSWER)).hasSize(90);
         assertThat(whole.getSection(Section.ADDITIONAL)).hasSize(91);
@@ -103,8 +104,8 @@ class DnsServerTest {
     int queries = 100;
     List<DatagramSocket> clients = new ArrayList<>();
     DnsConfig config = config("::").bind(new InetSocketAddress("::", Ports.free())).build();
-    try (DnsServer server =
-        DnsServer.start(config, ConsulVectorCatalog.load().front(), transport)) {
+    try (UnicastServer server =
+        UnicastServer.start(config, ConsulVectorCatalog.load().front(), transport)) {
       for (int c = 0; c < 4; c++) {
         DatagramSocket client = new DatagramSocket();
         clients.add(client);
@@ -135,9 +136,9 @@ class DnsServerTest {
 
   @EachTransport
   void port_in_use_is_an_error_that_names_the_address(NettyTransport transport) throws IOException {
-    try (DnsServer first = start(transport, ClientLimits.builder().build())) {
+    try (UnicastServer first = start(transport, ClientLimits.builder().build())) {
       DnsConfig same = DnsConfig.builder().bind(first.address()).build();
-      assertThatThrownBy(() -> DnsServer.start(same, new FakeSource().front(), transport))
+      assertThatThrownBy(() -> UnicastServer.start(same, new FakeSource().front(), transport))
           .isInstanceOf(BindException.class)
           .hasMessageContaining("DNS on 127.0.0.1:" + first.address().getPort());
     }
@@ -148,7 +149,7 @@ class DnsServerTest {
   @ParameterizedTest
   @MethodSource(ALL_TRANSPORTS)
   void ephemeral_port_is_not_shared_with_a_client(NettyTransport transport) throws IOException {
-    try (DnsServer server = start(transport, ClientLimits.builder().build());
+    try (UnicastServer server = start(transport, ClientLimits.builder().build());
         DatagramSocket client = new DatagramSocket(null)) {
       client.setOption(StandardSocketOptions.SO_REUSEADDR, true);
       client.setOption(StandardSocketOptions.SO_REUSEPORT, true);
@@ -161,7 +162,8 @@ class DnsServerTest {
     InetSocketAddress address =
         new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.free());
     DnsConfig config = config("127.0.0.1").bind(address).build();
-    DnsServer server = DnsServer.start(config, ConsulVectorCatalog.load().front(), transport);
+    UnicastServer server =
+        UnicastServer.start(config, ConsulVectorCatalog.load().front(), transport);
     try (Socket open = connect(server)) {
       udp(server, WireExchange.query("web.service.consul", Type.A));
       server.close();
@@ -171,15 +173,15 @@ class DnsServerTest {
       assertThat(readEnd(open)).isTrue();
     }
     DnsConfig again = DnsConfig.builder().bind(address).build();
-    DnsServer.start(again, new FakeSource().front(), transport).close();
+    UnicastServer.start(again, new FakeSource().front(), transport).close();
   }
 
   @EachTransport
   void two_servers_of_one_process_share_nothing(NettyTransport transport) throws IOException {
     byte[] query = WireExchange.query("web.service.consul", Type.A);
-    try (DnsServer full = start(transport, ClientLimits.builder().build())) {
-      try (DnsServer empty =
-          DnsServer.start(config("127.0.0.1").build(), new FakeSource().front())) {
+    try (UnicastServer full = start(transport, ClientLimits.builder().build())) {
+      try (UnicastServer empty =
+          UnicastServer.start(config("127.0.0.1").build(), new FakeSource().front())) {
         assertThat(udp(empty, query).getRcode()).isEqualTo(Rcode.NXDOMAIN);
       }
       assertThat(udp(full, query).getRcode()).isEqualTo(Rcode.NOERROR);
@@ -199,8 +201,9 @@ class DnsServerTest {
     }
     destinations.add(InetAddress.getLoopbackAddress());
     byte[] query = WireExchange.query("web.service.consul", Type.A);
-    try (DnsServer server =
-        DnsServer.start(config("0.0.0.0").build(), ConsulVectorCatalog.load().front(), transport)) {
+    try (UnicastServer server =
+        UnicastServer.start(
+            config("0.0.0.0").build(), ConsulVectorCatalog.load().front(), transport)) {
       for (InetAddress each : destinations) {
         try (var client = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
           client.setSoTimeout(TIMEOUT_MILLIS);

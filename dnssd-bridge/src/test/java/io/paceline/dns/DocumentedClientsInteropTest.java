@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpServer;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.server.UnicastServer;
 import io.paceline.testing.Interop;
 import io.paceline.testing.MarkdownPage;
 import io.paceline.testing.RealProgram;
@@ -44,7 +45,8 @@ class DocumentedClientsInteropTest {
   @BeforeEach
   void start() throws IOException {
     var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    DnsServer server = DnsServer.start(DnsConfig.builder().bind(bind).build(), catalog.front());
+    UnicastServer server =
+        UnicastServer.start(DnsConfig.builder().bind(bind).build(), catalog.front());
     started.push(server);
     dnsPort = server.address().getPort();
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.server.UnicastServer;
 import io.paceline.testing.Interop;
 import io.paceline.testing.MarkdownPage;
 import io.paceline.testing.Ports;
@@ -42,7 +43,7 @@ class ForwarderTest {
 
   @TempDir Path folder;
 
-  private DnsServer server;
+  private UnicastServer server;
 
   @BeforeEach
   void startServer() throws IOException {
@@ -54,7 +55,7 @@ class ForwarderTest {
       catalog.instance(
           ServiceInstance.builder("large").node("n1").id("i" + i).address(address).port(i));
     }
-    server = DnsServer.start(config, catalog.front());
+    server = UnicastServer.start(config, catalog.front());
   }
 
   @AfterEach

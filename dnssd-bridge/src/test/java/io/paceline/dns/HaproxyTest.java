@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Weights;
 import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.server.UnicastServer;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.fakes.FakeSource;
@@ -46,8 +47,8 @@ class HaproxyTest {
   void servers_appear_with_their_weight_and_disappear() throws Exception {
     var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     catalog.instance(web(9_001, 256)).instance(web(9_002, 512));
-    try (DnsServer server =
-        DnsServer.start(DnsConfig.builder().bind(bind).build(), catalog.front())) {
+    try (UnicastServer server =
+        UnicastServer.start(DnsConfig.builder().bind(bind).build(), catalog.front())) {
       Process haproxy = start(server.address().getPort());
       try {
         awaitServers(List.of("9001 1", "9002 2"));
@@ -72,8 +73,8 @@ class HaproxyTest {
     var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     IntStream.range(9_001, 9_501)
         .forEach(port -> catalog.instance(web(port, 1).address("127.0.0." + port % 200)));
-    try (DnsServer server =
-        DnsServer.start(DnsConfig.builder().bind(bind).build(), catalog.front())) {
+    try (UnicastServer server =
+        UnicastServer.start(DnsConfig.builder().bind(bind).build(), catalog.front())) {
       Process haproxy = start(server.address().getPort());
       try {
         Awaitility.await()

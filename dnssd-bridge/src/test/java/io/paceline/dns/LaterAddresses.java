@@ -5,6 +5,7 @@ import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.dns.server.NettyTransport;
 import io.paceline.dns.server.NettyTransports;
+import io.paceline.dns.server.UnicastServer;
 import io.paceline.testing.fakes.FakeSource;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -42,7 +43,7 @@ final class LaterAddresses {
     for (NettyTransport transport : NettyTransports.all()) {
       number++;
       DnsConfig config = DnsConfig.builder().bind(new InetSocketAddress("::", 0)).build();
-      try (DnsServer server = DnsServer.start(config, catalog.front(), transport)) {
+      try (UnicastServer server = UnicastServer.start(config, catalog.front(), transport)) {
         int port = server.address().getPort();
         for (String address : List.of("10.9.0." + number, "10.9.1." + number)) {
           run(ip, "address", "add", address + "/32", "dev", "lo");

@@ -3,6 +3,7 @@ package io.paceline.dns;
 import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.server.NettyTransport;
+import io.paceline.dns.server.UnicastServer;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -23,9 +24,9 @@ public final class LoopbackDns {
     return DnsConfig.builder().bind(new InetSocketAddress(address, 0)).eventLoops(2);
   }
 
-  public static DnsServer start(NettyTransport transport, ClientLimits tcp) throws IOException {
+  public static UnicastServer start(NettyTransport transport, ClientLimits tcp) throws IOException {
     DnsConfig config = config("127.0.0.1").clientLimits(tcp).build();
-    return DnsServer.start(config, ConsulVectorCatalog.load().front(), transport);
+    return UnicastServer.start(config, ConsulVectorCatalog.load().front(), transport);
   }
 
   public static boolean readEnd(Socket socket) {
@@ -38,13 +39,13 @@ public final class LoopbackDns {
     }
   }
 
-  public static Message udp(DnsServer server, byte[] query) throws IOException {
+  public static Message udp(UnicastServer server, byte[] query) throws IOException {
     try (DatagramSocket socket = new DatagramSocket()) {
       return udp(server, query, socket);
     }
   }
 
-  private static Message udp(DnsServer server, byte[] query, DatagramSocket socket)
+  private static Message udp(UnicastServer server, byte[] query, DatagramSocket socket)
       throws IOException {
     socket.setSoTimeout(TIMEOUT_MILLIS);
     socket.send(new DatagramPacket(query, query.length, server.address()));
@@ -53,7 +54,7 @@ public final class LoopbackDns {
     return new Message(Arrays.copyOf(response.getData(), response.getLength()));
   }
 
-  public static Socket connect(DnsServer server) throws IOException {
+  public static Socket connect(UnicastServer server) throws IOException {
     Socket socket = new Socket();
     socket.setSoTimeout(TIMEOUT_MILLIS);
     socket.connect(server.address());

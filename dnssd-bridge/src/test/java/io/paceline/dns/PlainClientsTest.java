@@ -3,6 +3,7 @@ package io.paceline.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.server.UnicastServer;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
@@ -19,12 +20,12 @@ import org.junit.jupiter.api.Test;
 
 /** Clients that can be pointed at a port: the JDK's own DNS client, and {@code host}. */
 class PlainClientsTest {
-  private final DnsServer server = start();
+  private final UnicastServer server = start();
 
-  private static DnsServer start() {
+  private static UnicastServer start() {
     var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try {
-      return DnsServer.start(
+      return UnicastServer.start(
           DnsConfig.builder().bind(bind).build(), ConsulVectorCatalog.load().front());
     } catch (IOException e) {
       throw new java.io.UncheckedIOException(e);

@@ -3,6 +3,7 @@ package io.paceline.dns;
 import com.sun.net.httpserver.HttpServer;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.server.UnicastServer;
 import io.paceline.testing.fakes.FakeSource;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -41,7 +42,7 @@ final class ResolverClients {
         DnsConfig.builder()
             .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 53))
             .build();
-    try (DnsServer server = DnsServer.start(config, catalog.front())) {
+    try (UnicastServer server = UnicastServer.start(config, catalog.front())) {
       print("getent web", List.of("getent", "ahosts", "web.service.consul"));
       print("getent six", List.of("getent", "ahosts", "six.service.consul"));
       print("getent nosuch", List.of("getent", "ahosts", "nosuch.service.consul"));

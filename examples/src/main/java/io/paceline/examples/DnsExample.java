@@ -2,8 +2,8 @@ package io.paceline.examples;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.inmemory.InMemoryCatalog;
-import io.paceline.dns.DnsServer;
 import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.server.UnicastServer;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +19,7 @@ public final class DnsExample {
     // region alone
     DnsConfig config = DnsConfig.builder().bind("127.0.0.1", 0).build(); // any free port
     try (InMemoryCatalog catalog = InMemoryCatalog.create();
-        DnsServer server = DnsServer.start(config, catalog)) {
+        UnicastServer server = UnicastServer.start(config, catalog)) {
       catalog.register(
           ServiceInstance.builder("web").port(8080).attributes(Map.of("path", "/cart")).build());
 

@@ -1,6 +1,6 @@
 package io.paceline.examples;
 
-import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.settings.ConsulAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

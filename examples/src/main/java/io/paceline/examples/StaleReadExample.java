@@ -2,11 +2,11 @@ package io.paceline.examples;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.balancer.ServiceChooser;
-import io.paceline.consul.AgentlessRegistration;
-import io.paceline.consul.ConsulServers;
-import io.paceline.consul.config.ConsulCatalogConfig;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.embedded.ConsulConnection;
+import io.paceline.consul.embedded.NodeRegistration;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulCatalogConfig;
+import io.paceline.consul.settings.RegistrationConfig;
 import java.time.Duration;
 
 /**
@@ -22,8 +22,8 @@ public final class StaleReadExample {
     System.out.println("Stop Consul while this runs: the lookups go on, and are marked stale.");
     // region alone
     String server = System.getenv().getOrDefault("CONSUL_HTTP_ADDR", "localhost:8500");
-    try (var consul = ConsulServers.of(ConsulConfig.of(server));
-        var node = AgentlessRegistration.start(consul, RegistrationConfig.of("app", "127.0.0.1"))) {
+    try (var consul = ConsulConnection.of(ClientConfig.of(server));
+        var node = NodeRegistration.start(consul, RegistrationConfig.of("app", "127.0.0.1"))) {
       node.register(ServiceInstance.builder("orders").port(8080).build());
       var reads = ConsulCatalogConfig.builder().maxStale(Duration.ofSeconds(3)).build();
       var catalog = consul.startCatalog(reads);

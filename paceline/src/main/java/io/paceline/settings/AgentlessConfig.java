@@ -1,9 +1,9 @@
 package io.paceline.settings;
 
-import io.paceline.consul.config.ConsulCatalogConfig;
-import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ServiceSource;
 import io.paceline.consul.merge.SharedServices;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulCatalogConfig;
 import java.time.Duration;
 
 /**
@@ -14,7 +14,7 @@ import java.time.Duration;
  * @param sessionTtl the TTL of the session that shows that the member is running
  */
 public record AgentlessConfig(
-    ConsulConfig servers,
+    ClientConfig servers,
     ConsulCatalogConfig reads,
     ServiceSource source,
     SharedServices shared,

@@ -1,7 +1,7 @@
 package io.paceline.settings;
 
-import io.paceline.consul.config.ConsulCatalogConfig;
-import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.gossip.cluster.SeedProvider;
 import io.paceline.gossip.embedded.GossipConfig;
@@ -17,7 +17,7 @@ public final class Customizations {
   public final List<SeedProvider> seedProviders = new ArrayList<>();
   public final List<UnaryOperator<GossipConfig.Builder>> gossip = new ArrayList<>();
   public final List<UnaryOperator<DnsConfig.Builder>> dns = new ArrayList<>();
-  public final List<UnaryOperator<ConsulConfig.Builder>> consulConnection = new ArrayList<>();
+  public final List<UnaryOperator<ClientConfig.Builder>> consulConnection = new ArrayList<>();
   public final List<UnaryOperator<ConsulCatalogConfig.Builder>> consulReads = new ArrayList<>();
 
   /** Creates customizations that change nothing. */

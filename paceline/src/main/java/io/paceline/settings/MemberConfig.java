@@ -1,6 +1,6 @@
 package io.paceline.settings;
 
-import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.settings.ClientConfig;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.gossip.embedded.GossipConfig;
@@ -26,4 +26,4 @@ public record MemberConfig(
     Optional<DnsConfig> dns,
     Optional<MdnsConfig> mdns,
     Optional<AgentlessConfig> consul,
-    Optional<ConsulConfig> agents) {}
+    Optional<ClientConfig> agents) {}

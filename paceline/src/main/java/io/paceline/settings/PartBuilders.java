@@ -1,7 +1,7 @@
 package io.paceline.settings;
 
 import io.paceline.catalog.HostAndPort;
-import io.paceline.consul.config.ConsulCatalogConfig;
+import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.RecursorConfig;

@@ -6,13 +6,13 @@ import io.paceline.common.files.FileProblem;
 import io.paceline.common.tls.PemTls;
 import io.paceline.common.validation.DisplayText;
 import io.paceline.consul.cluster.ClusterMember;
-import io.paceline.consul.config.ConsulAddress;
-import io.paceline.consul.config.ConsulCatalogConfig;
-import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ReadConsistency;
-import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.config.ServiceSource;
 import io.paceline.consul.merge.SharedServices;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulAddress;
+import io.paceline.consul.settings.ConsulCatalogConfig;
+import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.consul.sync.RegistrySync;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.MdnsConfig;
@@ -391,7 +391,7 @@ public final class Resolver {
     return node.build().sessionTtl();
   }
 
-  private ConsulConfig.Builder consulServers() throws IOException {
+  private ClientConfig.Builder consulServers() throws IOException {
     boolean hasFiles =
         values.hasAllOrNone(Settings.CONSUL_CERT_FILE, Settings.CONSUL_KEY_FILE)
             || values.has(Settings.CONSUL_CA_FILE);
@@ -401,13 +401,13 @@ public final class Resolver {
         values.list(Settings.CONSUL).stream()
             .map(address -> address.contains("://") || !tls ? address : "https://" + address)
             .toArray(String[]::new);
-    ConsulConfig plain = values.naming(Settings.CONSUL, () -> ConsulConfig.of(addresses));
+    ClientConfig plain = values.naming(Settings.CONSUL, () -> ClientConfig.of(addresses));
     if (tls && plain.servers().stream().noneMatch(ConsulAddress::tls)) {
       throw new IllegalArgumentException(
           "TLS is configured, but every address in %s begins with http://"
               .formatted(values.name(Settings.CONSUL)));
     }
-    ConsulConfig.Builder servers = plain.toBuilder();
+    ClientConfig.Builder servers = plain.toBuilder();
     values.get(Settings.CONSUL_TLS_SERVER_NAME).ifPresent(servers::tlsServerName);
     values.get(Settings.CONSUL_TOKEN).ifPresent(servers::token);
     if (values.has(Settings.CONSUL_TOKEN_FILE)) {
@@ -498,7 +498,7 @@ public final class Resolver {
     if (asksForGossip()) {
       throw needsMembership("a change of the gossip configuration");
     }
-    ConsulConfig agents = agents();
+    ClientConfig agents = agents();
     return new MemberConfig(
         name,
         datacenter,
@@ -513,10 +513,10 @@ public final class Resolver {
         Optional.of(agents));
   }
 
-  private ConsulConfig agents() throws IOException {
+  private ClientConfig agents() throws IOException {
     String[] addresses = values.list(Settings.AGENT).toArray(String[]::new);
-    ConsulConfig plain = values.naming(Settings.AGENT, () -> ConsulConfig.of(addresses));
-    ConsulConfig.Builder agents = plain.toBuilder();
+    ClientConfig plain = values.naming(Settings.AGENT, () -> ClientConfig.of(addresses));
+    ClientConfig.Builder agents = plain.toBuilder();
     values.get(Settings.AGENT_TOKEN).ifPresent(agents::token);
     if (values.has(Settings.AGENT_TOKEN_FILE)) {
       Path file = required(Settings.AGENT_TOKEN_FILE);

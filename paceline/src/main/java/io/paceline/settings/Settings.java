@@ -16,9 +16,9 @@ import static io.paceline.settings.ValueType.text;
 
 import io.paceline.catalog.SelectionPolicy;
 import io.paceline.common.validation.Arguments;
-import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.config.ServiceSource;
+import io.paceline.consul.settings.ConsulToken;
 import io.paceline.gossip.cluster.Encryption;
 import io.paceline.gossip.cluster.GossipProfile;
 import io.paceline.gossip.host.Cidr;

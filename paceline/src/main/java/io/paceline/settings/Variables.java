@@ -1,6 +1,6 @@
 package io.paceline.settings;
 
-import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.settings.ConsulToken;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

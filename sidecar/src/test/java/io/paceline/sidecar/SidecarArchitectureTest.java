@@ -11,10 +11,10 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.paceline.Paceline;
-import io.paceline.consul.AgentlessRegistration;
+import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.read.ConsulSource;
-import io.paceline.dns.DnsServer;
 import io.paceline.dns.MdnsBridge;
+import io.paceline.dns.server.UnicastServer;
 import io.paceline.gossip.GossipNode;
 import io.paceline.sidecar.agent.Agent;
 
@@ -32,10 +32,10 @@ final class SidecarArchitectureTest {
                           owner(
                               belongToAnyOf(
                                   GossipNode.class,
-                                  DnsServer.class,
+                                  UnicastServer.class,
                                   MdnsBridge.class,
                                   ConsulSource.class,
-                                  AgentlessRegistration.class)))));
+                                  NodeRegistration.class)))));
 
   /** Endpoints read services from the agent's one catalog. */
   @ArchTest

@@ -6,8 +6,8 @@ import io.grpc.Channel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.dns.DnsServer;
 import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.server.UnicastServer;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
@@ -47,7 +47,7 @@ class DnsResolverInteropTest {
       GossipNode node =
           DefaultGossipNode.start(
               GossipConfig.local("n1").bind(new InetSocketAddress(loopback, 0)).build());
-      DnsServer.start(
+      UnicastServer.start(
           DnsConfig.builder().bind(new InetSocketAddress(loopback, 53)).build(), node.catalog());
       for (String ip : INSTANCES) {
         NettyServerBuilder.forAddress(new InetSocketAddress(ip, 8080))

@@ -11,9 +11,9 @@ import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.ServerKind;
 import io.paceline.consul.cluster.Cluster;
-import io.paceline.consul.config.ConsulCatalogConfig;
-import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.read.ConsulSource;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulCatalogConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +48,7 @@ public final class RemoteAgents implements AutoCloseable {
    * @param local the services of this process
    * @param address the address for instances that have none; empty for that of the agent's node
    */
-  public RemoteAgents(ConsulConfig config, Cluster local, String address) {
+  public RemoteAgents(ClientConfig config, Cluster local, String address) {
     this.agents = ServerGroup.of(ServerKind.AGENT, config);
     this.sharedThreads = SharedThreads.lease();
     this.catalog = CatalogFront.open(new ConsulSource(agents, READS));

@@ -1,7 +1,7 @@
 package io.paceline.consul.client;
 
 import io.netty.channel.Channel;
-import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
@@ -23,7 +23,7 @@ final class ConnectionPool {
 
   private record Waiting(Exchange exchange, Future<?> timeout) {}
 
-  private final ConsulConfig config;
+  private final ClientConfig config;
   private final Dialer dialer;
   private final Duration idleMax;
   private final Runnable onEmpty;
@@ -32,7 +32,7 @@ final class ConnectionPool {
   private int connections; // including those that are being opened
 
   /** Creates a pool that runs {@code onEmpty} whenever its last connection has closed. */
-  ConnectionPool(ConsulConfig config, Dialer dialer, Duration idleMax, Runnable onEmpty) {
+  ConnectionPool(ClientConfig config, Dialer dialer, Duration idleMax, Runnable onEmpty) {
     this.config = config;
     this.dialer = dialer;
     this.idleMax = idleMax;

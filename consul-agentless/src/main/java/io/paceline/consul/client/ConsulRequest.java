@@ -2,9 +2,9 @@ package io.paceline.consul.client;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.consul.client.WireRequest.Pool;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.ReadConsistency;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulToken;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -66,7 +66,7 @@ public record ConsulRequest(
   }
 
   /** Returns the timeout of a blocking query. The server adds up to 1/16 of the wait as jitter. */
-  public static Duration blockingDeadline(ConsulConfig config, Duration wait) {
+  public static Duration blockingDeadline(ClientConfig config, Duration wait) {
     return wait.plus(wait.dividedBy(16)).plus(config.requestTimeout());
   }
 

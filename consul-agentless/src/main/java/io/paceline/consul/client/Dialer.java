@@ -15,8 +15,8 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.SharedThreads;
-import io.paceline.consul.config.ConsulAddress;
-import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulAddress;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.NoSuchAlgorithmException;
@@ -35,12 +35,12 @@ final class Dialer {
   /** Unpooled, because a pool would retain more memory than these few connections need. */
   private static final ByteBufAllocator ALLOCATOR = new UnpooledByteBufAllocator(false);
 
-  private final ConsulConfig config;
+  private final ClientConfig config;
   private final EventLoop loop;
   private final Map<String, CompletableFuture<List<InetAddress>>> lookups =
       new ConcurrentHashMap<>();
 
-  Dialer(ConsulConfig config, EventLoop loop) {
+  Dialer(ClientConfig config, EventLoop loop) {
     this.config = config;
     this.loop = loop;
   }

@@ -6,7 +6,7 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.paceline.common.concurrent.LoggedTask;
 import io.paceline.common.net.SocketErrors;
 import io.paceline.common.validation.DisplayText;
-import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.io.IOException;

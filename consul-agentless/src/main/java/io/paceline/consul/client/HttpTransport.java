@@ -13,8 +13,8 @@ import io.paceline.common.concurrent.LoggedTask;
 import io.paceline.common.concurrent.OwnedThreads;
 import io.paceline.consul.client.BoundedInput.BodyTooLargeException;
 import io.paceline.consul.client.WireRequest.Pool;
-import io.paceline.consul.config.ConsulAddress;
-import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.io.ByteArrayOutputStream;
@@ -50,7 +50,7 @@ public final class HttpTransport implements AutoCloseable {
 
   private record Route(ConsulAddress server, Pool pool) {}
 
-  private final ConsulConfig config;
+  private final ClientConfig config;
   private final Duration idleMax;
   private final OwnedThreads thread =
       new OwnedThreads(work -> new FastThreadLocalThread(work, "paceline-consul-io"));
@@ -64,12 +64,12 @@ public final class HttpTransport implements AutoCloseable {
   private final Set<Exchange> exchanges = new LinkedHashSet<>();
 
   /** Creates the client. Its thread starts with the first request. */
-  public HttpTransport(ConsulConfig config) {
+  public HttpTransport(ClientConfig config) {
     this(config, IDLE_MAX);
   }
 
   @SuppressWarnings("deprecation") // Netty 4.2 prefers a class that 4.1 does not have (ADR 106)
-  HttpTransport(ConsulConfig config, Duration idleMax) {
+  HttpTransport(ClientConfig config, Duration idleMax) {
     this.config = config;
     this.idleMax = idleMax;
     this.group = new NioEventLoopGroup(1, thread);

@@ -19,7 +19,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.consul.client.WireRequest.Pool;
-import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.settings.ConsulToken;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.paceline.consul.client;
 
 import io.paceline.consul.client.Pending.Done;
-import io.paceline.consul.config.ConsulAddress;
-import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.json.ServiceNodeJson;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * loopback only. A server is therefore added only if it responds on the port of the first
  * configured server. Configured servers are never removed.
  *
- * <p>With TLS, discovery requires {@link ConsulConfig#tlsServerName}, because a discovered address
+ * <p>With TLS, discovery requires {@link ClientConfig#tlsServerName}, because a discovered address
  * cannot be verified otherwise. It runs on the thread of the servers' driver.
  */
 public final class ServerDiscovery implements AutoCloseable {

@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.paceline.catalog.Subscription;
 import io.paceline.common.concurrent.Unloading;
 import io.paceline.common.validation.RequiredLibraries;
-import io.paceline.consul.config.ConsulAddress;
-import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
@@ -36,7 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The client behind {@code ConsulServers}. The first request goes to a random server, and later
+ * The client behind {@code ConsulConnection}. The first request goes to a random server, and later
  * ones stay with it. A request fails over to another server that has not failed recently, if that
  * may help. Retrying after all have failed is up to the caller.
  *
@@ -52,7 +52,7 @@ public final class ServerGroup implements AutoCloseable {
   private static final Pattern UNKNOWN_FIELD = Pattern.compile("unknown field \"([^\"]{1,64})\"");
 
   private final ServerKind kind;
-  private final ConsulConfig config;
+  private final ClientConfig config;
   private final @Nullable HttpTransport transport; // a simulation has none, and forwards nothing
   private final ConsulDriver driver;
   private final BlockingWait blockingWait;
@@ -80,23 +80,23 @@ public final class ServerGroup implements AutoCloseable {
 
   /** Creates a client with a thread of its own. Closing it closes the transport. */
   public ServerGroup(
-      ConsulConfig config, HttpTransport transport, LongSupplier nanoTime, RandomGenerator random) {
+      ClientConfig config, HttpTransport transport, LongSupplier nanoTime, RandomGenerator random) {
     this(ServerKind.CONSUL, config, transport, new ThreadDriver(transport, nanoTime, random));
   }
 
   /** Creates a client for engines that run on this driver. Closing the client closes the driver. */
-  public ServerGroup(ConsulConfig config, ConsulDriver driver) {
+  public ServerGroup(ClientConfig config, ConsulDriver driver) {
     this(ServerKind.CONSUL, config, driver);
   }
 
-  /** Like {@link #ServerGroup(ConsulConfig, ConsulDriver)}, for servers of any kind. */
-  public ServerGroup(ServerKind kind, ConsulConfig config, ConsulDriver driver) {
+  /** Like {@link #ServerGroup(ClientConfig, ConsulDriver)}, for servers of any kind. */
+  public ServerGroup(ServerKind kind, ClientConfig config, ConsulDriver driver) {
     this(kind, config, null, driver);
   }
 
   private ServerGroup(
       ServerKind kind,
-      ConsulConfig config,
+      ClientConfig config,
       @Nullable HttpTransport transport,
       ConsulDriver driver) {
     this.kind = kind;
@@ -108,12 +108,12 @@ public final class ServerGroup implements AutoCloseable {
   }
 
   /** Creates the client without connecting. */
-  public static ServerGroup of(ConsulConfig config) {
+  public static ServerGroup of(ClientConfig config) {
     return of(ServerKind.CONSUL, config);
   }
 
-  /** Like {@link #of(ConsulConfig)}, for servers of any kind. */
-  public static ServerGroup of(ServerKind kind, ConsulConfig config) {
+  /** Like {@link #of(ClientConfig)}, for servers of any kind. */
+  public static ServerGroup of(ServerKind kind, ClientConfig config) {
     RequiredLibraries.of("the Consul client")
         .requireNetty()
         .require("io.netty", "netty-codec-http", "io.netty.handler.codec.http.HttpRequest")
@@ -140,7 +140,7 @@ public final class ServerGroup implements AutoCloseable {
     return kind;
   }
 
-  public ConsulConfig config() {
+  public ClientConfig config() {
     return config;
   }
 

@@ -3,7 +3,7 @@ package io.paceline.consul.client;
 import io.paceline.catalog.Subscription;
 import io.paceline.common.concurrent.LoggingScheduler;
 import io.paceline.common.concurrent.OwnedThreads;
-import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.status.ConsulException;
 import java.net.InetAddress;
 import java.time.Duration;

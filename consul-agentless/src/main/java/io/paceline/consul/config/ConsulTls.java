@@ -2,6 +2,7 @@ package io.paceline.consul.config;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.common.tls.PemTls;
+import io.paceline.consul.settings.ClientConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -9,7 +10,7 @@ import javax.net.ssl.SSLContext;
 
 /**
  * Loads the PEM files that {@code consul tls} writes into a context for {@link
- * ConsulConfig.Builder#tls}. Host names are always verified.
+ * ClientConfig.Builder#tls}. Host names are always verified.
  *
  * <p>If the files are replaced, new connections use them within a second. While the new files are
  * incomplete or invalid, the previous ones stay in use.

@@ -1,12 +1,12 @@
 package io.paceline.consul.proxy;
 
 import io.paceline.common.concurrent.OwnedThreads;
-import io.paceline.consul.ConsulServers;
 import io.paceline.consul.client.HttpTransport;
 import io.paceline.consul.client.ResponseReader;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.WireRequest;
-import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.embedded.ConsulConnection;
+import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.io.IOException;
@@ -60,7 +60,7 @@ public final class ConsulProxy implements AutoCloseable {
   }
 
   /** Creates a proxy to the given servers. Close it before the servers. */
-  public static ConsulProxy to(ConsulServers servers) {
+  public static ConsulProxy to(ConsulConnection servers) {
     return new ConsulProxy(servers.unwrap(ServerGroup.class));
   }
 

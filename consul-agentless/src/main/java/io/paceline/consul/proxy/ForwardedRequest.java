@@ -4,8 +4,8 @@ import com.google.auto.value.AutoValue;
 import io.paceline.catalog.Bytes;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.WireRequest;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulToken;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -75,7 +75,7 @@ public abstract class ForwardedRequest {
     return method().equals("GET") || path().startsWith("/v1/session/renew/");
   }
 
-  WireRequest toWire(ConsulConfig config) {
+  WireRequest toWire(ClientConfig config) {
     return new WireRequest(
         method(),
         path() + query(),
@@ -127,7 +127,7 @@ public abstract class ForwardedRequest {
     }
 
     /**
-     * Sets the ACL token. Without one the request is anonymous: {@link ConsulConfig#token()} is
+     * Sets the ACL token. Without one the request is anonymous: {@link ClientConfig#token()} is
      * never used.
      */
     public abstract Builder token(ConsulToken value);

@@ -8,7 +8,7 @@ import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.io.IOException;

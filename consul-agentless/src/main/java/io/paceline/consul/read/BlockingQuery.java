@@ -11,10 +11,10 @@ import io.paceline.common.ratelimit.TokenBucket;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.ServerKind;
-import io.paceline.consul.config.ConsulAddress;
-import io.paceline.consul.config.ConsulCatalogConfig;
-import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ReadConsistency;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulAddress;
+import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
@@ -84,7 +84,7 @@ final class BlockingQuery {
   private final List<String> path;
   private final ReadConsistency consistency;
   private final Duration maxStale;
-  private final ConsulConfig config;
+  private final ClientConfig config;
   private final Supplier<Duration> wait;
   private final Backoff backoff;
 
@@ -117,7 +117,7 @@ final class BlockingQuery {
       ServerKind kind,
       List<String> path,
       ConsulCatalogConfig reads,
-      ConsulConfig config,
+      ClientConfig config,
       Supplier<Duration> wait,
       Backoff backoff,
       long nowNanos) {

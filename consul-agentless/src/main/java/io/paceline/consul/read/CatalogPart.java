@@ -5,7 +5,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.Pending;
-import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.settings.ConsulAddress;
 import java.util.List;
 
 /** What one blocking query follows: one service, or all of them. */

@@ -15,8 +15,8 @@ import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.common.validation.Names;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.config.ConsulAddress;
-import io.paceline.consul.config.ConsulCatalogConfig;
+import io.paceline.consul.settings.ConsulAddress;
+import io.paceline.consul.settings.ConsulCatalogConfig;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -56,7 +56,7 @@ public final class ConsulSource implements CatalogSource {
     servers.driver().execute(() -> engine = new ReadEngine(servers, config, interest, published));
   }
 
-  /** Returns the source of a catalog that {@code ConsulServers.startCatalog} has returned. */
+  /** Returns the source of a catalog that {@code ConsulConnection.startCatalog} has returned. */
   public static ConsulSource of(ServiceCatalog catalog) {
     return (ConsulSource) CatalogFront.of(catalog).source();
   }

@@ -4,8 +4,8 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.snapshot.Cause;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.ServerKind;
-import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ReadConsistency;
+import io.paceline.consul.settings.ConsulAddress;
 import java.time.Duration;
 
 /**

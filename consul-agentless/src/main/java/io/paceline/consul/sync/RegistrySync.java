@@ -12,14 +12,14 @@ import io.paceline.catalog.snapshot.Origin;
 import io.paceline.common.concurrent.CoalescedTask;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.SharedThreads;
-import io.paceline.consul.AgentlessRegistration;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.cluster.Cluster;
-import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.read.ConsulSource;
 import io.paceline.consul.read.OwnInstances;
 import io.paceline.consul.register.OwnNode;
+import io.paceline.consul.settings.ConsulToken;
 import io.paceline.consul.status.ConsulException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -45,7 +45,7 @@ public final class RegistrySync implements AutoCloseable {
 
   private final ServerGroup servers;
   private final Cluster cluster;
-  private final AgentlessRegistration registration;
+  private final NodeRegistration registration;
   private final Optional<ConsulSource> catalog;
   private final OwnNode node;
   private final CoalescedTask update;
@@ -61,7 +61,7 @@ public final class RegistrySync implements AutoCloseable {
   private RegistrySync(
       ServerGroup servers,
       Cluster cluster,
-      AgentlessRegistration registration,
+      NodeRegistration registration,
       Optional<ServiceCatalog> catalog) {
     this.servers = servers;
     this.cluster = cluster;
@@ -85,7 +85,7 @@ public final class RegistrySync implements AutoCloseable {
   public static RegistrySync start(
       ServerGroup servers,
       Cluster cluster,
-      AgentlessRegistration registration,
+      NodeRegistration registration,
       Optional<ServiceCatalog> catalog) {
     RegistrySync sync = new RegistrySync(servers, cluster, registration, catalog);
     sync.catalog.ifPresent(shown -> shown.awaitOverlay(sync::caughtUp));
@@ -100,7 +100,7 @@ public final class RegistrySync implements AutoCloseable {
    */
   public static void requireValid(ServiceInstance instance) {
     if (belongsInConsul(instance)) {
-      AgentlessRegistration.requireValid(instance);
+      NodeRegistration.requireValid(instance);
     }
   }
 

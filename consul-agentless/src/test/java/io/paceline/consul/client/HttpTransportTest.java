@@ -8,9 +8,9 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.consul.client.ConsulRequest.Method;
 import io.paceline.consul.client.WireRequest.Pool;
-import io.paceline.consul.config.ConsulAddress;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulAddress;
+import io.paceline.consul.settings.ConsulToken;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import io.paceline.testing.Interop;
@@ -53,7 +53,7 @@ final class HttpTransportTest {
     server = new ScriptedServer(ScriptedServer.always(200, "\"10.0.0.1:8300\""));
     transport =
         new HttpTransport(
-            ConsulConfig.builder(server.address().toString())
+            ClientConfig.builder(server.address().toString())
                 .token(ConsulToken.of(SECRET))
                 .bodyBytesMax(64 * 1024)
                 .build());
@@ -98,7 +98,7 @@ final class HttpTransportTest {
   @Test
   void without_a_token_there_is_no_empty_header() throws ConsulException {
     try (HttpTransport anonymous =
-        new HttpTransport(ConsulConfig.of(server.address().toString()))) {
+        new HttpTransport(ClientConfig.of(server.address().toString()))) {
       fetch(anonymous, READ);
     }
     assertThat(server.received().get(0).headers()).doesNotContainKey("x-consul-token");
@@ -106,7 +106,7 @@ final class HttpTransportTest {
 
   @Test
   void connection_to_a_server_that_is_no_longer_used_is_closed() throws ConsulException {
-    ConsulConfig config = ConsulConfig.of(server.address().toString());
+    ClientConfig config = ClientConfig.of(server.address().toString());
     try (HttpTransport brief = new HttpTransport(config, Duration.ofMillis(30))) {
       fetch(brief, READ);
 
@@ -124,7 +124,7 @@ final class HttpTransportTest {
     server.script(ScriptedServer.always(200, "x".repeat(100_000)));
     ConsulException tooLarge = failure(READ);
     assertThat(tooLarge.toString()).doesNotContain(SECRET);
-    assertThat(ConsulConfig.builder("h").token(ConsulToken.of(SECRET)).build().toString())
+    assertThat(ClientConfig.builder("h").token(ConsulToken.of(SECRET)).build().toString())
         .doesNotContain(SECRET);
     assertThatThrownBy(() -> ConsulToken.of(SECRET + "\r\nX-Evil: 1"))
         .isInstanceOf(IllegalArgumentException.class)
@@ -365,8 +365,8 @@ final class HttpTransportTest {
       throws ConsulException {
     server.script(
         (request, out) -> request.path().contains("held") || ScriptedServer.write(out, 200, ""));
-    ConsulConfig patient =
-        ConsulConfig.builder(server.address().toString()).connectTimeout(LONG).build();
+    ClientConfig patient =
+        ClientConfig.builder(server.address().toString()).connectTimeout(LONG).build();
     try (HttpTransport client = new HttpTransport(patient)) {
       List<CompletableFuture<ConsulResponse>> held =
           Stream.generate(() -> client.fetch(server.address(), ConsulRequest.get(LONG, "held")))

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.paceline.common.concurrent.Futures;
-import io.paceline.consul.config.ConsulAddress;
-import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.VirtualDriver;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
@@ -36,7 +36,7 @@ final class ServerGroupTest {
   private final ServerGroup servers = servers(1);
 
   private ServerGroup servers(long seed) {
-    VirtualDriver driver = new VirtualDriver(consul, ConsulConfig.of("a", "b", "c"), seed);
+    VirtualDriver driver = new VirtualDriver(consul, ClientConfig.of("a", "b", "c"), seed);
     driver.script =
         (server, request) -> {
           asked.add(server.host());

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.paceline.consul.proxy.ForwardedRequest;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulCatalogConfig;
+import io.paceline.consul.settings.RegistrationConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -17,11 +20,11 @@ final class ConfigBuildersTest {
     rejects("prefix", registration.toBuilder().prefix("A")::build);
     rejects("sessionTtl (0 s)", registration.toBuilder().sessionTtl(Duration.ZERO)::build);
     rejects("expectedProcesses (0)", registration.toBuilder().expectedProcesses(0)::build);
-    rejects("server", ConsulConfig::of);
-    rejects("bodyBytesMax (1)", ConsulConfig.builder("a").bodyBytesMax(1)::build);
+    rejects("server", ClientConfig::of);
+    rejects("bodyBytesMax (1)", ClientConfig.builder("a").bodyBytesMax(1)::build);
     rejects(
         "blockingQueryWait (1 h)",
-        ConsulConfig.builder("a").blockingQueryWait(Duration.ofHours(1))::build);
+        ClientConfig.builder("a").blockingQueryWait(Duration.ofHours(1))::build);
     rejects("idle (0 s)", ConsulCatalogConfig.builder().idle(Duration.ZERO)::build);
     rejects("keyFile", ConsulTls.builder().certificateFile(Path.of("client.pem"))::build);
     rejects("/v1/", () -> ForwardedRequest.builder("GET", "/ui"));
@@ -29,8 +32,8 @@ final class ConfigBuildersTest {
 
   @Test
   void each_timeout_is_set_independently() {
-    ConsulConfig config =
-        ConsulConfig.builder("a")
+    ClientConfig config =
+        ClientConfig.builder("a")
             .connectTimeout(Duration.ofSeconds(3))
             .requestTimeout(Duration.ofSeconds(4))
             .blockingQueryWait(Duration.ofSeconds(5))

@@ -6,9 +6,9 @@ import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.config.ConsulAddress;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulAddress;
+import io.paceline.consul.settings.ConsulToken;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
@@ -65,7 +65,7 @@ public final class VirtualDriver implements ConsulDriver {
   public final Set<String> silentServers = new LinkedHashSet<>();
 
   private final ConsulModel consul;
-  private final ConsulConfig config;
+  private final ClientConfig config;
   private final RandomGenerator random;
   private final ServerGroup servers;
   private final Set<Call> calls = new LinkedHashSet<>();
@@ -81,7 +81,7 @@ public final class VirtualDriver implements ConsulDriver {
     this(consul, configFor(consul).build(), seed);
   }
 
-  public VirtualDriver(ConsulModel consul, ConsulConfig config, long seed) {
+  public VirtualDriver(ConsulModel consul, ClientConfig config, long seed) {
     this.consul = consul;
     this.config = config;
     this.random = new SplittableRandom(seed);
@@ -89,8 +89,8 @@ public final class VirtualDriver implements ConsulDriver {
   }
 
   /** Returns a configuration with the addresses of all servers. */
-  public static ConsulConfig.Builder configFor(ConsulModel consul) {
-    return ConsulConfig.of(
+  public static ClientConfig.Builder configFor(ConsulModel consul) {
+    return ClientConfig.of(
         consul.servers().stream().map(ModelServer::address).toArray(String[]::new))
         .toBuilder();
   }

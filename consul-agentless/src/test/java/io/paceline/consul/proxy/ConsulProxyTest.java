@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.consul.client.HttpTransport;
 import io.paceline.consul.client.ScriptedServer;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulToken;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.testing.Promise;
 import java.io.IOException;
@@ -34,8 +34,8 @@ final class ConsulProxyTest {
   void start() throws IOException {
     first = new ScriptedServer(ScriptedServer.always(200, ""));
     second = new ScriptedServer(ScriptedServer.always(200, ""));
-    ConsulConfig config =
-        ConsulConfig.builder(first.address().toString(), second.address().toString())
+    ClientConfig config =
+        ClientConfig.builder(first.address().toString(), second.address().toString())
             .token(ConsulToken.of("own"))
             .build();
     RandomGenerator keepsOrder = () -> -1L;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.front.CatalogFront;
-import io.paceline.consul.config.ConsulCatalogConfig;
-import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.VirtualDriver;
+import io.paceline.consul.settings.ConsulCatalogConfig;
+import io.paceline.consul.settings.ConsulToken;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.config.ConsulCatalogConfig;
-import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.testing.ConsulOverHttp;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Promise;
@@ -34,7 +34,7 @@ final class TokenlessAclInteropTest {
   @Promise("C2")
   void a_hidden_name_is_not_left_to_gossip(String defaultPolicy) throws Exception {
     try (ConsulProcess consul = ConsulProcess.startDev(ACLS.formatted(defaultPolicy));
-        ServerGroup servers = ServerGroup.of(ConsulConfig.of(consul.http()))) {
+        ServerGroup servers = ServerGroup.of(ClientConfig.of(consul.http()))) {
       consul.put(
           "/v1/catalog/register",
           "{\"Node\":\"ext\",\"Address\":\"10.9.9.9\",\"Service\":{\"Service\":\"db\"}}");

@@ -1,8 +1,8 @@
 package io.paceline.consul.reap;
 
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.reap.PeerNodes.PeerRecord;
+import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.consul.status.ConsulException;
 
 /** A reaper's writes to a peer's node as it was read once, for tests with a real server. */

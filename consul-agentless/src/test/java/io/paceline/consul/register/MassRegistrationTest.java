@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.client.ConsulRequest.Method;
-import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.model.VirtualDriver.Link;
+import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.testing.Extended;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,13 +5,10 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.source.CatalogSource;
-import io.paceline.consul.AgentlessRegistration;
-import io.paceline.consul.ConsulServers;
 import io.paceline.consul.VirtualServers;
 import io.paceline.consul.cluster.ClusterMember;
-import io.paceline.consul.config.ConsulCatalogConfig;
-import io.paceline.consul.config.ConsulToken;
-import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.embedded.ConsulConnection;
+import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.gossip.VirtualCluster;
 import io.paceline.consul.merge.MergedSource;
 import io.paceline.consul.merge.SharedServices;
@@ -19,6 +16,9 @@ import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.read.ServiceNameStore;
 import io.paceline.consul.reap.DeadPeerReaper;
 import io.paceline.consul.register.RegistrationEngine;
+import io.paceline.consul.settings.ConsulCatalogConfig;
+import io.paceline.consul.settings.ConsulToken;
+import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.consul.sync.RegistrySync;
 import io.paceline.gossip.engine.Command;
 import io.paceline.simulator.VirtualNode;
@@ -37,8 +37,8 @@ final class MemberProcess {
   final VirtualDriver driver;
 
   private final Optional<VirtualNode> node;
-  private final ConsulServers servers;
-  private final AgentlessRegistration registration;
+  private final ConsulConnection servers;
+  private final NodeRegistration registration;
   private final CatalogSource source;
   private Optional<RegistrySync> sync = Optional.empty();
 
@@ -62,7 +62,7 @@ final class MemberProcess {
 
     if (node.isEmpty()) {
       registration =
-          AgentlessRegistration.start(
+          NodeRegistration.start(
               servers, RegistrationConfig.of(name, "10.0.0." + name.substring(1)));
       source = CatalogFront.of(consul).source();
     } else {
@@ -77,7 +77,7 @@ final class MemberProcess {
       world.gossip.orElseThrow().watch(cluster);
       source = MergedSource.start(cluster, consul, SharedServices.NONE, "", ServiceNameStore.NONE);
       registration =
-          AgentlessRegistration.start(
+          NodeRegistration.start(
               servers, RegistrationConfig.of(name, "10.0.0." + name.substring(1)));
       sync =
           Optional.of(

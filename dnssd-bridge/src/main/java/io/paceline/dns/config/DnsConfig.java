@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.xbill.DNS.Name;
 
 /**
- * The configuration of a {@code DnsServer}. Zone names have at most 128 bytes, and are returned
+ * The configuration of a {@code UnicastServer}. Zone names have at most 128 bytes, and are returned
  * with a trailing dot. Immutable.
  */
 @AutoValue

@@ -7,13 +7,13 @@ import io.netty.util.NetUtil;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.ConsulVectorCatalog;
-import io.paceline.dns.DnsServer;
 import io.paceline.dns.RawQuery;
 import io.paceline.dns.RemoteServer;
 import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.RecursorConfig;
 import io.paceline.dns.query.WireExchange;
+import io.paceline.dns.server.UnicastServer;
 import io.paceline.testing.fakes.FakeSource;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -44,7 +44,7 @@ class RecursorTest {
   private static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
-  private DnsServer resolver;
+  private UnicastServer resolver;
 
   @BeforeEach
   void startResolver() throws IOException {
@@ -54,7 +54,7 @@ class RecursorTest {
           ServiceInstance.builder("many").port(0).id("i" + i).node("n1").address("192.0.2." + i));
     }
     resolver =
-        DnsServer.start(
+        UnicastServer.start(
             DnsConfig.builder().bind(ANY_PORT).domain("example").build(), external.front());
   }
 
@@ -63,28 +63,28 @@ class RecursorTest {
     resolver.close();
   }
 
-  private static DnsServer start(InetSocketAddress... recursors) throws IOException {
+  private static UnicastServer start(InetSocketAddress... recursors) throws IOException {
     var settings =
         RecursorConfig.builder()
             .servers(Stream.of(recursors).map(NetUtil::toSocketAddressString).toList())
             .timeout(Duration.ofSeconds(10))
             .build();
     DnsConfig config = DnsConfig.builder().bind(ANY_PORT).recursors(settings).build();
-    return DnsServer.start(config, ConsulVectorCatalog.load().front());
+    return UnicastServer.start(config, ConsulVectorCatalog.load().front());
   }
 
-  private static Message udp(DnsServer server, byte[] query) throws IOException {
+  private static Message udp(UnicastServer server, byte[] query) throws IOException {
     return new RemoteServer(server.address()).udp(query);
   }
 
-  private static Message tcp(DnsServer server, byte[] query) throws IOException {
+  private static Message tcp(UnicastServer server, byte[] query) throws IOException {
     return new RemoteServer(server.address()).tcp(query);
   }
 
   @Test
   void external_name_gets_the_recursors_response_and_our_own_names_are_not_forwarded()
       throws IOException {
-    try (DnsServer server = start(resolver.address())) {
+    try (UnicastServer server = start(resolver.address())) {
       Message response = udp(server, WireExchange.query("N1.node.ExAmple", Type.A));
       assertThat(response.getHeader().getID()).isEqualTo(4711);
       assertThat(response.getRcode()).isEqualTo(Rcode.NOERROR);
@@ -106,7 +106,7 @@ class RecursorTest {
 
   @Test
   void name_that_the_recursor_does_not_know_does_not_exist() throws IOException {
-    try (DnsServer server = start(resolver.address())) {
+    try (UnicastServer server = start(resolver.address())) {
       Message response = udp(server, WireExchange.query("x.node.example", Type.A, 1_232));
       assertThat(response.getRcode()).isEqualTo(Rcode.NXDOMAIN);
       assertThat(response.getSection(Section.AUTHORITY)).hasSize(1);
@@ -116,7 +116,7 @@ class RecursorTest {
 
   @Test
   void response_is_truncated_to_the_clients_size_and_complete_over_tcp() throws IOException {
-    try (DnsServer server = start(resolver.address())) {
+    try (UnicastServer server = start(resolver.address())) {
       byte[] query = WireExchange.query("many.service.example", Type.A);
       Message cut = udp(server, query);
       assertThat(cut.getHeader().getFlag(Flags.TC)).isTrue();
@@ -130,8 +130,9 @@ class RecursorTest {
   @Test
   void next_recursor_is_queried_when_one_refuses_or_its_port_is_closed() throws IOException {
     try (Socket held = new Socket(); // bound to reserve the port, but not listening
-        DnsServer refuses = DnsServer.start(DnsConfig.builder().bind(ANY_PORT).build(), empty());
-        DnsServer server = start(closed(held), refuses.address(), resolver.address())) {
+        UnicastServer refuses =
+            UnicastServer.start(DnsConfig.builder().bind(ANY_PORT).build(), empty());
+        UnicastServer server = start(closed(held), refuses.address(), resolver.address())) {
       byte[] query = WireExchange.query("n1.node.example", Type.A);
       assertThat(udp(server, query).getSection(Section.ANSWER)).hasSize(1);
       assertThat(tcp(server, query).getSection(Section.ANSWER)).hasSize(1);
@@ -150,8 +151,9 @@ class RecursorTest {
 
   @Test
   void servfail_reports_that_no_recursor_was_reachable() throws IOException {
-    try (DnsServer refuses = DnsServer.start(DnsConfig.builder().bind(ANY_PORT).build(), empty());
-        DnsServer server = start(refuses.address())) {
+    try (UnicastServer refuses =
+            UnicastServer.start(DnsConfig.builder().bind(ANY_PORT).build(), empty());
+        UnicastServer server = start(refuses.address())) {
       Message response = udp(server, WireExchange.query("n1.node.example", Type.A, 1_232));
       assertThat(response.getRcode()).isEqualTo(Rcode.SERVFAIL);
       assertThat(response.getHeader().getFlag(Flags.RA)).isTrue();
@@ -172,7 +174,7 @@ class RecursorTest {
               .timeout(Duration.ofMillis(50))
               .build();
       DnsConfig config = DnsConfig.builder().bind(ANY_PORT).recursors(settings).build();
-      try (DnsServer server = DnsServer.start(config, empty())) {
+      try (UnicastServer server = UnicastServer.start(config, empty())) {
         byte[] query = WireExchange.query("n1.node.example", Type.A);
         assertThat(udp(server, query).getRcode()).isEqualTo(Rcode.SERVFAIL);
         assertThat(tcp(server, query).getRcode()).isEqualTo(Rcode.SERVFAIL);
@@ -196,7 +198,7 @@ class RecursorTest {
       ClientLimits impatient = ClientLimits.builder().idleTimeout(Duration.ofSeconds(3)).build();
       DnsConfig config =
           DnsConfig.builder().bind(ANY_PORT).recursors(settings).clientLimits(impatient).build();
-      try (DnsServer server = DnsServer.start(config, empty())) {
+      try (UnicastServer server = UnicastServer.start(config, empty())) {
         Message response = tcp(server, WireExchange.query("n1.node.example", Type.A));
         assertThat(response.getRcode()).isEqualTo(Rcode.SERVFAIL);
       }
@@ -205,7 +207,7 @@ class RecursorTest {
 
   @Test
   void query_without_rd_is_refused() throws IOException {
-    try (DnsServer server = start(resolver.address())) {
+    try (UnicastServer server = start(resolver.address())) {
       Message response = udp(server, RawQuery.of("n1.node.example", Type.A).flags(0).build());
       assertThat(response.getRcode()).isEqualTo(Rcode.REFUSED);
       assertThat(resolver.statistics().udpQueries()).isZero();
@@ -214,7 +216,7 @@ class RecursorTest {
 
   @Test
   void half_closed_connection_gets_its_forwarded_responses_and_then_eof() throws IOException {
-    try (DnsServer server = start(resolver.address());
+    try (UnicastServer server = start(resolver.address());
         Socket socket = new Socket()) {
       socket.setSoTimeout(20_000);
       socket.connect(server.address());

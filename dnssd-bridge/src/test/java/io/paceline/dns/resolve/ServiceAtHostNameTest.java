@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.util.NetUtil;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Weights;
-import io.paceline.dns.DnsServer;
 import io.paceline.dns.RawQuery;
 import io.paceline.dns.RemoteServer;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.RecursorConfig;
 import io.paceline.dns.config.TtlConfig;
 import io.paceline.dns.query.WireExchange;
+import io.paceline.dns.server.UnicastServer;
 import io.paceline.testing.fakes.FakeSource;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -43,25 +43,25 @@ class ServiceAtHostNameTest {
 
   private final FakeSource external = new FakeSource();
   private final FakeSource catalog = new FakeSource().node("n1", "10.0.0.1", Map.of());
-  private DnsServer resolver;
-  private DnsServer server;
+  private UnicastServer resolver;
+  private UnicastServer server;
 
   @BeforeEach
   void start() throws IOException {
     external.node("db", "192.0.2.1", Map.of()).node("alias", "db.node.example", Map.of());
     resolver =
-        DnsServer.start(
+        UnicastServer.start(
             DnsConfig.builder().bind(ANY_PORT).domain("example").build(), external.front());
     server = start(resolver.address(), Duration.ofSeconds(10));
   }
 
-  private DnsServer start(InetSocketAddress recursor, Duration timeout) throws IOException {
+  private UnicastServer start(InetSocketAddress recursor, Duration timeout) throws IOException {
     var recursors =
         RecursorConfig.builder()
             .servers(List.of(NetUtil.toSocketAddressString(recursor)))
             .timeout(timeout)
             .build();
-    return DnsServer.start(
+    return UnicastServer.start(
         DnsConfig.builder().bind(ANY_PORT).recursors(recursors).build(), catalog.front());
   }
 
@@ -219,7 +219,7 @@ class ServiceAtHostNameTest {
     register("direct", "db.node.example");
     resolver.close();
     resolver =
-        DnsServer.start(
+        UnicastServer.start(
             DnsConfig.builder()
                 .bind(resolver.address())
                 .domain("example")

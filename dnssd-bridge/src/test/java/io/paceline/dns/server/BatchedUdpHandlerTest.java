@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.sun.management.ThreadMXBean;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.dns.DnsServer;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.testing.Interop;
@@ -60,7 +59,7 @@ class BatchedUdpHandlerTest {
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     var config = DnsConfig.builder().bind(address).eventLoops(1).build();
     long fewest = Long.MAX_VALUE;
-    try (DnsServer server = DnsServer.start(config, catalog.front());
+    try (UnicastServer server = UnicastServer.start(config, catalog.front());
         DatagramSocket client = new DatagramSocket()) {
       client.setSoTimeout(TIMEOUT_MILLIS);
       client.connect(server.address());

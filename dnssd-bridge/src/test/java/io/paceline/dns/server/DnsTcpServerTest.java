@@ -12,7 +12,6 @@ import static io.paceline.dns.LoopbackDns.udp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.dns.DnsServer;
 import io.paceline.dns.RawQuery;
 import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.query.WireExchange;
@@ -36,7 +35,7 @@ import org.xbill.DNS.Type;
 class DnsTcpServerTest {
   @EachTransport
   void tcp_takes_queries_in_pieces_of_one_byte(NettyTransport transport) throws IOException {
-    try (DnsServer server = start(transport, ClientLimits.builder().build());
+    try (UnicastServer server = start(transport, ClientLimits.builder().build());
         Socket socket = connect(server)) {
       socket.setTcpNoDelay(true);
       byte[] query = WireExchange.query("web.service.consul", Type.A);
@@ -60,7 +59,7 @@ class DnsTcpServerTest {
     byte high = (byte) (query.length >> 8);
     byte[] shifted =
         ByteBuffer.allocate(query.length + 2).put((byte) query.length).put(query).put(high).array();
-    try (DnsServer server = start(transport, ClientLimits.builder().build());
+    try (UnicastServer server = start(transport, ClientLimits.builder().build());
         Socket socket = connect(server)) {
       long before = Listeners.BUFFERS.metric().usedDirectMemory();
       socket.getOutputStream().write(high);
@@ -75,7 +74,7 @@ class DnsTcpServerTest {
   @EachTransport
   void tcp_client_that_announces_more_than_a_query_is_closed(NettyTransport transport)
       throws IOException {
-    try (DnsServer server = start(transport, ClientLimits.builder().build());
+    try (UnicastServer server = start(transport, ClientLimits.builder().build());
         Socket socket = connect(server)) {
       byte[] query = WireExchange.query("web.service.consul", Type.A);
       socket.getOutputStream().write(framed(query));
@@ -88,7 +87,7 @@ class DnsTcpServerTest {
   @EachTransport
   void half_closed_client_gets_all_its_responses_and_then_eof(NettyTransport transport)
       throws IOException {
-    try (DnsServer server = start(transport, ClientLimits.builder().build());
+    try (UnicastServer server = start(transport, ClientLimits.builder().build());
         Socket socket = connect(server)) {
       byte[] query = WireExchange.query("many.service.consul", Type.SRV);
       byte[][] pipelined = new byte[500][];
@@ -105,7 +104,7 @@ class DnsTcpServerTest {
   @EachTransport
   void idle_connection_is_closed(NettyTransport transport) throws IOException {
     var quick = ClientLimits.builder().idleTimeout(Duration.ofMillis(100)).build();
-    try (DnsServer server = start(transport, quick);
+    try (UnicastServer server = start(transport, quick);
         Socket socket = connect(server)) {
       socket.getOutputStream().write(0); // half a length keeps nothing alive
       assertThat(socket.getInputStream().read()).isEqualTo(-1);
@@ -119,7 +118,7 @@ class DnsTcpServerTest {
       throws IOException {
     var narrow = ClientLimits.builder().connectionsMax(8).connectionsPerAddressMax(1).build();
     byte[] query = WireExchange.query("web.service.consul", Type.A);
-    try (DnsServer server = start(transport, narrow);
+    try (UnicastServer server = start(transport, narrow);
         Socket idle = connect(server)) {
       send(idle, query);
       receive(idle);
@@ -134,7 +133,7 @@ class DnsTcpServerTest {
   void server_moves_to_another_address_and_stays_if_it_cannot(NettyTransport transport)
       throws IOException {
     byte[] query = WireExchange.query("web.service.consul", Type.A);
-    try (DnsServer server = start(transport, ClientLimits.builder().build())) {
+    try (UnicastServer server = start(transport, ClientLimits.builder().build())) {
       var moved = new InetSocketAddress("127.0.0.2", server.address().getPort());
       server.rebind(moved.getAddress());
       assertThatThrownBy(() -> server.rebind(InetAddress.getByName("192.0.2.1")))
@@ -147,7 +146,7 @@ class DnsTcpServerTest {
     }
   }
 
-  private static boolean isServed(DnsServer server, byte[] query) {
+  private static boolean isServed(UnicastServer server, byte[] query) {
     try (Socket socket = connect(server)) {
       send(socket, query);
       receive(socket);
@@ -163,7 +162,7 @@ class DnsTcpServerTest {
       NettyTransport transport) throws IOException {
     int queries = 20_000;
     byte[] query = WireExchange.query("many.service.consul", Type.SRV);
-    try (DnsServer server = start(transport, ClientLimits.builder().build());
+    try (UnicastServer server = start(transport, ClientLimits.builder().build());
         Socket greedy = new Socket()) {
       greedy.setReceiveBufferSize(8 * 1024);
       greedy.setSoTimeout(TIMEOUT_MILLIS);
@@ -182,7 +181,7 @@ class DnsTcpServerTest {
   }
 
   /** The count of answered queries stands still, though the client has sent more. */
-  private static void assertStalls(DnsServer server) {
+  private static void assertStalls(UnicastServer server) {
     long[] last = {-1};
     org.awaitility.Awaitility.await()
         .pollInterval(Duration.ofMillis(200))
@@ -199,7 +198,7 @@ class DnsTcpServerTest {
   void three_hundred_idle_connections_delay_no_client(NettyTransport transport) throws IOException {
     List<Socket> idle = new java.util.ArrayList<>();
     byte[] query = WireExchange.query("web.service.consul", Type.A);
-    try (DnsServer server = start(transport, ClientLimits.builder().build())) {
+    try (UnicastServer server = start(transport, ClientLimits.builder().build())) {
       for (int i = 0; i < 300; i++) {
         idle.add(connect(server));
       }

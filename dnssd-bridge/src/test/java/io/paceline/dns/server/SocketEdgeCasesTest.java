@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.paceline.dns.ConsulVectorCatalog;
-import io.paceline.dns.DnsServer;
 import io.paceline.dns.LoopbackDns;
 import io.paceline.dns.RawQuery;
 import io.paceline.dns.config.DnsConfig;
@@ -40,7 +39,7 @@ class SocketEdgeCasesTest {
   private static final int ID = 0x1234;
   private static final int NEXT_ID = 0x4321;
 
-  private DnsServer server;
+  private UnicastServer server;
 
   /**
    * A received message and how it is answered.
@@ -122,7 +121,7 @@ class SocketEdgeCasesTest {
   @BeforeAll
   void start() throws IOException {
     DnsConfig config = LoopbackDns.config(address()).build();
-    server = DnsServer.start(config, ConsulVectorCatalog.load().front());
+    server = UnicastServer.start(config, ConsulVectorCatalog.load().front());
   }
 
   @AfterAll
@@ -135,7 +134,7 @@ class SocketEdgeCasesTest {
     return rows().stream().flatMap(row -> tests(row, server));
   }
 
-  private static Stream<DynamicTest> tests(Row row, DnsServer server) {
+  private static Stream<DynamicTest> tests(Row row, UnicastServer server) {
     String name = row.received + ", " + server.address().getHostString();
     return Stream.of(
         dynamicTest(name + ", UDP", () -> udp(row, server)),
@@ -154,11 +153,11 @@ class SocketEdgeCasesTest {
     return web().id(NEXT_ID).build();
   }
 
-  private static void udp(Row row, DnsServer server) throws IOException {
+  private static void udp(Row row, UnicastServer server) throws IOException {
     assertThat(check(row, exchangeUdp(server, row.query.build(), next()))).isEqualTo(row.overUdp);
   }
 
-  private static void tcp(Row row, DnsServer server) throws IOException {
+  private static void tcp(Row row, UnicastServer server) throws IOException {
     assertThat(check(row, exchangeTcp(server, row.query.build(), next()))).isEqualTo(row.overTcp);
   }
 
@@ -179,7 +178,7 @@ class SocketEdgeCasesTest {
   }
 
   /** Sends the messages in order and returns the first response. */
-  private static Message exchangeUdp(DnsServer server, byte[] first, byte[] second)
+  private static Message exchangeUdp(UnicastServer server, byte[] first, byte[] second)
       throws IOException {
     try (DatagramSocket socket = new DatagramSocket()) {
       socket.setSoTimeout(TIMEOUT_MILLIS);
@@ -192,7 +191,7 @@ class SocketEdgeCasesTest {
     }
   }
 
-  private static Message exchangeTcp(DnsServer server, byte[] first, byte[] second)
+  private static Message exchangeTcp(UnicastServer server, byte[] first, byte[] second)
       throws IOException {
     try (Socket socket = new Socket()) {
       socket.setSoTimeout(TIMEOUT_MILLIS);

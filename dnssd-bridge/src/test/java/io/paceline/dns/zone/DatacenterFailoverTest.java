@@ -9,9 +9,9 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.Cause;
-import io.paceline.dns.DnsServer;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.WireExchange;
+import io.paceline.dns.server.UnicastServer;
 import io.paceline.testing.Promise;
 import io.paceline.testing.fakes.FakeDatacenters;
 import java.io.IOException;
@@ -173,7 +173,7 @@ class DatacenterFailoverTest {
             .bind(new InetSocketAddress(WireExchange.CLIENT, 0))
             .eventLoops(1)
             .build();
-    try (DnsServer real = DnsServer.start(config, world.catalog)) {
+    try (UnicastServer real = UnicastServer.start(config, world.catalog)) {
       SimpleResolver client = new SimpleResolver(real.address());
       client.setTCP(tcp);
       Message query = WireExchange.message("web.service.consul", Type.A, DClass.IN);

@@ -10,8 +10,8 @@ import io.paceline.catalog.snapshot.Origin;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.LoggedTask;
 import io.paceline.common.concurrent.NativeImage;
-import io.paceline.consul.config.RegistrationConfig;
-import io.paceline.dns.DnsServer;
+import io.paceline.consul.settings.RegistrationConfig;
+import io.paceline.dns.server.UnicastServer;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
@@ -215,7 +215,7 @@ public final class Agent implements AutoCloseable {
 
   private void followAddresses(AgentOptions options) throws IOException {
     ListenerMonitor monitor = parts.add(new ListenerMonitor());
-    DnsServer dns = paceline.dns().orElseThrow();
+    UnicastServer dns = paceline.dns().orElseThrow();
     monitor.follow(
         "HTTP", options.get(AgentSettings.HTTP).orElseThrow(), http::address, http::rebind);
     monitor.follow("DNS", options.get(Settings.DNS).orElseThrow(), dns::address, dns::rebind);

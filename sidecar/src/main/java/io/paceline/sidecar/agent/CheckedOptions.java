@@ -1,6 +1,6 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.settings.ConsulToken;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.server.HttpSecurity;
 import io.paceline.kubernetes.PodsConfig;

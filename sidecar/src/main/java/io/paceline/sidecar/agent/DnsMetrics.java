@@ -2,7 +2,7 @@ package io.paceline.sidecar.agent;
 
 import static io.paceline.gossip.metrics.MetricFamily.counter;
 
-import io.paceline.dns.DnsStatistics;
+import io.paceline.dns.server.DnsStatistics;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.metrics.MetricFamily;
 import java.util.List;

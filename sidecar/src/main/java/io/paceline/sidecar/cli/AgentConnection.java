@@ -1,7 +1,7 @@
 package io.paceline.sidecar.cli;
 
 import io.paceline.common.validation.DisplayText;
-import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.secrets.KeyFileException;
 import io.paceline.secrets.SecretFile;

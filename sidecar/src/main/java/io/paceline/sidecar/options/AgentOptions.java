@@ -3,7 +3,7 @@ package io.paceline.sidecar.options;
 import io.paceline.Paceline;
 import io.paceline.common.tls.PemTls;
 import io.paceline.common.validation.DisplayText;
-import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.settings.ConsulToken;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.gossip.host.LocalAddress;
 import io.paceline.http.access.Rights;

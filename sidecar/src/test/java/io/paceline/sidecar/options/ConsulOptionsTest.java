@@ -2,11 +2,11 @@ package io.paceline.sidecar.options;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.consul.config.ConsulAddress;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.config.ServiceSource;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulAddress;
+import io.paceline.consul.settings.ConsulToken;
 import io.paceline.settings.AgentlessConfig;
 import io.paceline.sidecar.cli.Agents;
 import java.io.IOException;
@@ -83,7 +83,7 @@ class ConsulOptionsTest {
 
   @Test
   void name_in_the_certificates_means_tls() throws IOException {
-    ConsulConfig servers = settings("--consul c --consul-tls-server-name server.dc1.x").servers();
+    ClientConfig servers = settings("--consul c --consul-tls-server-name server.dc1.x").servers();
     assertThat(servers.servers()).containsExactly(ConsulAddress.of(true, "c", 8501));
     assertThat(servers.tlsServerName()).contains("server.dc1.x");
   }

@@ -2,8 +2,8 @@ package io.paceline.consul.ecwid;
 
 import com.ecwid.consul.v1.ConsulClient;
 import com.ecwid.consul.v1.ConsulRawClient;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.RegistrationConfig;
 
 /**
  * Ecwid's {@link ConsulClient} without a Consul agent. Services and checks that are registered "at
@@ -24,13 +24,13 @@ public final class AgentlessConsul extends ConsulClient implements AutoCloseable
 
   /**
    * Creates a client with the default settings, in place of {@code new ConsulClient(agentHost)}.
-   * For an ACL token or a private CA, use {@link #client(ConsulConfig)}.
+   * For an ACL token or a private CA, use {@link #client(ClientConfig)}.
    *
    * @param servers the Consul servers, each as {@code [http[s]://]HOST[:PORT]}
    * @throws IllegalArgumentException if there is no server, or an address is invalid
    */
   public static AgentlessConsul client(String... servers) {
-    return client(ConsulConfig.of(servers));
+    return client(ClientConfig.of(servers));
   }
 
   /**
@@ -38,7 +38,7 @@ public final class AgentlessConsul extends ConsulClient implements AutoCloseable
    * a node for this process, {@code paceline-HOST-SERVICEID}, at the local address that reaches the
    * servers.
    */
-  public static AgentlessConsul client(ConsulConfig config) {
+  public static AgentlessConsul client(ClientConfig config) {
     return new AgentlessConsul(
         new InProcessAgent(config, serviceId -> DefaultNode.of(config, serviceId)));
   }
@@ -47,7 +47,7 @@ public final class AgentlessConsul extends ConsulClient implements AutoCloseable
    * Creates a client that registers its services on the given node. No other process may use that
    * node.
    */
-  public static AgentlessConsul client(ConsulConfig config, RegistrationConfig node) {
+  public static AgentlessConsul client(ClientConfig config, RegistrationConfig node) {
     return new AgentlessConsul(new InProcessAgent(config, serviceId -> node));
   }
 

@@ -5,11 +5,11 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.registry.local.RegistryOwner;
 import io.paceline.catalog.registry.local.StoredService;
-import io.paceline.consul.AgentlessRegistration;
-import io.paceline.consul.ConsulServers;
-import io.paceline.consul.config.ConsulCatalogConfig;
-import io.paceline.consul.config.ConsulToken;
-import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.embedded.ConsulConnection;
+import io.paceline.consul.embedded.NodeRegistration;
+import io.paceline.consul.settings.ConsulCatalogConfig;
+import io.paceline.consul.settings.ConsulToken;
+import io.paceline.consul.settings.RegistrationConfig;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -22,17 +22,17 @@ import org.jspecify.annotations.Nullable;
  * client that only reads needs no write access. Thread-safe.
  */
 final class CatalogNode implements RegistryOwner, AutoCloseable {
-  private final ConsulServers servers;
+  private final ConsulConnection servers;
   private final Function<String, RegistrationConfig> nodeForService;
   private final Thread onExit = new Thread(this::leave, "paceline-consul-exit");
 
   // Guarded by this.
   private @Nullable ServiceCatalog catalog;
   private @Nullable RegistrationConfig config;
-  private @Nullable AgentlessRegistration registration;
+  private @Nullable NodeRegistration registration;
   private Function<String, ConsulToken> tokenOf = id -> ConsulToken.NONE;
 
-  CatalogNode(ConsulServers servers, Function<String, RegistrationConfig> nodeForService) {
+  CatalogNode(ConsulConnection servers, Function<String, RegistrationConfig> nodeForService) {
     this.servers = servers;
     this.nodeForService = nodeForService;
   }
@@ -57,7 +57,7 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
 
   @Override
   public void validate(ServiceInstance instance) {
-    AgentlessRegistration.requireValid(instance);
+    NodeRegistration.requireValid(instance);
   }
 
   /** Reserves nothing, because Consul limits each instance, but not their sum. */
@@ -90,7 +90,7 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
       List<ServiceInstance> registered, List<String> deregistered) {
     if (registration == null && !registered.isEmpty()) {
       Runtime.getRuntime().addShutdownHook(onExit);
-      registration = AgentlessRegistration.start(servers, config());
+      registration = NodeRegistration.start(servers, config());
     }
     if (registration != null) {
       deregistered.forEach(registration::deregister);

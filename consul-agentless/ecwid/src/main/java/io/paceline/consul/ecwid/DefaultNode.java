@@ -1,7 +1,7 @@
 package io.paceline.consul.ecwid;
 
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.RegistrationConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 
@@ -13,7 +13,7 @@ final class DefaultNode {
    * Derives the node's name from a service ID. Such an ID is unique at a host's agent and survives
    * a restart, and a node's name needs both properties.
    */
-  static RegistrationConfig of(ConsulConfig config, String serviceId) {
+  static RegistrationConfig of(ClientConfig config, String serviceId) {
     try {
       String host = InetAddress.getLocalHost().getHostName();
       return RegistrationConfig.of(

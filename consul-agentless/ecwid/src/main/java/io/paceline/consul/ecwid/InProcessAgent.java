@@ -4,9 +4,9 @@ import com.ecwid.consul.json.GsonFactory;
 import com.ecwid.consul.v1.agent.model.Self;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.registry.local.LocalRegistry;
-import io.paceline.consul.ConsulServers;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.embedded.ConsulConnection;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.http.HttpApi;
 import io.paceline.http.access.Right;
 import io.paceline.http.checks.CheckTargets;
@@ -32,16 +32,16 @@ final class InProcessAgent implements AutoCloseable {
 
   private static final int SERF_ALIVE = 1;
 
-  private final ConsulConfig config;
-  private final ConsulServers servers;
+  private final ClientConfig config;
+  private final ConsulConnection servers;
   private final PassThrough proxy;
   private final CatalogNode node;
   private final LocalRegistry registry;
   private final Router local;
 
-  InProcessAgent(ConsulConfig config, Function<String, RegistrationConfig> nodeForService) {
+  InProcessAgent(ClientConfig config, Function<String, RegistrationConfig> nodeForService) {
     this.config = config;
-    servers = ConsulServers.of(config);
+    servers = ConsulConnection.of(config);
     proxy = new PassThrough(servers, config.token(), true, Optional.empty());
     node = new CatalogNode(servers, nodeForService);
     registry = LocalRegistry.of(LOCAL, node, new NettyProber(LOCAL, CheckTargets.ANYWHERE::admits));

@@ -15,9 +15,9 @@ import com.ecwid.consul.v1.health.HealthServicesRequest;
 import com.ecwid.consul.v1.kv.model.PutParams;
 import com.ecwid.consul.v1.session.model.NewSession;
 import com.google.gson.annotations.SerializedName;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.config.ConsulToken;
-import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulToken;
+import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.testing.ConsulOverHttp;
 import io.paceline.testing.ConsulProcess;
 import java.io.IOException;
@@ -64,8 +64,8 @@ final class AgentlessConsulInteropTest {
     client.close();
   }
 
-  private static ConsulConfig config(String address) {
-    return ConsulConfig.builder("127.0.0.1:1", address).token(ConsulToken.of("root")).build();
+  private static ClientConfig config(String address) {
+    return ClientConfig.builder("127.0.0.1:1", address).token(ConsulToken.of("root")).build();
   }
 
   private static NewService service(String name, String id) {
@@ -226,7 +226,7 @@ final class AgentlessConsulInteropTest {
 
   @Test
   void without_servers_reads_fail_and_registrations_are_kept() {
-    try (var alone = AgentlessConsul.client(ConsulConfig.of("127.0.0.1:1"))) {
+    try (var alone = AgentlessConsul.client(ClientConfig.of("127.0.0.1:1"))) {
       assertThatThrownBy(alone::getStatusLeader).isInstanceOf(TransportException.class);
       alone.agentServiceRegister(service("web", "web-1"));
       assertThat(alone.getAgentServices().getValue()).containsOnlyKeys("web-1");

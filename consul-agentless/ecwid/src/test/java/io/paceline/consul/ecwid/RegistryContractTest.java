@@ -12,9 +12,9 @@ import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.registry.ServiceToken;
 import io.paceline.catalog.registry.local.LocalRegistry;
-import io.paceline.consul.ConsulServers;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.embedded.ConsulConnection;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.consul.sync.RegistrySync;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.embedded.DefaultGossipNode;
@@ -59,7 +59,7 @@ final class RegistryContractTest {
       registry = node.registry();
       stop = node::abort;
     } else {
-      ConsulServers servers = ConsulServers.of(ConsulConfig.of("127.0.0.1:1"));
+      ConsulConnection servers = ConsulConnection.of(ClientConfig.of("127.0.0.1:1"));
       CatalogNode node = new CatalogNode(servers, id -> RegistrationConfig.of("a", "127.0.0.1"));
       LocalRegistry local =
           LocalRegistry.of("a", node, (probe, timeout) -> new CompletableFuture<>());

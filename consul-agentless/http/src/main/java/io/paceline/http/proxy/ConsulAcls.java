@@ -9,11 +9,11 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.common.concurrent.Futures;
-import io.paceline.consul.ConsulServers;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.proxy.AclAuthorizer;
 import io.paceline.consul.proxy.AclAuthorizer.Permission;
+import io.paceline.consul.settings.ConsulToken;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.http.access.Identity;
 import io.paceline.http.access.Right;
@@ -69,7 +69,10 @@ public final class ConsulAcls implements AutoCloseable {
    * @param node the agent's node in Consul; absent if it does not register its services there
    */
   public ConsulAcls(
-      ConsulServers servers, ConsulToken defaultToken, boolean showsConsul, Optional<String> node) {
+      ConsulConnection servers,
+      ConsulToken defaultToken,
+      boolean showsConsul,
+      Optional<String> node) {
     this.servers = servers.unwrap(ServerGroup.class);
     this.authorizer = new AclAuthorizer(this.servers);
     this.defaultToken = defaultToken;

@@ -2,12 +2,12 @@ package io.paceline.http.proxy;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.common.concurrent.Futures;
-import io.paceline.consul.ConsulServers;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.proxy.ConsulProxy;
 import io.paceline.consul.proxy.ForwardedRequest;
+import io.paceline.consul.settings.ConsulToken;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.http.access.Right;
 import io.paceline.http.blocking.BlockingQueries;
@@ -53,7 +53,7 @@ public final class PassThrough implements AutoCloseable {
    *     belongs to the server
    */
   public PassThrough(
-      ConsulServers servers,
+      ConsulConnection servers,
       ConsulToken defaultToken,
       boolean catalogWrites,
       Optional<SessionNode> sessionNode) {

@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.ServiceToken;
-import io.paceline.consul.ConsulServers;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.embedded.ConsulConnection;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulToken;
 import io.paceline.http.HttpApi;
 import io.paceline.http.TestAgent;
 import io.paceline.http.access.Right;
@@ -26,8 +26,9 @@ class ConsulAclsTest {
 
   private final TestAgent agent = new TestAgent("a");
   private final TestClient client = new TestClient("operate");
-  private final ConsulServers servers =
-      ConsulServers.of(ConsulConfig.builder("127.0.0.1:1").token(ConsulToken.of(SECRET)).build());
+  private final ConsulConnection servers =
+      ConsulConnection.of(
+          ClientConfig.builder("127.0.0.1:1").token(ConsulToken.of(SECRET)).build());
   private final ConsulAcls acls =
       new ConsulAcls(servers, ConsulToken.NONE, false, Optional.of("a"));
   private final HttpApi api =

@@ -6,8 +6,8 @@ import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.source.MemorySource;
-import io.paceline.dns.DnsServer;
 import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.server.UnicastServer;
 import io.paceline.simulator.scale.SampleFleet;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -46,8 +46,8 @@ final class LargeService {
     MemorySource source = new MemorySource();
     try (CatalogFront catalog = CatalogFront.open(source);
         DatagramSocket client = new DatagramSocket();
-        DnsServer dns =
-            DnsServer.start(DnsConfig.builder().bind("127.0.0.1", 0).build(), catalog)) {
+        UnicastServer dns =
+            UnicastServer.start(DnsConfig.builder().bind("127.0.0.1", 0).build(), catalog)) {
       ServiceChooser chooser = ServiceChooser.builder(catalog, "web").build();
       client.connect(dns.address());
       client.setSoTimeout(TIMEOUT_MILLIS);

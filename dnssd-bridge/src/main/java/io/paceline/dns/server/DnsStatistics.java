@@ -1,9 +1,9 @@
-package io.paceline.dns;
+package io.paceline.dns.server;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.dns.query.DnsCounters;
 
-/** The counters of a {@link DnsServer} since its start. Immutable. */
+/** The counters of a {@link UnicastServer} since its start. Immutable. */
 @AutoValue
 public abstract class DnsStatistics {
 

@@ -1,4 +1,4 @@
-package io.paceline.consul.config;
+package io.paceline.consul.settings;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.common.validation.DisplayText;
@@ -94,9 +94,7 @@ public abstract class RegistrationConfig {
 
     abstract Builder member(String value);
 
-    /**
-     * Sets the initial address of the node. {@code AgentlessRegistration.moveTo} changes it later.
-     */
+    /** Sets the initial address of the node. {@code NodeRegistration.moveTo} changes it later. */
     public abstract Builder address(String value);
 
     /**
@@ -128,8 +126,8 @@ public abstract class RegistrationConfig {
     public abstract Builder expectedProcesses(int value);
 
     /**
-     * Sets whether {@code AgentlessRegistration.onInterrupt} keeps the node in the catalog, for a
-     * quick restart. Default: false.
+     * Sets whether {@code NodeRegistration.onInterrupt} keeps the node in the catalog, for a quick
+     * restart. Default: false.
      */
     public abstract Builder skipLeaveOnInterrupt(boolean value);
 

@@ -1,4 +1,4 @@
-package io.paceline.consul.config;
+package io.paceline.consul.settings;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.common.validation.Arguments;
@@ -18,11 +18,11 @@ import javax.net.ssl.SSLContext;
  * secret.
  */
 @AutoValue
-public abstract class ConsulConfig {
-  ConsulConfig() {}
+public abstract class ClientConfig {
+  ClientConfig() {}
 
   /** Returns the default configuration for the given servers. See {@link #builder}. */
-  public static ConsulConfig of(String... servers) {
+  public static ClientConfig of(String... servers) {
     return builder(servers).build();
   }
 
@@ -32,7 +32,7 @@ public abstract class ConsulConfig {
    * @throws IllegalArgumentException if {@link ConsulAddress#parse} rejects an address
    */
   public static Builder builder(String... servers) {
-    return new AutoValue_ConsulConfig.Builder()
+    return new AutoValue_ClientConfig.Builder()
         .servers(Stream.of(servers).map(ConsulAddress::parse).distinct().toList())
         .token(ConsulToken.NONE)
         .connectTimeout(Duration.ofSeconds(2))
@@ -88,7 +88,7 @@ public abstract class ConsulConfig {
     throw failure;
   }
 
-  /** A builder for {@link ConsulConfig}. Not thread-safe. */
+  /** A builder for {@link ClientConfig}. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
     Builder() {}
@@ -136,15 +136,15 @@ public abstract class ConsulConfig {
      */
     public abstract Builder bodyBytesMax(int value);
 
-    abstract ConsulConfig autoBuild();
+    abstract ClientConfig autoBuild();
 
     /**
      * Builds the configuration.
      *
      * @throws IllegalArgumentException if a setting is invalid
      */
-    public ConsulConfig build() {
-      ConsulConfig config = autoBuild();
+    public ClientConfig build() {
+      ClientConfig config = autoBuild();
       if (config.servers().isEmpty()) {
         throw new IllegalArgumentException("at least one Consul server is needed");
       }

@@ -1,13 +1,13 @@
-package io.paceline.consul;
+package io.paceline.consul.embedded;
 
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.config.ConsulAddress;
-import io.paceline.consul.config.ConsulCatalogConfig;
-import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.read.ConsulSource;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulAddress;
+import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.consul.status.ConsulException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,19 +17,19 @@ import java.util.List;
  * a server at random and keeps using it. If a request fails in a way that another server might not,
  * the client fails over to a server that has not failed recently. Thread-safe.
  */
-public final class ConsulServers implements AutoCloseable {
+public final class ConsulConnection implements AutoCloseable {
   private final ServerGroup group;
   private final List<CatalogFront> catalogs = new ArrayList<>();
   private final SharedThreads.Lease sharedThreads = SharedThreads.lease();
   private boolean closed; // guarded by this
 
-  ConsulServers(ServerGroup group) {
+  public ConsulConnection(ServerGroup group) {
     this.group = group;
   }
 
   /** Creates the client without connecting. */
-  public static ConsulServers of(ConsulConfig config) {
-    return new ConsulServers(ServerGroup.of(config));
+  public static ConsulConnection of(ClientConfig config) {
+    return new ConsulConnection(ServerGroup.of(config));
   }
 
   /**
@@ -83,7 +83,7 @@ public final class ConsulServers implements AutoCloseable {
     return type.cast(group);
   }
 
-  ServerGroup group() {
+  public ServerGroup group() {
     return group;
   }
 

@@ -1,4 +1,4 @@
-package io.paceline.consul;
+package io.paceline.consul.embedded;
 
 import static java.util.Objects.requireNonNull;
 
@@ -8,12 +8,12 @@ import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.common.validation.DisplayText;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.config.ConsulToken;
-import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.json.AddressFamily;
 import io.paceline.consul.mapping.ServiceMeta;
 import io.paceline.consul.reap.DeadPeerReaper;
 import io.paceline.consul.register.RegistrationEngine;
+import io.paceline.consul.settings.ConsulToken;
+import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.consul.status.ConsulException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,8 +42,8 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. Only {@link #leave}, {@link #close} and {@link #onInterrupt} block. Futures
  * complete on shared threads, so code that is chained to them may block.
  */
-public final class AgentlessRegistration implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(AgentlessRegistration.class);
+public final class NodeRegistration implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(NodeRegistration.class);
 
   /** The time limit of {@link #leave}. It allows failover past two unresponsive servers. */
   private static final Duration LEAVE_MAX = Duration.ofSeconds(5);
@@ -69,7 +69,7 @@ public final class AgentlessRegistration implements AutoCloseable {
     State() {}
 
     static State of(boolean registered, Optional<String> problem, long incarnation) {
-      return new AutoValue_AgentlessRegistration_State(registered, problem, incarnation);
+      return new AutoValue_NodeRegistration_State(registered, problem, incarnation);
     }
 
     /** Returns whether all instances are in the catalog, as far as this process knows. */
@@ -86,7 +86,7 @@ public final class AgentlessRegistration implements AutoCloseable {
   private record Waiter(
       String id, Optional<ServiceInstance> instance, CompletableFuture<Boolean> done) {}
 
-  private AgentlessRegistration(ServerGroup servers, RegistrationConfig config) {
+  private NodeRegistration(ServerGroup servers, RegistrationConfig config) {
     this.servers = servers;
     this.config = config;
     this.address = config.address();
@@ -97,8 +97,8 @@ public final class AgentlessRegistration implements AutoCloseable {
   }
 
   /** Starts a registration that has no services yet. Close the registration before the servers. */
-  public static AgentlessRegistration start(ConsulServers servers, RegistrationConfig config) {
-    return new AgentlessRegistration(servers.group(), config);
+  public static NodeRegistration start(ConsulConnection servers, RegistrationConfig config) {
+    return new NodeRegistration(servers.group(), config);
   }
 
   /** Returns the name of the node that the services are registered on. */

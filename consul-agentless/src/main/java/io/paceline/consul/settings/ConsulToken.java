@@ -1,4 +1,4 @@
-package io.paceline.consul.config;
+package io.paceline.consul.settings;
 
 import static java.util.Objects.requireNonNull;
 

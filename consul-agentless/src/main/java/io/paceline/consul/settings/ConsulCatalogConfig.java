@@ -1,8 +1,9 @@
-package io.paceline.consul.config;
+package io.paceline.consul.settings;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.common.validation.Arguments;
 import io.paceline.common.validation.DisplayText;
+import io.paceline.consul.config.ReadConsistency;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,5 +1,4 @@
-package io.paceline.dns;
-
+package io.paceline.dns.server;
 
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.FastThreadLocalThread;
@@ -13,9 +12,6 @@ import io.paceline.dns.query.DnsCounters;
 import io.paceline.dns.query.QueryProcessor;
 import io.paceline.dns.query.ResponseCache;
 import io.paceline.dns.query.ResponseRateLimit;
-import io.paceline.dns.server.Listeners;
-import io.paceline.dns.server.NettyTransport;
-import io.paceline.dns.server.ServerLoop;
 import io.paceline.dns.wire.EdnsWriter;
 import io.paceline.dns.wire.ServerCookies;
 import io.paceline.dns.zone.DnsResponder;
@@ -43,8 +39,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. The server uses daemon threads.
  */
-public final class DnsServer implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(DnsServer.class);
+public final class UnicastServer implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(UnicastServer.class);
 
   private static final Duration CLOSE_MAX = Duration.ofSeconds(5);
 
@@ -56,7 +52,7 @@ public final class DnsServer implements AutoCloseable {
 
   private final Listeners listeners;
 
-  private DnsServer(DnsConfig config, ServiceCatalog catalog, NettyTransport transport)
+  private UnicastServer(DnsConfig config, ServiceCatalog catalog, NettyTransport transport)
       throws IOException {
     HeapBudget heap = CatalogFront.of(catalog).heap();
     cache = ResponseCache.of(heap);
@@ -86,7 +82,7 @@ public final class DnsServer implements AutoCloseable {
    * @throws java.net.BindException if the server cannot listen on a configured address
    * @throws IllegalStateException if a required library is missing from the class path
    */
-  public static DnsServer start(DnsConfig config, ServiceCatalog catalog) throws IOException {
+  public static UnicastServer start(DnsConfig config, ServiceCatalog catalog) throws IOException {
     return start(config, catalog, bestTransport());
   }
 
@@ -99,9 +95,10 @@ public final class DnsServer implements AutoCloseable {
     return NettyTransport.best();
   }
 
-  static DnsServer start(DnsConfig config, ServiceCatalog catalog, NettyTransport transport)
-      throws IOException {
-    DnsServer server = OwnedThreads.startAside(() -> new DnsServer(config, catalog, transport));
+  public static UnicastServer start(
+      DnsConfig config, ServiceCatalog catalog, NettyTransport transport) throws IOException {
+    UnicastServer server =
+        OwnedThreads.startAside(() -> new UnicastServer(config, catalog, transport));
     log.info(
         "Serving DNS on {} for {}",
         NetUtil.toSocketAddressString(server.address()),

@@ -1,4 +1,4 @@
-package io.paceline.consul.config;
+package io.paceline.consul.settings;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.HostAndPort;
