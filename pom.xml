@@ -777,7 +777,7 @@
                 io/paceline/*,
                 io/paceline/catalog/*,io/paceline/catalog/inmemory/*,io/paceline/catalog/registry/*,io/paceline/catalog/balancer/*,
                 io/paceline/gossip/*,io/paceline/gossip/cluster/*,
-                io/paceline/dns/*,io/paceline/dns/config/*,
+                io/paceline/dns/*,
                 io/paceline/consul/*,io/paceline/consul/config/*,io/paceline/consul/status/*,
                 io/paceline/consul/ecwid/*,io/paceline/grpc/**,io/paceline/httpclient/**,io/paceline/okhttp/**,
                 io/paceline/quarkus/**,io/paceline/spring/**,io/paceline/testkit/**
@@ -847,7 +847,6 @@
                   <include>io.paceline.gossip</include>
                   <include>io.paceline.gossip.cluster</include>
                   <include>io.paceline.dns</include>
-                  <include>io.paceline.dns.config</include>
                   <include>io.paceline.consul</include>
                   <include>io.paceline.consul.config</include>
                   <include>io.paceline.consul.status</include>

@@ -29,6 +29,7 @@ module io.paceline.common {
   exports io.paceline.common.files to
       io.paceline,
       io.paceline.catalog,
+      io.paceline.consul,
       io.paceline.gossip,
       io.paceline.kubernetes,
       io.paceline.sidecar;

@@ -19,7 +19,6 @@ import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.merge.MergedSource;
 import io.paceline.consul.read.ServiceNameStore;
 import io.paceline.consul.reap.DeadPeerReaper;
-import io.paceline.consul.register.RegistrationEngine;
 import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.consul.sync.RegistrySync;
 import io.paceline.gossip.GossipNode;
@@ -30,7 +29,6 @@ import io.paceline.settings.MemberConfig;
 import io.paceline.wiring.BackgroundNameStore;
 import io.paceline.wiring.Parts;
 import io.paceline.wiring.StoredNames;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -90,7 +88,7 @@ public final class ConsulIntegration {
     this.parts = parts;
 
     servers = parts.add(ConsulConnection.of(config.servers()));
-    parts.add(ServerDiscovery.start(servers.unwrap(ServerGroup.class)));
+    parts.add(ServerDiscovery.start(servers.group()));
     ownNode = describeNode();
     ((LocalRegistry) members.registry()).addAcknowledger(this::acknowledged);
     if (inLanPool) { // the servers register the members of their pool
@@ -170,10 +168,10 @@ public final class ConsulIntegration {
     nodeWanted
         .thenCompose(wanted -> own.registerNode())
         .thenRun(() -> nodeRegistered.complete(null));
-    ServerGroup group = servers.unwrap(ServerGroup.class);
+    ServerGroup group = servers.group();
     sync = Optional.of(parts.add(RegistrySync.start(group, members, own, catalog)));
     reaper().ifPresent(reaper -> reaper.follow(members, datacenter));
-    own.unwrap(RegistrationEngine.class).followLanPool(this::gossipsWithServer);
+    own.engine().followLanPool(this::gossipsWithServer);
   }
 
   private boolean gossipsWithServer() {
@@ -215,7 +213,7 @@ public final class ConsulIntegration {
       // Peers must not wait for slow servers. The gossip node's leave awaits this drain.
       CompletableFuture<Acknowledgements> unused = members.registry().drainAll();
     }
-    if (registration.isPresent() && registration.get().leave(Duration.ZERO)) {
+    if (registration.isPresent() && registration.get().leave()) {
       log.info("left Consul's catalog");
     }
   }
@@ -291,7 +289,7 @@ public final class ConsulIntegration {
    * Consul's LAN pool.
    */
   Optional<DeadPeerReaper> reaper() {
-    return registration.filter(own -> !inLanPool).map(own -> own.unwrap(DeadPeerReaper.class));
+    return registration.filter(own -> !inLanPool).map(own -> own.reaper());
   }
 
   /** Returns the current values of the metrics whose names begin with {@code paceline.consul}. */

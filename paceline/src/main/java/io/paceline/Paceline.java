@@ -28,9 +28,9 @@ import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.consul.settings.ConsulToken;
 import io.paceline.consul.sync.RegistrySync;
-import io.paceline.dns.MdnsBridge;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.MdnsConfig;
+import io.paceline.dns.mdns.MdnsDriver;
 import io.paceline.dns.server.UnicastServer;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Encryption;
@@ -116,7 +116,7 @@ public final class Paceline implements AutoCloseable {
   private final Duration leaveTimeout;
   private final Map<String, ServiceChooser> choosers = new ConcurrentHashMap<>();
 
-  private volatile Optional<MdnsBridge> mdns = Optional.empty();
+  private volatile Optional<MdnsDriver> mdns = Optional.empty();
   private boolean canActivate = true; // guarded by this
 
   private Paceline(MemberConfig settings, int dnsPorts, boolean leavesAtExit) throws IOException {
@@ -226,7 +226,7 @@ public final class Paceline implements AutoCloseable {
   }
 
   private UnicastServer startDns(DnsConfig config, int ports) throws IOException {
-    DnsConfig.Builder own = config.toBuilder().datacenter(datacenter).node(name());
+    DnsConfig.Builder own = config.toBuilder().dc(datacenter).node(name());
     node.ifPresent(member -> own.roundTrips(member::roundTrips));
     return servers.add(
         PortRange.listen(
@@ -254,7 +254,7 @@ public final class Paceline implements AutoCloseable {
       shutdownHook.ifPresent(Runtime.getRuntime()::addShutdownHook);
       mdns = mdnsConfig.map(this::startMdns);
       if (mdns.isEmpty()) {
-        MdnsBridge.deregisterImports(registry()); // those of an earlier run
+        MdnsDriver.deregisterImports(registry()); // those of an earlier run
       }
       consul.ifPresent(ConsulIntegration::register);
       agents.ifPresent(RemoteAgents::register);
@@ -265,9 +265,9 @@ public final class Paceline implements AutoCloseable {
     }
   }
 
-  private MdnsBridge startMdns(MdnsConfig config) {
+  private MdnsDriver startMdns(MdnsConfig config) {
     return servers.add(
-        MdnsBridge.start(
+        MdnsDriver.start(
             config,
             name(),
             gossipNode().catalog(),
@@ -378,13 +378,18 @@ public final class Paceline implements AutoCloseable {
     return wan.orElseThrow();
   }
 
+  /** Returns the address of the DNS server, if one is configured. */
+  public Optional<InetSocketAddress> dnsAddress() {
+    return dns.isPresent() ? Optional.of(dns.get().address()) : Optional.empty();
+  }
+
   /** Returns the DNS server, if one is configured. */
   public Optional<UnicastServer> dns() {
     return dns;
   }
 
   /** Returns multicast DNS, if it is configured and started. */
-  public Optional<MdnsBridge> mdns() {
+  public Optional<MdnsDriver> mdns() {
     return mdns;
   }
 
@@ -759,8 +764,8 @@ public final class Paceline implements AutoCloseable {
     }
 
     /** Sets the ACL token for Consul instead of {@link #consulTokenFile}. Default: none. */
-    public Builder consulToken(ConsulToken token) {
-      return set(Settings.CONSUL_TOKEN, token);
+    public Builder consulToken(String secret) {
+      return set(Settings.CONSUL_TOKEN, ConsulToken.of(secret));
     }
 
     /** Verifies Consul's servers with the CAs in this PEM file. Default: those of the JVM. */

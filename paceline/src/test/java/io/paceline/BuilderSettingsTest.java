@@ -34,9 +34,7 @@ class BuilderSettingsTest {
           Path.class,
           Path.of("x"),
           Duration.class,
-          Duration.ofSeconds(1),
-          ConsulToken.class,
-          ConsulToken.of("x"));
+          Duration.ofSeconds(1));
 
   private final SettingValues values = new SettingValues(Setting::method);
 

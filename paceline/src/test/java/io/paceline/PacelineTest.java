@@ -145,7 +145,7 @@ class PacelineTest {
   void failed_start_releases_the_ports_and_is_not_seen_by_peers() throws Exception {
     try (Paceline a = member(gossip("a")).start()) {
       GossipConfig.Builder b = gossip("b").bind("127.0.0.1", Ports.free()).join(address(a));
-      int taken = a.dns().orElseThrow().address().getPort();
+      int taken = a.dnsAddress().orElseThrow().getPort();
       assertThatThrownBy(member(b).consul(UNREACHABLE_CONSUL).dns(taken)::start)
           .isInstanceOf(BindException.class);
       assertThat(a.gossip().orElseThrow().member("b")).isEmpty();
@@ -261,7 +261,7 @@ class PacelineTest {
 
   /** The targets and ports in the member's DNS response. */
   private static List<String> srv(Paceline member, String service) throws IOException {
-    SimpleResolver resolver = new SimpleResolver(member.dns().orElseThrow().address());
+    SimpleResolver resolver = new SimpleResolver(member.dnsAddress().orElseThrow());
     resolver.setTimeout(PATIENCE);
     Name name = Name.fromString(service + ".service.consul.");
     Message response = resolver.send(Message.newQuery(Record.newRecord(name, Type.SRV, DClass.IN)));

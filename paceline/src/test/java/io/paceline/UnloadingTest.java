@@ -107,7 +107,7 @@ class UnloadingTest {
           Paceline b =
               member().join("localhost:" + a.gossip().orElseThrow().address().getPort()).start();
           Paceline c = Paceline.builder().consul("127.0.0.1:1").consulRegister(false).start()) {
-        int port = a.dns().orElseThrow().address().getPort();
+        int port = a.dnsAddress().orElseThrow().getPort();
         a.register(
             ServiceInstance.builder("web").port(port).build(),
             HealthCheck.tcp("127.0.0.1", port).interval(Duration.ofSeconds(1)).build());

@@ -57,7 +57,7 @@ final class AgentlessRegistrationTest {
     register("a");
     driver.run(() -> driver.process.setLink(Link.SILENT));
     CompletableFuture<Void> waiting = registration.register(web("b"));
-    assertThat(registration.leave(Duration.ZERO)).isFalse();
+    assertThat(registration.leave()).isFalse();
     assertThat(waiting).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("closed");
   }
 
@@ -65,7 +65,7 @@ final class AgentlessRegistrationTest {
   void leaving_fails_at_once_after_the_servers_are_closed() {
     register("a");
     servers.close();
-    assertThat(registration.leave(Duration.ZERO)).isFalse();
+    assertThat(registration.leave()).isFalse();
   }
 
   @Test

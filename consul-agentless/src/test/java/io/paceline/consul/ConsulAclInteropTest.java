@@ -119,7 +119,7 @@ final class ConsulAclInteropTest {
       eventually(() -> catalog.lookup("shop-a").entries().size() == 2);
       assertThat(registration.deregister("a2").get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
           .isTrue();
-      assertThat(registration.leave(Duration.ZERO)).isTrue();
+      assertThat(registration.leave()).isTrue();
     }
     assertThat(consul.get("/v1/catalog/node/paceline-a")).isEqualToIgnoringWhitespace("null");
   }
@@ -165,10 +165,7 @@ final class ConsulAclInteropTest {
         CatalogFront catalog =
             CatalogFront.of(
                 servers.startCatalog(
-                    ConsulCatalogConfig.builder()
-                        .services("shop-b")
-                        .maxStale(Duration.ofSeconds(1))
-                        .build()))) {
+                    ConsulCatalogConfig.builder().maxStale(Duration.ofSeconds(1)).build()))) {
       register(registration, "b1");
       eventually(() -> !catalog.lookup("shop-b").isEmpty());
 

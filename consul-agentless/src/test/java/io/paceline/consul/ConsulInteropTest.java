@@ -258,7 +258,7 @@ class ConsulInteropTest {
     try (NodeRegistration registration = NodeRegistration.start(servers, config())) {
       get(registration.register(service("a")));
       long before = consul.raftWrites();
-      assertThat(registration.leave(Duration.ZERO)).isTrue();
+      assertThat(registration.leave()).isTrue();
       assertThat(consul.raftWrites()).isEqualTo(before + 1);
     }
     assertThat(consul.get("catalog", "node", node()).isJsonNull()).isTrue();
@@ -266,13 +266,12 @@ class ConsulInteropTest {
   }
 
   @Test
-  void interrupt_leaves_all_as_it_is_where_leaving_is_skipped() throws Exception {
+  void abort_leaves_the_catalog_unchanged() throws Exception {
     replaceServer();
-    RegistrationConfig skipping = config().toBuilder().skipLeaveOnInterrupt(true).build();
-    try (NodeRegistration registration = NodeRegistration.start(servers, skipping)) {
+    try (NodeRegistration registration = NodeRegistration.start(servers, config())) {
       get(registration.register(service("a")));
       long before = consul.raftWrites();
-      registration.onInterrupt();
+      registration.abort();
       assertThat(consul.raftWrites()).isEqualTo(before);
     }
     assertThat(consul.get("catalog", "node", node()).isJsonObject()).isTrue();

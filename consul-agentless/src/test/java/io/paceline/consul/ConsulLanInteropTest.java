@@ -8,7 +8,6 @@ import com.google.gson.JsonObject;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.embedded.NodeRegistration;
-import io.paceline.consul.register.RegistrationEngine;
 import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.consul.status.ConsulException;
@@ -131,7 +130,7 @@ final class ConsulLanInteropTest {
     try (ConsulConnection servers =
             ConsulConnection.of(ClientConfig.of(consul.address().toString()));
         NodeRegistration registration = NodeRegistration.start(servers, early)) {
-      registration.unwrap(RegistrationEngine.class).followLanPool(() -> true);
+      registration.engine().followLanPool(() -> true);
       registration
           .register(ServiceInstance.builder("early").port(80).build())
           .get(30, TimeUnit.SECONDS);

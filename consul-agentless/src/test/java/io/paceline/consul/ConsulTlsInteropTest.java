@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ServerDiscovery;
-import io.paceline.consul.config.ConsulTls;
+import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.settings.ClientConfig;
@@ -75,25 +75,22 @@ final class ConsulTlsInteropTest {
     return '"' + directory.resolve(file).toString() + '"';
   }
 
-  private static ConsulTls withoutCertificate(String ca) {
-    return ConsulTls.builder().caFile(directory.resolve(ca)).build();
+  private static ConsulConfig.Builder withoutCertificate(String host, String ca) {
+    return ConsulConfig.builder(host + ":" + port).caFile(directory.resolve(ca));
   }
 
-  private static ConsulTls withCertificate() {
-    return ConsulTls.builder()
-        .caFile(directory.resolve("consul-agent-ca.pem"))
-        .certificateFile(directory.resolve("dc1-client-consul-0.pem"))
-        .keyFile(directory.resolve("dc1-client-consul-0-key.pem"))
-        .build();
+  private static ConsulConfig.Builder withCertificate(String host) {
+    return withoutCertificate(host, "consul-agent-ca.pem")
+        .certFile(directory.resolve("dc1-client-consul-0.pem"))
+        .keyFile(directory.resolve("dc1-client-consul-0-key.pem"));
   }
 
-  private static ConsulConnection servers(String host, ConsulTls tls) throws IOException {
-    return ConsulConnection.of(
-        ClientConfig.builder("https://" + host + ":" + port).tls(tls.context()).build());
+  private static ConsulConnection servers(ConsulConfig.Builder config) throws IOException {
+    return ConsulConnection.of(ClientConfig.load(config.build()));
   }
 
-  private static ConsulException failure(String host, ConsulTls tls) throws IOException {
-    try (ConsulConnection servers = servers(host, tls)) {
+  private static ConsulException failure(ConsulConfig.Builder config) throws IOException {
+    try (ConsulConnection servers = servers(config)) {
       return catchThrowableOfType(ConsulException.class, () -> servers.group().call(READ));
     }
   }
@@ -101,7 +98,7 @@ final class ConsulTlsInteropTest {
   @Test
   void client_certificate_opens_a_server_that_asks_for_one() throws Exception {
     for (String host : List.of("127.0.0.1", "localhost")) {
-      try (ConsulConnection servers = servers(host, withCertificate())) {
+      try (ConsulConnection servers = servers(withCertificate(host))) {
         assertThat(servers.group().call(READ).body()).contains("srv1");
       }
     }
@@ -109,21 +106,20 @@ final class ConsulTlsInteropTest {
 
   @Test
   void server_that_asks_for_a_certificate_is_not_reached_without() throws Exception {
-    ConsulException refused = failure("127.0.0.1", withoutCertificate("consul-agent-ca.pem"));
+    ConsulException refused = failure(withoutCertificate("127.0.0.1", "consul-agent-ca.pem"));
     assertThat(refused.kind()).isEqualTo(Kind.UNREACHABLE);
   }
 
   @Test
   void server_whose_certificate_has_another_name_is_refused() throws Exception {
-    ConsulException refused = failure("127.0.0.2", withCertificate());
+    ConsulException refused = failure(withCertificate("127.0.0.2"));
     assertThat(refused.kind()).isEqualTo(Kind.UNREACHABLE);
     assertThat(refused).hasMessageContaining("127.0.0.2").hasMessageContaining("subject");
   }
 
   @Test
   void name_that_all_servers_share_is_verified_in_place_of_their_addresses() throws Exception {
-    ClientConfig config =
-        ClientConfig.builder("https://127.0.0.2:" + port).tls(withCertificate().context()).build();
+    ClientConfig config = ClientConfig.load(withCertificate("127.0.0.2").build());
     try (ConsulConnection servers =
         ConsulConnection.of(config.toBuilder().tlsServerName("server.dc1.consul").build())) {
       assertThat(servers.group().call(READ).body()).contains("srv1");
@@ -142,7 +138,7 @@ final class ConsulTlsInteropTest {
 
   @Test
   void server_of_another_authority_is_refused() throws Exception {
-    ConsulException refused = failure("127.0.0.1", withoutCertificate("stranger-agent-ca.pem"));
+    ConsulException refused = failure(withoutCertificate("127.0.0.1", "stranger-agent-ca.pem"));
     assertThat(refused.kind()).isEqualTo(Kind.UNREACHABLE);
     assertThat(refused).hasMessageContaining("certification path");
   }
@@ -150,8 +146,7 @@ final class ConsulTlsInteropTest {
   @Test
   void replaced_ca_file_is_used_without_a_restart() throws Exception {
     Path ca = Files.copy(directory.resolve("stranger-agent-ca.pem"), directory.resolve("ca.pem"));
-    try (ConsulConnection servers =
-        servers("localhost", withCertificate().toBuilder().caFile(ca).build())) {
+    try (ConsulConnection servers = servers(withCertificate("localhost").caFile(ca))) {
       assertThatThrownBy(() -> servers.group().call(READ))
           .hasMessageContaining("certification path");
       Files.write(ca, Files.readAllBytes(directory.resolve("consul-agent-ca.pem")));
@@ -165,29 +160,24 @@ final class ConsulTlsInteropTest {
   void services_are_registered_and_read_over_tls() throws Exception {
     RegistrationConfig config =
         RegistrationConfig.builder("tls-1", "127.0.0.1").expectedProcesses(1).build();
-    try (ConsulConnection servers = servers("localhost", withCertificate());
+    try (ConsulConnection servers = servers(withCertificate("localhost"));
         NodeRegistration registration = NodeRegistration.start(servers, config);
         CatalogFront catalog = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT))) {
       registration
           .register(io.paceline.catalog.ServiceInstance.builder("tls-web").port(1).build())
           .get();
       assertThat(current(catalog, "tls-web").entries()).hasSize(1);
-      assertThat(registration.leave(Duration.ZERO)).isTrue();
+      assertThat(registration.leave()).isTrue();
     }
   }
 
   @Test
   void files_that_are_not_what_they_should_be_are_named() throws IOException {
     Path nonsense = Files.writeString(directory.resolve("nonsense.pem"), "hello");
-    assertThatThrownBy(() -> ConsulTls.builder().caFile(nonsense).build().context())
+    assertThatThrownBy(() -> servers(withCertificate("localhost").caFile(nonsense)))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("nonsense.pem");
-    ConsulTls keyless =
-        ConsulTls.builder()
-            .certificateFile(directory.resolve("dc1-client-consul-0.pem"))
-            .keyFile(nonsense)
-            .build();
-    assertThatThrownBy(keyless::context)
+    assertThatThrownBy(() -> servers(withCertificate("localhost").keyFile(nonsense)))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("nonsense.pem has no private key");
   }

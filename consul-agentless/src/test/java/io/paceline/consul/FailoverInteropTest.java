@@ -109,10 +109,9 @@ final class FailoverInteropTest {
         RegistrationConfig.builder("failover", "127.0.0.1").expectedProcesses(1).build();
     try (NodeRegistration registration = NodeRegistration.start(servers, own);
         CatalogFront catalog = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT));
-        CatalogFront single =
-            CatalogFront.of(
-                servers.startCatalog(ConsulCatalogConfig.builder().services("s0").build()))) {
+        CatalogFront single = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT))) {
       registerAll(registration, 1);
+      awaitTrue(() -> !single.lookup("s0").isEmpty());
       awaitTrue(() -> shown(catalog, 1) == WATCHES);
 
       // the leader dies: what changes afterwards arrives, by the two that are left

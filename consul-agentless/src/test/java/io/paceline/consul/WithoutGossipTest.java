@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.client.ScriptedServer;
+import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.gossip.GossipCluster;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.consul.settings.RegistrationConfig;
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,13 +51,9 @@ final class WithoutGossipTest {
     public void execute() throws Exception {
       String web = "[{\"Node\":{\"Node\":\"n\"},\"Service\":{\"ID\":\"w\",\"Service\":\"web\"}}]";
       try (ScriptedServer server = new ScriptedServer(ScriptedServer.always(200, web));
-          ConsulConnection servers =
-              ConsulConnection.of(ClientConfig.of(server.address().toString()));
-          CatalogFront catalog =
-              CatalogFront.of(
-                  servers.startCatalog(ConsulCatalogConfig.builder().services("web").build()))) {
-        catalog.ready().get(60, SECONDS);
-        assertThat(catalog.lookup("web").entries()).hasSize(1);
+          ConsulServers servers = ConsulServers.of(ConsulConfig.of(server.address().toString()))) {
+        servers.catalog().load("web").get(60, SECONDS);
+        assertThat(servers.catalog().lookup("web").entries()).hasSize(1);
       }
     }
   }

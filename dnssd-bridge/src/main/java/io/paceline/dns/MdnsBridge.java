@@ -4,13 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.registry.ServiceRegistry;
-import io.paceline.catalog.registry.local.OriginRegistry;
-import io.paceline.catalog.snapshot.Origin;
-import io.paceline.common.validation.RequiredLibraries;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.dns.mdns.MdnsDriver;
-import java.util.Set;
-import java.util.function.Consumer;
+import java.net.InetAddress;
+import java.util.List;
 
 /**
  * Publishes selected services of the local node by multicast DNS (RFC 6762), and imports selected
@@ -27,56 +24,19 @@ public final class MdnsBridge implements AutoCloseable {
   }
 
   /**
-   * Starts a bridge. If a link is not available yet, the bridge keeps retrying.
+   * Returns a builder for the bridge of one node.
    *
    * @param node the name of the local node in the catalog
    * @param catalog the catalog with the instances to publish. It must show the registry's services
    * @param registry the local node's registry, which receives the imported instances
    */
-  public static MdnsBridge start(
-      MdnsConfig config, String node, ServiceCatalog catalog, ServiceRegistry registry) {
-    return start(config, node, catalog, registry, services -> {});
+  public static Builder builder(String node, ServiceCatalog catalog, ServiceRegistry registry) {
+    return new Builder(node, catalog, registry);
   }
 
-  /**
-   * Like {@link #start(MdnsConfig, String, ServiceCatalog, ServiceRegistry)}, and also reports
-   * which imports may be incomplete.
-   *
-   * @param incomplete receives the browsed services whose imports may be incomplete, initially and
-   *     after each change. It must not block. Pass them to {@code
-   *     DefaultGossipNode.setIncompleteServices}, so that no member reports such a service as
-   *     absent
-   */
-  public static MdnsBridge start(
-      MdnsConfig config,
-      String node,
-      ServiceCatalog catalog,
-      ServiceRegistry registry,
-      Consumer<Set<String>> incomplete) {
-    RequiredLibraries.of("multicast DNS")
-        .require("dnsjava", "dnsjava", "org.xbill.DNS.Name")
-        .require("org.jmdns", "jmdns", "javax.jmdns.JmDNS");
-    requireNonNull(node, "node");
-    requireNonNull(catalog, "catalog");
-    requireNonNull(registry, "registry");
-    requireNonNull(incomplete, "incomplete");
-    if (config.browse().isEmpty()) {
-      deregisterImports(registry);
-    }
-    return new MdnsBridge(new MdnsDriver(config, node, catalog, registry, incomplete));
-  }
-
-  /**
-   * Deregisters the instances that an earlier run has imported. Call it on a node that no longer
-   * imports.
-   */
-  public static void deregisterImports(ServiceRegistry registry) {
-    var unused = new OriginRegistry(registry, Origin.Kind.MDNS).deregisterRestored();
-  }
-
-  /** Returns the current status, which is at most a few seconds old. */
-  public MdnsStatus status() {
-    return MdnsStatus.of(driver);
+  /** Returns the published instance names, as they are after conflict resolution. */
+  public List<String> published() {
+    return driver.published();
   }
 
   /**
@@ -86,5 +46,57 @@ public final class MdnsBridge implements AutoCloseable {
   @Override
   public void close() {
     driver.close();
+  }
+
+  @Override
+  public String toString() {
+    return "MdnsBridge[" + driver.hostName().orElse("no host name") + "]";
+  }
+
+  /** A builder for {@link MdnsBridge}. Values are validated by {@link #start}. Not thread-safe. */
+  public static final class Builder {
+    private final String node;
+    private final ServiceCatalog catalog;
+    private final ServiceRegistry registry;
+    private List<String> publish = List.of();
+    private List<String> browse = List.of();
+
+    private Builder(String node, ServiceCatalog catalog, ServiceRegistry registry) {
+      this.node = requireNonNull(node, "node");
+      this.catalog = requireNonNull(catalog, "catalog");
+      this.registry = requireNonNull(registry, "registry");
+    }
+
+    /** Sets the services whose instances on this node are published. Default: none. */
+    public Builder publish(String... services) {
+      publish = List.of(services);
+      return this;
+    }
+
+    /** Sets the service types to import, such as {@code _ipp._tcp}. Default: none. */
+    public Builder browse(String... types) {
+      browse = List.of(types);
+      return this;
+    }
+
+    /**
+     * Starts a bridge, which announces the host as {@code paceline-NODE.local}. If a link is not
+     * available yet, the bridge keeps retrying.
+     *
+     * @param link an address of the network interface to publish and browse on
+     * @param otherLinks one address of each additional interface to publish on
+     * @throws IllegalArgumentException if a type is invalid, or an address is a wildcard or a
+     *     multicast address
+     * @throws IllegalStateException if a required library is missing from the class path
+     */
+    public MdnsBridge start(InetAddress link, InetAddress... otherLinks) {
+      MdnsConfig config =
+          MdnsConfig.builder(link)
+              .otherLinks(List.of(otherLinks))
+              .publish(publish)
+              .browse(browse)
+              .build();
+      return new MdnsBridge(MdnsDriver.start(config, node, catalog, registry, services -> {}));
+    }
   }
 }

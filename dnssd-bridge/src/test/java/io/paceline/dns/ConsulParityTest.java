@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.paceline.dns.config.DnsConfig;
-import io.paceline.dns.config.ResponseConfig;
 import io.paceline.dns.query.WireExchange;
 import java.util.List;
 import java.util.Map;
@@ -77,11 +76,10 @@ class ConsulParityTest {
   }
 
   @Test
-  void consuls_own_limits_give_consuls_three_answers_without_tc() {
-    var likeConsul = ResponseConfig.builder().recordLimit(3).truncation(false).build();
+  void consuls_record_limit_gives_consuls_three_answers_without_tc() {
     var exchange =
         new WireExchange(
-            DnsConfig.builder().responses(likeConsul).build(), ConsulVectorCatalog.load().front());
+            DnsConfig.builder().recordLimit(3).build(), ConsulVectorCatalog.load().front());
     Message response = RecordedResponse.resolve(exchange, "many.service.consul SRV");
     assertThat(response.getSection(Section.ANSWER)).hasSize(3);
     assertThat(response.getSection(Section.ADDITIONAL)).hasSize(3);

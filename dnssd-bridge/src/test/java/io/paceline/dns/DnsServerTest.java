@@ -12,7 +12,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.dns.server.EachTransport;
@@ -31,12 +30,14 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.Socket;
 import java.net.StandardSocketOptions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.xbill.DNS.Message;
@@ -136,7 +137,7 @@ class DnsServerTest {
 
   @EachTransport
   void port_in_use_is_an_error_that_names_the_address(NettyTransport transport) throws IOException {
-    try (UnicastServer first = start(transport, ClientLimits.builder().build())) {
+    try (UnicastServer first = start(transport)) {
       DnsConfig same = DnsConfig.builder().bind(first.address()).build();
       assertThatThrownBy(() -> UnicastServer.start(same, new FakeSource().front(), transport))
           .isInstanceOf(BindException.class)
@@ -149,7 +150,7 @@ class DnsServerTest {
   @ParameterizedTest
   @MethodSource(ALL_TRANSPORTS)
   void ephemeral_port_is_not_shared_with_a_client(NettyTransport transport) throws IOException {
-    try (UnicastServer server = start(transport, ClientLimits.builder().build());
+    try (UnicastServer server = start(transport);
         DatagramSocket client = new DatagramSocket(null)) {
       client.setOption(StandardSocketOptions.SO_REUSEADDR, true);
       client.setOption(StandardSocketOptions.SO_REUSEPORT, true);
@@ -179,7 +180,7 @@ class DnsServerTest {
   @EachTransport
   void two_servers_of_one_process_share_nothing(NettyTransport transport) throws IOException {
     byte[] query = WireExchange.query("web.service.consul", Type.A);
-    try (UnicastServer full = start(transport, ClientLimits.builder().build())) {
+    try (UnicastServer full = start(transport)) {
       try (UnicastServer empty =
           UnicastServer.start(config("127.0.0.1").build(), new FakeSource().front())) {
         assertThat(udp(empty, query).getRcode()).isEqualTo(Rcode.NXDOMAIN);
@@ -223,5 +224,42 @@ class DnsServerTest {
         .filter(a -> a instanceof Inet4Address && !a.isLoopbackAddress())
         .findFirst()
         .orElseThrow(() -> new AssertionError("this host has no IPv4 address beside loopback"));
+  }
+
+  @Test
+  void settings_of_the_builder_shape_the_responses() throws IOException {
+    try (DnsServer server =
+        DnsServer.builder(ConsulVectorCatalog.load().front())
+            .bind("127.0.0.1", 0)
+            .domain("corp", "consul")
+            .browsingDomain("svc.example")
+            .reverseZone("10.in-addr.arpa")
+            .node("n1")
+            .nodeTtl(Duration.ofSeconds(5))
+            .serviceTtl("W*", Duration.ofSeconds(6))
+            .negativeTtl(Duration.ofSeconds(7))
+            .recordLimit(2)
+            .start()) {
+      assertThat(ttls(server, "ns.corp", Type.A, Section.ANSWER)).containsExactly(5L);
+      assertThat(ttls(server, "web.service.consul", Type.A, Section.ANSWER))
+          .containsExactly(6L, 6L);
+      assertThat(ttls(server, "_web._tcp.svc.example", Type.PTR, Section.ANSWER)).containsOnly(6L);
+      assertThat(ttls(server, "9.9.9.10.in-addr.arpa", Type.PTR, Section.AUTHORITY))
+          .containsExactly(7L);
+      assertThat(server).hasToString("DnsServer[127.0.0.1:%d]", server.address().getPort());
+    }
+  }
+
+  private static List<Long> ttls(DnsServer server, String name, int type, int section)
+      throws IOException {
+    try (var client = new DatagramSocket()) {
+      client.setSoTimeout(LoopbackDns.TIMEOUT_MILLIS);
+      byte[] query = WireExchange.query(name, type);
+      client.send(new DatagramPacket(query, query.length, server.address()));
+      var response = new DatagramPacket(new byte[512], 512);
+      client.receive(response);
+      return new Message(response.getData())
+          .getSection(section).stream().map(record -> record.getTTL()).toList();
+    }
   }
 }

@@ -1,6 +1,5 @@
 package io.paceline.dns;
 
-import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.server.NettyTransport;
 import io.paceline.dns.server.UnicastServer;
@@ -24,8 +23,11 @@ public final class LoopbackDns {
     return DnsConfig.builder().bind(new InetSocketAddress(address, 0)).eventLoops(2);
   }
 
-  public static UnicastServer start(NettyTransport transport, ClientLimits tcp) throws IOException {
-    DnsConfig config = config("127.0.0.1").clientLimits(tcp).build();
+  public static UnicastServer start(NettyTransport transport) throws IOException {
+    return start(transport, config("127.0.0.1").build());
+  }
+
+  public static UnicastServer start(NettyTransport transport, DnsConfig config) throws IOException {
     return UnicastServer.start(config, ConsulVectorCatalog.load().front(), transport);
   }
 

@@ -2,8 +2,7 @@ package io.paceline.examples;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.inmemory.InMemoryCatalog;
-import io.paceline.dns.config.DnsConfig;
-import io.paceline.dns.server.UnicastServer;
+import io.paceline.dns.DnsServer;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -17,9 +16,8 @@ public final class DnsExample {
 
   public static void main(String[] args) throws IOException {
     // region alone
-    DnsConfig config = DnsConfig.builder().bind("127.0.0.1", 0).build(); // any free port
     try (InMemoryCatalog catalog = InMemoryCatalog.create();
-        UnicastServer server = UnicastServer.start(config, catalog)) {
+        DnsServer server = DnsServer.builder(catalog).bind("127.0.0.1", 0).start()) {
       catalog.register(
           ServiceInstance.builder("web").port(8080).attributes(Map.of("path", "/cart")).build());
 

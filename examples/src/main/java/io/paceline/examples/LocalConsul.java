@@ -1,6 +1,6 @@
 package io.paceline.examples;
 
-import io.paceline.consul.settings.ConsulAddress;
+import io.paceline.catalog.HostAndPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -15,7 +15,8 @@ final class LocalConsul {
   static void require() {
     String address = System.getenv().getOrDefault("CONSUL_HTTP_ADDR", "localhost:8500");
     try (Socket socket = new Socket()) {
-      ConsulAddress server = ConsulAddress.parse(address);
+      int defaultPort = address.startsWith("https:") ? 8501 : 8500;
+      HostAndPort server = HostAndPort.parse(address.replaceAll("^https?://|/$", ""), defaultPort);
       socket.connect(new InetSocketAddress(server.host(), server.port()), CONNECT_TIMEOUT_MILLIS);
     } catch (IOException | IllegalArgumentException e) {
       System.err.printf(

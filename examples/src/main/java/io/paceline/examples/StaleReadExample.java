@@ -2,11 +2,9 @@ package io.paceline.examples;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.balancer.ServiceChooser;
-import io.paceline.consul.embedded.ConsulConnection;
-import io.paceline.consul.embedded.NodeRegistration;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulCatalogConfig;
-import io.paceline.consul.settings.RegistrationConfig;
+import io.paceline.consul.AgentlessRegistration;
+import io.paceline.consul.ConsulServers;
+import io.paceline.consul.config.ConsulConfig;
 import java.time.Duration;
 
 /**
@@ -22,11 +20,11 @@ public final class StaleReadExample {
     System.out.println("Stop Consul while this runs: the lookups go on, and are marked stale.");
     // region alone
     String server = System.getenv().getOrDefault("CONSUL_HTTP_ADDR", "localhost:8500");
-    try (var consul = ConsulConnection.of(ClientConfig.of(server));
-        var node = NodeRegistration.start(consul, RegistrationConfig.of("app", "127.0.0.1"))) {
+    var config = ConsulConfig.builder(server).maxStale(Duration.ofSeconds(3)).build();
+    try (var consul = ConsulServers.of(config);
+        var node = AgentlessRegistration.start(consul, "app", "127.0.0.1")) {
       node.register(ServiceInstance.builder("orders").port(8080).build());
-      var reads = ConsulCatalogConfig.builder().maxStale(Duration.ofSeconds(3)).build();
-      var catalog = consul.startCatalog(reads);
+      var catalog = consul.catalog();
       var orders = ServiceChooser.builder(catalog, "orders").build();
       for (int i = 0; i < 6; i++) {
         var instance = orders.await(Duration.ofSeconds(30)); // from memory, even if Consul is down

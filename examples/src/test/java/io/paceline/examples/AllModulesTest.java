@@ -62,7 +62,7 @@ class AllModulesTest {
       try (Paceline paceline = Paceline.builder().environment().start()) {
         paceline.register(
             ServiceInstance.builder("web").port(8080).attributes(Map.of("path", "/cart")).build());
-        int port = paceline.dns().orElseThrow().address().getPort();
+        int port = paceline.dnsAddress().orElseThrow().getPort();
         System.out.println("dig @127.0.0.1 -p " + port + " +short _web._tcp.service.consul SRV");
         System.out.println("dig @127.0.0.1 -p " + port + " +short _web._tcp.service.consul TXT");
         Thread.currentThread().join(); // Ctrl-C or SIGTERM leaves gossip and Consul

@@ -2,11 +2,7 @@ package io.paceline.settings;
 
 import io.paceline.catalog.HostAndPort;
 import io.paceline.consul.settings.ConsulCatalogConfig;
-import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.config.DnsConfig;
-import io.paceline.dns.config.RecursorConfig;
-import io.paceline.dns.config.ResponseConfig;
-import io.paceline.dns.config.TtlConfig;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.wan.config.WanConfig;
 import java.net.BindException;
@@ -19,17 +15,10 @@ final class PartBuilders {
   final GossipConfig.Builder gossip;
   final WanConfig.Builder wan = WanConfig.builder();
   final DnsConfig.Builder dns = DnsConfig.builder();
-  final TtlConfig.Builder ttls = TtlConfig.builder();
-  final ResponseConfig.Builder responses = ResponseConfig.builder();
-  final ClientLimits.Builder clientLimits = ClientLimits.builder();
   final ConsulCatalogConfig.Builder reads = ConsulCatalogConfig.builder();
 
   PartBuilders(String name) {
     gossip = GossipConfig.lan(name);
-  }
-
-  void domains(List<String> domains) {
-    dns.domain(domains.get(0)).alternativeDomains(domains.subList(1, domains.size()));
   }
 
   /** Resolves the names once, so that a mistyped one is found at the start. */
@@ -37,18 +26,13 @@ final class PartBuilders {
     for (String server : servers) {
       try {
         InetAddress unused =
-            InetAddress.getByName(HostAndPort.parse(server, RecursorConfig.DEFAULT_PORT).host());
+            InetAddress.getByName(HostAndPort.parse(server, DnsConfig.RECURSOR_PORT).host());
       } catch (UnknownHostException e) {
         BindException failure = new BindException("\"" + server + "\" cannot be resolved");
         failure.initCause(e);
         throw failure;
       }
     }
-    dns.recursors(RecursorConfig.builder().servers(servers).build());
-  }
-
-  /** Returns the DNS server's builder, with the groups of settings put into it. */
-  DnsConfig.Builder completeDns() {
-    return dns.ttls(ttls.build()).responses(responses.build()).clientLimits(clientLimits.build());
+    dns.recursors(servers);
   }
 }

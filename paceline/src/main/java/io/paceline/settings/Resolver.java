@@ -329,7 +329,7 @@ public final class Resolver {
         && consul.filter(Resolver::refusesStale).isPresent()) {
       builders.dns.allowStale(false);
     }
-    return Optional.of(apply(custom.dns, builders.completeDns()).build());
+    return Optional.of(apply(custom.dns, builders.dns).build());
   }
 
   /**
@@ -381,14 +381,8 @@ public final class Resolver {
             values.naming(Settings.CONSUL_SESSION_TTL, this::sessionTtl)));
   }
 
-  /**
-   * Returns the session's TTL. A configuration with a placeholder address supplies the default and
-   * the validation, because the node's address is not known yet.
-   */
   private Duration sessionTtl() {
-    RegistrationConfig.Builder node = RegistrationConfig.builder(name, "localhost");
-    values.get(Settings.CONSUL_SESSION_TTL).ifPresent(node::sessionTtl);
-    return node.build().sessionTtl();
+    return RegistrationConfig.sessionTtlOrDefault(values.get(Settings.CONSUL_SESSION_TTL));
   }
 
   private ClientConfig.Builder consulServers() throws IOException {
@@ -396,18 +390,9 @@ public final class Resolver {
         values.hasAllOrNone(Settings.CONSUL_CERT_FILE, Settings.CONSUL_KEY_FILE)
             || values.has(Settings.CONSUL_CA_FILE);
     boolean tls = hasFiles || values.has(Settings.CONSUL_TLS_SERVER_NAME);
-    // With a setting for TLS, "host:port" means HTTPS.
-    String[] addresses =
-        values.list(Settings.CONSUL).stream()
-            .map(address -> address.contains("://") || !tls ? address : "https://" + address)
-            .toArray(String[]::new);
-    ClientConfig plain = values.naming(Settings.CONSUL, () -> ClientConfig.of(addresses));
-    if (tls && plain.servers().stream().noneMatch(ConsulAddress::tls)) {
-      throw new IllegalArgumentException(
-          "TLS is configured, but every address in %s begins with http://"
-              .formatted(values.name(Settings.CONSUL)));
-    }
-    ClientConfig.Builder servers = plain.toBuilder();
+    ClientConfig.Builder servers =
+        values.naming(
+            Settings.CONSUL, () -> ClientConfig.builder(values.list(Settings.CONSUL), tls));
     values.get(Settings.CONSUL_TLS_SERVER_NAME).ifPresent(servers::tlsServerName);
     values.get(Settings.CONSUL_TOKEN).ifPresent(servers::token);
     if (values.has(Settings.CONSUL_TOKEN_FILE)) {

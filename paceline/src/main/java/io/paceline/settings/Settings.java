@@ -14,7 +14,6 @@ import static io.paceline.settings.ValueType.pairs;
 import static io.paceline.settings.ValueType.single;
 import static io.paceline.settings.ValueType.text;
 
-import io.paceline.catalog.SelectionPolicy;
 import io.paceline.common.validation.Arguments;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.config.ServiceSource;
@@ -45,9 +44,6 @@ public final class Settings {
 
   /** Consul's port for DNS. */
   public static final int DNS_PORT = 8600;
-
-  private static final SelectionPolicy NEAREST =
-      SelectionPolicy.builder().locality(SelectionPolicy.Locality.SHORTEST_ROUND_TRIP).build();
 
   private static final List<Setting<?>> ALL = new ArrayList<>();
 
@@ -203,17 +199,17 @@ public final class Settings {
       dns("dns-domain", list("NAME"), "domains that the DNS server answers for")
           .details("Further domains get the same answers as the first, like Consul's 'alt_domain'.")
           .byDefault("consul")
-          .sets(PartBuilders::domains);
+          .sets((to, domains) -> to.dns.domains(domains));
 
   public static final Setting<Boolean> DNS_ONLY_PASSING =
       dns("dns-only-passing", SWITCH, "omit instances that have a warning from DNS responses")
           .details("Critical instances are always omitted.")
-          .sets((to, on) -> to.responses.onlyPassing(on));
+          .sets((to, on) -> to.dns.onlyPassing(on));
 
   public static final Setting<Duration> DNS_NODE_TTL =
       dns("dns-node-ttl", TIME, "how long clients may cache the records of a node")
           .byDefault("0s")
-          .sets((to, ttl) -> to.ttls.node(ttl));
+          .sets((to, ttl) -> to.dns.nodeTtl(ttl));
 
   public static final Setting<Map<String, Duration>> DNS_SERVICE_TTL =
       dns(
@@ -222,12 +218,12 @@ public final class Settings {
               "how long clients may cache the records of a service")
           .details("NAME is a service, a prefix such as 'web*', or '*' for all services.")
           .byDefault("0s for all services")
-          .sets((to, ttls) -> to.ttls.services(ttls));
+          .sets((to, ttls) -> to.dns.serviceTtls(ttls));
 
   public static final Setting<Duration> DNS_NEGATIVE_TTL =
       dns("dns-negative-ttl", TIME, "how long clients may cache NXDOMAIN and empty responses")
           .byDefault("0s")
-          .sets((to, ttl) -> to.ttls.negative(ttl));
+          .sets((to, ttl) -> to.dns.negativeTtl(ttl));
 
   public static final Setting<Boolean> DNS_ALLOW_STALE =
       dns("dns-allow-stale", BOOLEAN, "whether DNS answers from a stale catalog")
@@ -253,7 +249,7 @@ public final class Settings {
       dns("dns-record-limit", COUNT, "maximum number of records of one type in a response")
           .details("'0' means no limit. The default is the largest number that BIND accepts.")
           .byDefault("100")
-          .sets((to, count) -> to.responses.recordLimit(limit(count)));
+          .sets((to, count) -> to.dns.recordLimit(count));
 
   public static final Setting<Boolean> DNS_TXT_TAGS_AND_META =
       dns(
@@ -261,7 +257,7 @@ public final class Settings {
               SWITCH,
               "add the tags and metadata of a service to its TXT records")
           .details("Every DNS client can then read them, without a token.")
-          .sets((to, on) -> to.responses.txtTagsAndMeta(on));
+          .sets((to, on) -> to.dns.txtTagsAndMeta(on));
 
   public static final Setting<Boolean> DNS_NEAR =
       dns("dns-near", SWITCH, "answer with the instances that are nearest to the client")
@@ -270,7 +266,7 @@ public final class Settings {
                   + " others are added while less than 70 percent of the near instances' weight is"
                   + " healthy. The server recognizes a member by the source address or the client"
                   + " subnet (ECS) of its query. Other clients get all instances.")
-          .sets((to, on) -> to.dns.selection(NEAREST));
+          .sets((to, on) -> to.dns.near(on));
 
   public static final Setting<Integer> DNS_RATE_LIMIT =
       dns(
@@ -281,7 +277,7 @@ public final class Settings {
               "The server truncates further responses, so that real clients retry over TCP. '0'"
                   + " means no limit.")
           .byDefault("1000")
-          .sets((to, count) -> to.clientLimits.responsesPerSecond(limit(count)));
+          .sets((to, count) -> to.dns.rateLimit(count));
 
   // ---- Multicast DNS ----
 
@@ -600,10 +596,5 @@ public final class Settings {
         '"' + datacenter + '"',
         "be 1 to 63 letters, digits, '-' or '_'");
     return datacenter;
-  }
-
-  /** Zero means no limit, as in Consul. */
-  private static int limit(int count) {
-    return count == 0 ? Integer.MAX_VALUE : count;
   }
 }

@@ -95,7 +95,7 @@ class BuiltInSeedsTest {
   void srv_records_give_the_ports_also_if_they_need_tcp() throws Exception {
     Paceline dns = start(Paceline.builder().dns(0));
     dns.register("gossip", dns.gossip().orElseThrow().address().getPort());
-    String server = "@127.0.0.1:" + dns.dns().orElseThrow().address().getPort();
+    String server = "@127.0.0.1:" + dns.dnsAddress().orElseThrow().getPort();
     awaitSize(start(Paceline.builder().join("srv:gossip.service.consul" + server)), 2);
 
     for (int port = 1; port <= 30; port++) {

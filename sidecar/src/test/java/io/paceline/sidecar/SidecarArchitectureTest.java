@@ -13,7 +13,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.paceline.Paceline;
 import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.read.ConsulSource;
-import io.paceline.dns.MdnsBridge;
+import io.paceline.dns.mdns.MdnsDriver;
 import io.paceline.dns.server.UnicastServer;
 import io.paceline.gossip.GossipNode;
 import io.paceline.sidecar.agent.Agent;
@@ -33,7 +33,7 @@ final class SidecarArchitectureTest {
                               belongToAnyOf(
                                   GossipNode.class,
                                   UnicastServer.class,
-                                  MdnsBridge.class,
+                                  MdnsDriver.class,
                                   ConsulSource.class,
                                   NodeRegistration.class)))));
 

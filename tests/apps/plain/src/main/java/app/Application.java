@@ -91,7 +91,7 @@ public final class Application {
                     Context.INITIAL_CONTEXT_FACTORY,
                     "com.sun.jndi.dns.DnsContextFactory",
                     Context.PROVIDER_URL,
-                    "dns://" + text(server.dns().orElseThrow().address()))));
+                    "dns://" + text(server.dnsAddress().orElseThrow()))));
     try {
       Object srv = dns.getAttributes(name, new String[] {"SRV"}).get("SRV").get();
       return Integer.parseInt(srv.toString().split(" ")[2]);

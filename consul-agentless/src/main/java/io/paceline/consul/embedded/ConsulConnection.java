@@ -13,9 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A client for the Consul servers of one datacenter, shared by catalogs and registrations. It picks
- * a server at random and keeps using it. If a request fails in a way that another server might not,
- * the client fails over to a server that has not failed recently. Thread-safe.
+ * The client behind {@code ConsulServers}. It owns the requests to the servers of one datacenter,
+ * and the catalogs that read from them. Thread-safe.
  */
 public final class ConsulConnection implements AutoCloseable {
   private final ServerGroup group;
@@ -37,21 +36,6 @@ public final class ConsulConnection implements AutoCloseable {
    * from memory. It runs until these servers are closed, so call this method once and keep the
    * result.
    *
-   * <p>The catalog follows the services that are configured, watched or recently looked up. Any
-   * other service is unknown: its first lookup starts following it, and {@link ServiceCatalog#load}
-   * waits for the response. While no server with a leader is reachable, the catalog shows the last
-   * known state as stale. With more than 64 services in use, those that have been quiet for longest
-   * are polled, so that their next change may take about 10 s to arrive.
-   *
-   * <p>The lists of services and nodes are unknown unless the catalog follows everything. It
-   * follows everything for {@link ServiceCatalog#watchAll} and {@code followAll}. A server then
-   * sends the whole catalog after every change.
-   *
-   * <p>An instance of a Paceline process is shown as critical once its session has ended.
-   *
-   * <p>The catalog is {@linkplain ServiceCatalog#ready ready} when a server has responded and the
-   * configured services have arrived.
-   *
    * @throws IllegalStateException if this client is closed
    */
   public synchronized ServiceCatalog startCatalog(ConsulCatalogConfig config) {
@@ -71,16 +55,6 @@ public final class ConsulConnection implements AutoCloseable {
   /** Returns the number of requests sent to all servers, including failed ones. */
   public long requests() {
     return group.requests();
-  }
-
-  /**
-   * Returns the implementation, through which Paceline's other modules send their requests. Its
-   * type is not part of the API.
-   *
-   * @throws ClassCastException if the implementation is not of the given type
-   */
-  public <T> T unwrap(Class<T> type) {
-    return type.cast(group);
   }
 
   public ServerGroup group() {

@@ -6,7 +6,6 @@ import com.google.auto.value.AutoValue;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.SharedThreads;
-import io.paceline.common.validation.DisplayText;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.json.AddressFamily;
 import io.paceline.consul.mapping.ServiceMeta;
@@ -24,23 +23,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers this process's services directly with the Consul servers, on a node of its own. The
- * node is created with the first service. An instance is written again whenever the catalog loses
- * it, until it is deregistered (Consul: anti-entropy). Unreachable servers only delay
- * registrations.
+ * The registration behind {@code AgentlessRegistration}. It passes the wanted instances to a {@link
+ * RegistrationEngine}, and completes the futures of its callers.
  *
- * <p>The process renews a session while it runs. If it is killed, the session ends, and its
- * instances count as critical. For servers that do not mark them by themselves, each registration
- * also marks and removes the nodes of killed peers, if its token may write them.
- *
- * <p>Thread-safe. Only {@link #leave}, {@link #close} and {@link #onInterrupt} block. Futures
- * complete on shared threads, so code that is chained to them may block.
+ * <p>Thread-safe. Only {@link #leave} and {@link #close} block. Futures complete on shared threads,
+ * so code that is chained to them may block.
  */
 public final class NodeRegistration implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(NodeRegistration.class);
@@ -123,15 +115,7 @@ public final class NodeRegistration implements AutoCloseable {
     return nodeRegistered.whenCompleteAsync((done, failure) -> {}, SharedThreads.EXECUTOR);
   }
 
-  /**
-   * Registers an instance, replacing any with the same ID. The instance's own node name is ignored.
-   *
-   * @return a future that completes when the catalog has the instance. It fails with a {@link
-   *     ConsulException} if the servers deny or reject the instance, its node or the node's
-   *     session. It also fails if this registration is closed. A rejected instance stays registered
-   *     locally and is retried, without delaying other instances
-   * @throws IllegalArgumentException if Consul's rules forbid the instance
-   */
+  /** Registers an instance with the client's token; see {@code AgentlessRegistration.register}. */
   public CompletableFuture<Void> register(ServiceInstance instance) {
     return register(instance, ConsulToken.NONE);
   }
@@ -234,14 +218,12 @@ public final class NodeRegistration implements AutoCloseable {
     return state;
   }
 
-  /**
-   * Returns the registration's engine or its reaper. This method is for Paceline's other modules;
-   * neither type is part of the API.
-   *
-   * @throws ClassCastException if neither is of the given type
-   */
-  public <T> T unwrap(Class<T> type) {
-    return type.cast(type.isInstance(engine) ? engine : reaper);
+  public RegistrationEngine engine() {
+    return engine;
+  }
+
+  public DeadPeerReaper reaper() {
+    return reaper;
   }
 
   /** Runs on the driver's thread, after each round of the engine. */
@@ -271,41 +253,14 @@ public final class NodeRegistration implements AutoCloseable {
   }
 
   /**
-   * Calls {@link #leave} without draining, unless {@code skipLeaveOnInterrupt} is set. Intended for
-   * a JVM shutdown hook.
-   */
-  public void onInterrupt() {
-    if (config.skipLeaveOnInterrupt()) {
-      abort();
-    } else {
-      close();
-    }
-  }
-
-  /**
    * Removes the node and its services from the catalog in one Raft entry, and closes. Blocks for at
    * most 5 s. If no server is reachable by then, the node is left to failure detection. A node that
    * belongs to another process is not removed.
    *
-   * @param drain how long to wait before returning, so that requests in progress and requests from
-   *     clients with a stale view can finish; at most 4 s
    * @return whether the node was removed
    */
-  public boolean leave(Duration drain) {
-    if (drain.isNegative() || drain.compareTo(LEAVE_MAX.minusSeconds(1)) > 0) {
-      throw new IllegalArgumentException("drain (" + DisplayText.of(drain) + ") must be 0 to 4 s");
-    }
-    if (!stop()) {
-      return false;
-    }
-    long end = servers.nanoTime() + LEAVE_MAX.toNanos();
-    boolean out = removeNode();
-    try {
-      TimeUnit.NANOSECONDS.sleep(Math.min(drain.toNanos(), end - servers.nanoTime()));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    return out;
+  public boolean leave() {
+    return stop() && removeNode();
   }
 
   private boolean removeNode() {
@@ -323,12 +278,11 @@ public final class NodeRegistration implements AutoCloseable {
   }
 
   /**
-   * Calls {@link #leave} without draining, so it blocks for at most 5 s. Close the servers
-   * afterwards. Idempotent.
+   * Calls {@link #leave}, so it blocks for at most 5 s. Close the servers afterwards. Idempotent.
    */
   @Override
   public void close() {
-    leave(Duration.ZERO);
+    leave();
   }
 
   /**

@@ -18,7 +18,8 @@ import java.util.UUID;
  * @param id a UUID; by default the version 5 UUID (RFC 9562) of the name
  */
 public record NodeIdentity(String name, String id) {
-  public static final String DEFAULT_PREFIX = "paceline";
+  /** The first part of every name, by which ACL rules match the nodes. */
+  public static final String PREFIX = "paceline";
 
   /** The check that servers keep for a member of their LAN pool. */
   public static final String SERF_HEALTH = "serfHealth";
@@ -31,9 +32,8 @@ public record NodeIdentity(String name, String id) {
    * Returns the identity of a member's node. A hash distinguishes names that would map to the same
    * DNS label.
    */
-  public static NodeIdentity of(String prefix, String member) {
-    requireValidPrefix(prefix);
-    String plain = prefix + "-" + member;
+  public static NodeIdentity of(String member) {
+    String plain = PREFIX + "-" + member;
     String label = plain.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9-]", "-");
     if (!label.equals(plain) || label.length() > LABEL_MAX || label.endsWith("-")) {
       int room = Math.min(label.length(), LABEL_MAX - HASH_DIGITS - 1);
@@ -41,13 +41,6 @@ public record NodeIdentity(String name, String id) {
       label = label.substring(0, room) + "-" + hash;
     }
     return new NodeIdentity(label, uuid(label).toString());
-  }
-
-  public static void requireValidPrefix(String prefix) {
-    if (!prefix.matches("[a-z0-9]([a-z0-9-]{0,20})")) {
-      throw new IllegalArgumentException(
-          "a node prefix is 1 to 21 lower-case letters, digits and '-', not \"" + prefix + "\"");
-    }
   }
 
   /** Returns the ID of the node check that turns critical when the member fails. */

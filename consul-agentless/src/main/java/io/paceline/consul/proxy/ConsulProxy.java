@@ -61,7 +61,7 @@ public final class ConsulProxy implements AutoCloseable {
 
   /** Creates a proxy to the given servers. Close it before the servers. */
   public static ConsulProxy to(ConsulConnection servers) {
-    return new ConsulProxy(servers.unwrap(ServerGroup.class));
+    return new ConsulProxy(servers.group());
   }
 
   /**

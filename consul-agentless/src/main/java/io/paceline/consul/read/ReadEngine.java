@@ -7,7 +7,6 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.source.MemorySource;
 import io.paceline.common.ratelimit.Backoff;
-import io.paceline.common.validation.Names;
 import io.paceline.consul.client.Alarm;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.ServerKind;
@@ -57,7 +56,6 @@ final class ReadEngine {
   private final ConsulCatalogConfig config;
   private final Interest interest;
   private final MemorySource published;
-  private final List<String> configured;
   private final ServerMonitor monitor;
   private final QueryScheduler scheduler;
   private final SessionWatch sessions;
@@ -70,19 +68,15 @@ final class ReadEngine {
   private ConsulAddress server;
   private boolean wasInContact;
   private boolean everythingWanted;
-  private boolean started; // whether the configured services have arrived
+  private boolean started; // with followAll, false until the whole catalog has arrived
 
-  /** Creates the engine, and starts following the configured services. */
+  /** Creates the engine, and starts it. */
   ReadEngine(
       ServerGroup servers, ConsulCatalogConfig config, Interest interest, MemorySource published) {
     this.servers = servers;
     this.config = config;
     this.interest = interest;
     this.published = published;
-    this.configured =
-        config.followAll()
-            ? List.of(ALL)
-            : config.services().stream().filter(OneService::canRead).map(Names::lowerCase).toList();
     this.tick = new Alarm(servers.driver(), this::onTick);
     this.update = new Alarm(servers.driver(), this::update);
     this.monitor = new ServerMonitor(servers, config.maxStale(), this::onProbed);
@@ -97,7 +91,9 @@ final class ReadEngine {
             scheduler,
             new ReconnectJitter(servers.random()));
     this.server = monitor.server();
-    configured.forEach(interest::onWatch);
+    if (config.followAll()) {
+      interest.onWatch(ALL);
+    }
     monitor.probe();
     tick.set(0);
   }
@@ -323,7 +319,7 @@ final class ReadEngine {
   }
 
   private void publish() {
-    started = started || hasResult(ALL) || configured.stream().allMatch(this::hasResult);
+    started = started || hasResult(ALL) || !config.followAll();
     LeaderContact contact = monitor.contact();
     ServerKind kind = servers.kind();
     if (contact == null || !started) {

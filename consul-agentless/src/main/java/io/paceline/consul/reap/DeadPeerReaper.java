@@ -10,6 +10,7 @@ import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.cluster.ClusterMember;
 import io.paceline.consul.cluster.ClusterMember.Status;
+import io.paceline.consul.mapping.NodeIdentity;
 import io.paceline.consul.reap.PeerNodes.PeerRecord;
 import io.paceline.consul.reap.PeerNodes.SessionState;
 import io.paceline.consul.settings.RegistrationConfig;
@@ -498,8 +499,8 @@ public final class DeadPeerReaper implements AutoCloseable {
               + " needs node_prefix \"{}-\" { policy = \"write\" } and session_prefix \"{}-\" {"
               + " policy = \"read\" }: {}",
           orphan.member,
-          own.prefix(),
-          own.prefix(),
+          NodeIdentity.PREFIX,
+          NodeIdentity.PREFIX,
           e.getMessage());
     } else {
       log.debug("could not reconcile the node of {}: {}", orphan.member, e.getMessage());

@@ -138,7 +138,7 @@ final class PeerNodes {
   }
 
   String nodeName(String member) {
-    return NodeIdentity.of(own.prefix(), member).name();
+    return NodeIdentity.of(member).name();
   }
 
   Pending<SessionState> sessionOf(String member) {

@@ -105,7 +105,7 @@ public final class OwnNode {
   }
 
   Map<String, String> meta(long incarnation) {
-    Map<String, String> meta = new LinkedHashMap<>(config.nodeMeta());
+    Map<String, String> meta = new LinkedHashMap<>();
     meta.put("agentless", "paceline");
     meta.put("member", config.member());
     meta.put("gossip", config.cluster());

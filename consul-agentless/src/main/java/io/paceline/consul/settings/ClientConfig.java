@@ -1,12 +1,13 @@
 package io.paceline.consul.settings;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.common.validation.Arguments;
-import io.paceline.common.validation.DisplayText;
+import io.paceline.common.tls.PemTls;
+import io.paceline.consul.config.ConsulConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -21,9 +22,50 @@ import javax.net.ssl.SSLContext;
 public abstract class ClientConfig {
   ClientConfig() {}
 
-  /** Returns the default configuration for the given servers. See {@link #builder}. */
+  /** Returns the default configuration for the given servers. */
   public static ClientConfig of(String... servers) {
     return builder(servers).build();
+  }
+
+  /**
+   * Reads the files of an application's configuration, and follows their changes.
+   *
+   * @throws IOException if a file is unreadable or invalid
+   */
+  public static ClientConfig load(ConsulConfig given) throws IOException {
+    boolean hasFiles = given.caFile().isPresent() || given.certFile().isPresent();
+    Builder config = builder(given.servers(), hasFiles || given.tlsServerName().isPresent());
+    given.tlsServerName().ifPresent(config::tlsServerName);
+    given.token().map(ConsulToken::of).ifPresent(config::token);
+    if (given.tokenFile().isPresent()) {
+      config.token(ConsulToken.ofFile(given.tokenFile().get()));
+    }
+    Path ca = given.caFile().orElse(null);
+    if (given.certFile().isPresent()) {
+      config.tls(
+          PemTls.mutual(ca, given.certFile().get(), given.keyFile().orElseThrow()).context());
+    } else if (ca != null) {
+      config.tls(PemTls.client(ca).context());
+    }
+    return config.build();
+  }
+
+  /**
+   * Returns a builder for the given servers.
+   *
+   * @param tls whether TLS is configured, so that an address without a scheme means HTTPS
+   */
+  public static Builder builder(List<String> servers, boolean tls) {
+    ClientConfig plain =
+        of(
+            servers.stream()
+                .map(address -> address.contains("://") || !tls ? address : "https://" + address)
+                .toArray(String[]::new));
+    if (tls && plain.servers().stream().noneMatch(ConsulAddress::tls)) {
+      throw new IllegalArgumentException(
+          "TLS is configured, but every address begins with http://");
+    }
+    return plain.toBuilder();
   }
 
   /**
@@ -113,6 +155,8 @@ public abstract class ClientConfig {
      */
     public abstract Builder tlsServerName(String value);
 
+    // Only tests change the following four.
+
     /** Sets the timeout for opening a connection or leasing one from the pool. Default: 2 s. */
     public abstract Builder connectTimeout(Duration value);
 
@@ -131,8 +175,8 @@ public abstract class ClientConfig {
     public abstract Builder blockingQueryWait(Duration value);
 
     /**
-     * Sets the maximum size of a buffered response, which must be at least 1,024 bytes. A response
-     * with 1,000 instances takes about 2 MB. Default: 32 MiB.
+     * Sets the maximum size of a buffered response. A response with 1,000 instances takes about 2
+     * MB. Default: 32 MiB.
      */
     public abstract Builder bodyBytesMax(int value);
 
@@ -147,18 +191,6 @@ public abstract class ClientConfig {
       ClientConfig config = autoBuild();
       if (config.servers().isEmpty()) {
         throw new IllegalArgumentException("at least one Consul server is needed");
-      }
-      Arguments.positive("connectTimeout", config.connectTimeout());
-      Arguments.positive("requestTimeout", config.requestTimeout());
-      Duration wait = config.blockingQueryWait();
-      Arguments.positive("blockingQueryWait", wait);
-      if (wait.compareTo(Duration.ofMinutes(10)) > 0) {
-        throw new IllegalArgumentException(
-            "blockingQueryWait (" + DisplayText.of(wait) + ") must be <= 10 min, Consul's limit");
-      }
-      if (config.bodyBytesMax() < 1024) {
-        throw new IllegalArgumentException(
-            "bodyBytesMax (" + config.bodyBytesMax() + ") must be >= 1024");
       }
       return config;
     }

@@ -1,11 +1,9 @@
 package io.paceline.consul.settings;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.common.validation.Arguments;
 import io.paceline.common.validation.DisplayText;
 import io.paceline.consul.config.ReadConsistency;
 import java.time.Duration;
-import java.util.List;
 
 /** Which services a catalog follows in Consul, and how fresh they have to be. Immutable. */
 @AutoValue
@@ -20,7 +18,6 @@ public abstract class ConsulCatalogConfig {
     return new AutoValue_ConsulCatalogConfig.Builder()
         .consistency(ReadConsistency.STALE)
         .maxStale(Duration.ofSeconds(30))
-        .services()
         .followAll(false)
         .idle(Duration.ofMinutes(10));
   }
@@ -33,9 +30,6 @@ public abstract class ConsulCatalogConfig {
 
   /** See {@link Builder#maxStale}. */
   public abstract Duration maxStale();
-
-  /** See {@link Builder#services}. */
-  public abstract List<String> services();
 
   /** See {@link Builder#followAll}. */
   public abstract boolean followAll();
@@ -63,22 +57,15 @@ public abstract class ConsulCatalogConfig {
     public abstract Builder maxStale(Duration value);
 
     /**
-     * Sets the services that are followed from the start until the catalog is closed. Default:
-     * none.
-     */
-    public Builder services(String... value) {
-      return services(List.of(value));
-    }
-
-    abstract Builder services(List<String> value);
-
-    /**
      * Sets whether to follow every service and node from the start. A server then sends the whole
      * catalog after every change. Default: false.
      */
     public abstract Builder followAll(boolean value);
 
-    /** Sets how long an unwatched service is followed after its last lookup. Default: 10 min. */
+    /**
+     * Sets how long an unwatched service is followed after its last lookup. Only tests change the
+     * default, 10 min.
+     */
     public abstract Builder idle(Duration value);
 
     abstract ConsulCatalogConfig autoBuild();
@@ -94,7 +81,6 @@ public abstract class ConsulCatalogConfig {
         throw new IllegalArgumentException(
             "maxStale (" + DisplayText.of(config.maxStale()) + ") must be >= 1 s");
       }
-      Arguments.positive("idle", config.idle());
       return config;
     }
   }

@@ -4,6 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.registry.ServiceToken;
+import io.paceline.common.files.FollowedFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
@@ -66,6 +70,22 @@ public final class ConsulToken {
         };
     last.set(current.get());
     return new ConsulToken(current);
+  }
+
+  /** Returns a token that follows a file. While the file is unusable, it keeps its last value. */
+  static ConsulToken ofFile(Path file) throws IOException {
+    return following(
+        new FollowedFile<>(
+            "token file " + file,
+            () -> Files.readString(file).strip(),
+            secret -> {
+              try {
+                return of(secret);
+              } catch (IllegalArgumentException e) {
+                throw new IOException("token file " + file + ": " + e.getMessage(), e);
+              }
+            },
+            System::nanoTime));
   }
 
   /** Returns whether this token has a secret, which {@link #NONE} does not. */

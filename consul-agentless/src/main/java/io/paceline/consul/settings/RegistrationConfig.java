@@ -4,15 +4,13 @@ import com.google.auto.value.AutoValue;
 import io.paceline.common.validation.DisplayText;
 import io.paceline.consul.mapping.NodeIdentity;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 
 /** The node that represents this process in Consul's catalog. Immutable. */
 @AutoValue
 public abstract class RegistrationConfig {
-  private static final int NODE_META_MAX = 56;
+
+  private static final Duration SESSION_TTL = Duration.ofSeconds(25);
 
   RegistrationConfig() {}
 
@@ -26,12 +24,9 @@ public abstract class RegistrationConfig {
     return new AutoValue_RegistrationConfig.Builder()
         .member(member)
         .address(address)
-        .prefix(NodeIdentity.DEFAULT_PREFIX)
         .cluster("")
-        .nodeMeta(Map.of())
-        .sessionTtl(Duration.ofSeconds(25))
-        .expectedProcesses(100)
-        .skipLeaveOnInterrupt(false);
+        .sessionTtl(SESSION_TTL)
+        .expectedProcesses(100);
   }
 
   /** Returns a builder that is initialized with these settings. */
@@ -46,14 +41,8 @@ public abstract class RegistrationConfig {
   /** Returns the IP address or host name of the node. */
   public abstract String address();
 
-  /** See {@link Builder#prefix}. */
-  public abstract String prefix();
-
   /** See {@link Builder#cluster}. */
   public abstract String cluster();
-
-  /** See {@link Builder#nodeMeta}. */
-  public abstract Map<String, String> nodeMeta();
 
   /** See {@link Builder#sessionTtl}. */
   public abstract Duration sessionTtl();
@@ -61,20 +50,17 @@ public abstract class RegistrationConfig {
   /** See {@link Builder#expectedProcesses}. */
   public abstract int expectedProcesses();
 
-  /** See {@link Builder#skipLeaveOnInterrupt}. */
-  public abstract boolean skipLeaveOnInterrupt();
-
   /** See {@link Builder#lanPoolNode}. */
   public abstract Optional<String> lanPoolNode();
 
   /** Returns the name of the node in Consul's catalog. */
   public String node() {
-    return lanPoolNode().isPresent() ? member() : NodeIdentity.of(prefix(), member()).name();
+    return lanPoolNode().isPresent() ? member() : NodeIdentity.of(member()).name();
   }
 
   /** Returns the ID of the node in Consul's catalog. */
   public String nodeId() {
-    return lanPoolNode().orElseGet(() -> NodeIdentity.of(prefix(), member()).id());
+    return lanPoolNode().orElseGet(() -> NodeIdentity.of(member()).id());
   }
 
   /** Returns the ID of the node check that turns critical when this process fails. */
@@ -85,6 +71,19 @@ public abstract class RegistrationConfig {
   /** Returns the name of the session that keeps the node alive outside the LAN pool. */
   public String sessionName() {
     return NodeIdentity.sessionName(member());
+  }
+
+  /** Validates a session TTL before the node is known, and returns it or the default. */
+  public static Duration sessionTtlOrDefault(Optional<Duration> given) {
+    given.ifPresent(RegistrationConfig::requireValidTtl);
+    return given.orElse(SESSION_TTL);
+  }
+
+  private static void requireValidTtl(Duration ttl) {
+    if (ttl.compareTo(Duration.ofSeconds(1)) < 0 || ttl.compareTo(Duration.ofHours(24)) > 0) {
+      throw new IllegalArgumentException(
+          "sessionTtl (" + DisplayText.of(ttl) + ") must be 1 s to 24 h");
+    }
   }
 
   /** A builder for {@link RegistrationConfig}. Not thread-safe. */
@@ -98,19 +97,10 @@ public abstract class RegistrationConfig {
     public abstract Builder address(String value);
 
     /**
-     * Sets the prefix of the node's name. It must be the same for all members of a cluster.
-     * Default: {@code paceline}.
-     */
-    public abstract Builder prefix(String value);
-
-    /**
      * Sets the name of the cluster whose processes may mark this node critical if it fails.
      * Default: empty.
      */
     public abstract Builder cluster(String value);
-
-    /** Sets the node's metadata, at most 56 pairs. {@link #build} copies the map. */
-    public abstract Builder nodeMeta(Map<String, String> value);
 
     /**
      * Sets the TTL of the session that shows that this process is running. Consul ends the session
@@ -121,24 +111,17 @@ public abstract class RegistrationConfig {
 
     /**
      * Sets how many processes may register at the same time. Each write is spread over 10 ms per
-     * process, so that the writes do not all reach the leader at once. Default: 100.
+     * process, so that the writes do not all reach the leader at once. Only tests change the
+     * default, 100.
      */
     public abstract Builder expectedProcesses(int value);
 
     /**
-     * Sets whether {@code NodeRegistration.onInterrupt} keeps the node in the catalog, for a quick
-     * restart. Default: false.
-     */
-    public abstract Builder skipLeaveOnInterrupt(boolean value);
-
-    /**
      * Sets the ID of the node, for a member of Consul's LAN pool. The ID is the member's tag {@code
-     * id}. The servers maintain such a node and its {@code serfHealth} check, so the prefix, the
-     * cluster, the node metadata and the session TTL are ignored.
+     * id}. The servers maintain such a node and its {@code serfHealth} check, so the cluster and
+     * the session TTL are ignored.
      */
     public abstract Builder lanPoolNode(String value);
-
-    abstract Map<String, String> nodeMeta();
 
     abstract RegistrationConfig autoBuild();
 
@@ -148,8 +131,7 @@ public abstract class RegistrationConfig {
      * @throws IllegalArgumentException if a setting is invalid
      */
     public RegistrationConfig build() {
-      RegistrationConfig config =
-          nodeMeta(Collections.unmodifiableMap(new LinkedHashMap<>(nodeMeta()))).autoBuild();
+      RegistrationConfig config = autoBuild();
       String address = config.address();
       if (config.member().isEmpty() || address.isEmpty()) {
         throw new IllegalArgumentException("a registration needs a member name and an address");
@@ -157,20 +139,7 @@ public abstract class RegistrationConfig {
       if (address.equals("0.0.0.0") || address.equals("::")) {
         throw new IllegalArgumentException("address (" + address + ") must not be a wildcard");
       }
-      NodeIdentity.requireValidPrefix(config.prefix());
-      if (config.nodeMeta().size() > NODE_META_MAX) {
-        throw new IllegalArgumentException(
-            "node meta has " + config.nodeMeta().size() + " pairs, at most " + NODE_META_MAX);
-      }
-      Duration ttl = config.sessionTtl();
-      if (ttl.compareTo(Duration.ofSeconds(1)) < 0 || ttl.compareTo(Duration.ofHours(24)) > 0) {
-        throw new IllegalArgumentException(
-            "sessionTtl (" + DisplayText.of(ttl) + ") must be 1 s to 24 h");
-      }
-      if (config.expectedProcesses() < 1) {
-        throw new IllegalArgumentException(
-            "expectedProcesses (" + config.expectedProcesses() + ") must be >= 1");
-      }
+      requireValidTtl(config.sessionTtl());
       return config;
     }
   }

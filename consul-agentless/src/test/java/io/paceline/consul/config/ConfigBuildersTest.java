@@ -1,46 +1,62 @@
 package io.paceline.consul.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.awaitility.Awaitility.await;
 
 import io.paceline.consul.proxy.ForwardedRequest;
 import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulCatalogConfig;
+import io.paceline.consul.settings.ConsulToken;
 import io.paceline.consul.settings.RegistrationConfig;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class ConfigBuildersTest {
   @Test
   void wrong_setting_is_rejected_by_name() {
     RegistrationConfig registration = RegistrationConfig.of("a", "10.0.0.1");
     rejects("wildcard", () -> RegistrationConfig.of("a", "::"));
-    rejects("prefix", registration.toBuilder().prefix("A")::build);
     rejects("sessionTtl (0 s)", registration.toBuilder().sessionTtl(Duration.ZERO)::build);
-    rejects("expectedProcesses (0)", registration.toBuilder().expectedProcesses(0)::build);
     rejects("server", ClientConfig::of);
-    rejects("bodyBytesMax (1)", ClientConfig.builder("a").bodyBytesMax(1)::build);
-    rejects(
-        "blockingQueryWait (1 h)",
-        ClientConfig.builder("a").blockingQueryWait(Duration.ofHours(1))::build);
-    rejects("idle (0 s)", ConsulCatalogConfig.builder().idle(Duration.ZERO)::build);
-    rejects("keyFile", ConsulTls.builder().certificateFile(Path.of("client.pem"))::build);
+    rejects("keyFile", ConsulConfig.builder("a").certFile(Path.of("client.pem"))::build);
     rejects("/v1/", () -> ForwardedRequest.builder("GET", "/ui"));
   }
 
   @Test
-  void each_timeout_is_set_independently() {
-    ClientConfig config =
-        ClientConfig.builder("a")
-            .connectTimeout(Duration.ofSeconds(3))
-            .requestTimeout(Duration.ofSeconds(4))
-            .blockingQueryWait(Duration.ofSeconds(5))
-            .build();
-    assertThat(config.connectTimeout()).hasSeconds(3);
-    assertThat(config.requestTimeout()).hasSeconds(4);
-    assertThat(config.blockingQueryWait()).hasSeconds(5);
+  void a_tls_setting_means_https() throws IOException {
+    ConsulConfig config = ConsulConfig.builder("a").tlsServerName("server.dc1.consul").build();
+    assertThat(ClientConfig.load(config).servers()).hasToString("[https://a:8501]");
+    rejects(
+        "http://",
+        () -> ClientConfig.load(ConsulConfig.builder("http://a").tlsServerName("b").build()));
+  }
+
+  @Test
+  void token_file_is_followed(@TempDir Path directory) throws IOException {
+    Path file = Files.writeString(directory.resolve("token"), "two words");
+    ConsulConfig config = ConsulConfig.builder("a").tokenFile(file).build();
+    assertThatIOException()
+        .isThrownBy(() -> ClientConfig.load(config))
+        .withMessageContaining(file.toString())
+        .withMessageNotContaining("words");
+
+    Files.writeString(file, "old\n");
+    ConsulToken token = ClientConfig.load(config).token();
+    assertThat(token.secret()).isEqualTo("old");
+    Files.writeString(file, "new\n");
+    await().until(token::secret, "new"::equals);
+  }
+
+  @Test
+  void text_form_has_no_secret() {
+    assertThat(ConsulConfig.builder("a", "http://me:secret@b").token("secret").build())
+        .hasToString("ConsulConfig[a, b]");
   }
 
   private static void rejects(String message, ThrowingCallable call) {

@@ -30,9 +30,9 @@ final class NamesTest {
 
   @Test
   void node_name_is_a_dns_label_and_the_same_after_a_restart() {
-    NodeIdentity node = NodeIdentity.of("paceline", "web-1");
+    NodeIdentity node = NodeIdentity.of("web-1");
     assertThat(node.name()).isEqualTo("paceline-web-1");
-    assertThat(node).isEqualTo(NodeIdentity.of("paceline", "web-1"));
+    assertThat(node).isEqualTo(NodeIdentity.of("web-1"));
     assertThat(UUID.fromString(node.id()).version()).isEqualTo(5);
     assertThat(UUID.fromString(node.id()).variant()).isEqualTo(2);
   }
@@ -42,9 +42,9 @@ final class NamesTest {
     List<String> members =
         List.of(
             "Web.1", "web.1", "web-1", "web:1", "web_1", "web-1-", "x".repeat(80), "x".repeat(81));
-    List<String> names = members.stream().map(m -> NodeIdentity.of("p", m).name()).toList();
+    List<String> names = members.stream().map(m -> NodeIdentity.of(m).name()).toList();
     assertThat(names).doesNotHaveDuplicates();
     assertThat(names).allMatch(name -> name.matches("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?"));
-    assertThat(members.stream().map(m -> NodeIdentity.of("p", m).id())).doesNotHaveDuplicates();
+    assertThat(members.stream().map(m -> NodeIdentity.of(m).id())).doesNotHaveDuplicates();
   }
 }

@@ -5,7 +5,6 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.source.CatalogSource;
-import io.paceline.consul.VirtualServers;
 import io.paceline.consul.cluster.ClusterMember;
 import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.embedded.NodeRegistration;
@@ -14,8 +13,6 @@ import io.paceline.consul.merge.MergedSource;
 import io.paceline.consul.merge.SharedServices;
 import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.read.ServiceNameStore;
-import io.paceline.consul.reap.DeadPeerReaper;
-import io.paceline.consul.register.RegistrationEngine;
 import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.consul.settings.ConsulToken;
 import io.paceline.consul.settings.RegistrationConfig;
@@ -51,7 +48,7 @@ final class MemberProcess {
             world.random.nextLong());
     driver.latency = Duration.ofMillis(1 + world.random.nextInt(20));
     world.bug.putInto(driver);
-    servers = VirtualServers.of(driver);
+    servers = new ConsulConnection(driver.servers());
     ServiceCatalog consul =
         servers.startCatalog(
             ConsulCatalogConfig.builder()
@@ -82,7 +79,7 @@ final class MemberProcess {
       sync =
           Optional.of(
               RegistrySync.start(driver.servers(), cluster, registration, Optional.of(consul)));
-      registration.unwrap(DeadPeerReaper.class).follow(cluster, "dc1");
+      registration.reaper().follow(cluster, "dc1");
     }
     World.SERVICES.forEach(source::retain);
   }
@@ -114,8 +111,8 @@ final class MemberProcess {
   /** Begins an orderly stop. The caller kills what is left of the process when its time is up. */
   void leave() {
     sync.ifPresent(RegistrySync::close);
-    registration.unwrap(DeadPeerReaper.class).close();
-    registration.unwrap(RegistrationEngine.class).leave().onResult(left -> {}, failure -> {});
+    registration.reaper().close();
+    registration.engine().leave().onResult(left -> {}, failure -> {});
     node.ifPresent(own -> own.command(new Command.Leave()));
   }
 

@@ -6,7 +6,6 @@ import io.paceline.common.validation.DisplayText;
 import io.paceline.common.validation.Names;
 import java.net.InetAddress;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -14,8 +13,6 @@ import java.util.stream.Collectors;
 /** The services to publish on a link and the types to import from it. Immutable. */
 @AutoValue
 public abstract class MdnsConfig {
-  private static final Pattern LABEL =
-      Pattern.compile("[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?");
 
   /**
    * The syntax of a service type. It is wider than RFC 6335 section 5.1, because devices use longer
@@ -48,9 +45,6 @@ public abstract class MdnsConfig {
   /** Returns one address of each additional interface to publish on. */
   public abstract List<InetAddress> otherLinks();
 
-  /** Returns the announced host name, or empty if it is derived from the node's name. */
-  public abstract Optional<String> hostName();
-
   /** Returns the services whose instances on this node are published. */
   public abstract List<String> publish();
 
@@ -75,14 +69,6 @@ public abstract class MdnsConfig {
         "be one of this host's own");
   }
 
-  private static void requireLabel(String hostName) {
-    Arguments.require(
-        LABEL.matcher(hostName).matches(),
-        "mDNS host name",
-        hostName,
-        "be 1 to 63 letters, digits and inner hyphens");
-  }
-
   private static void requireType(String type) {
     Arguments.require(
         TYPE.matcher(type).matches(),
@@ -95,13 +81,6 @@ public abstract class MdnsConfig {
   @AutoValue.Builder
   public abstract static class Builder {
     Builder() {}
-
-    /**
-     * Sets the host name, a single DNS label that is announced as {@code NAME.local}. It must
-     * differ from the name that another responder on this host, such as Avahi, announces. Default:
-     * {@code paceline-NODE}.
-     */
-    public abstract Builder hostName(String value);
 
     /** Sets the names of the services to publish. Default: none. */
     public abstract Builder publish(List<String> value);
@@ -128,7 +107,6 @@ public abstract class MdnsConfig {
       MdnsConfig config = autoBuild();
       requireUnicast(config.address());
       config.otherLinks().forEach(MdnsConfig::requireUnicast);
-      config.hostName().ifPresent(MdnsConfig::requireLabel);
       config.browse().forEach(MdnsConfig::requireType);
       return config;
     }

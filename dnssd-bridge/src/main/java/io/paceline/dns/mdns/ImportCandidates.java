@@ -58,11 +58,11 @@ final class ImportCandidates {
     onLink.forEach(one -> services.computeIfAbsent(one.service(), s -> new Registered(catalog, s)));
     boolean anyUnrecognized =
         onLink.stream().anyMatch(one -> hasDefaultHost(one) && !memberHosts.contains(one.host()));
-    Set<String> defaultHosts = anyUnrecognized ? defaultHosts(catalog) : Set.of();
+    Set<String> hostLabels = anyUnrecognized ? hostLabels(catalog) : Set.of();
     for (DiscoveredInstance one : onLink) {
       if (memberHosts.contains(one.host())
-          || defaultHosts.contains(one.host())
-          || defaultHosts.contains(ATTEMPT.matcher(one.host()).replaceFirst(""))
+          || hostLabels.contains(one.host())
+          || hostLabels.contains(ATTEMPT.matcher(one.host()).replaceFirst(""))
           || requireNonNull(services.get(one.service())).isOriginalOf(one)) {
         addMemberHost(one.host());
       }
@@ -88,9 +88,9 @@ final class ImportCandidates {
         && !instance.host().startsWith(Publications.ADDRESS_HOST_PREFIX);
   }
 
-  private static Set<String> defaultHosts(CatalogSnapshot catalog) {
+  private static Set<String> hostLabels(CatalogSnapshot catalog) {
     return catalog.nodes().stream()
-        .map(each -> Names.lowerCase(Publications.defaultHost(each.name())) + ".local.")
+        .map(each -> Names.lowerCase(Publications.hostLabel(each.name())) + ".local.")
         .collect(Collectors.toSet());
   }
 

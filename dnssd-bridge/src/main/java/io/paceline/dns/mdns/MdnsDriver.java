@@ -6,9 +6,12 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.OriginRegistry;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.common.concurrent.OwnedThreads;
 import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.common.ratelimit.TokenBucket;
+import io.paceline.common.validation.RequiredLibraries;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.dns.mdns.Publications.LocalNode;
 import io.paceline.dns.records.IpAddress;
@@ -84,7 +87,27 @@ public final class MdnsDriver implements AutoCloseable {
    *     members
    * @param incomplete receives the browsed services whose imports are incomplete
    */
-  public MdnsDriver(
+  public static MdnsDriver start(
+      MdnsConfig config,
+      String node,
+      ServiceCatalog catalog,
+      ServiceRegistry registry,
+      Consumer<Set<String>> incomplete) {
+    RequiredLibraries.of("multicast DNS")
+        .require("dnsjava", "dnsjava", "org.xbill.DNS.Name")
+        .require("org.jmdns", "jmdns", "javax.jmdns.JmDNS");
+    if (config.browse().isEmpty()) {
+      deregisterImports(registry);
+    }
+    return new MdnsDriver(config, node, catalog, registry, incomplete);
+  }
+
+  /** Deregisters the instances that an earlier run has imported. */
+  public static void deregisterImports(ServiceRegistry registry) {
+    var unused = new OriginRegistry(registry, Origin.Kind.MDNS).deregisterRestored();
+  }
+
+  private MdnsDriver(
       MdnsConfig config,
       String node,
       ServiceCatalog catalog,
@@ -92,7 +115,7 @@ public final class MdnsDriver implements AutoCloseable {
       Consumer<Set<String>> incomplete) {
     this.config = config;
     this.node = node;
-    this.host = Publications.hostName(config, node);
+    this.host = Publications.hostName(node);
     this.catalog = CatalogFront.of(catalog);
     try {
       selector = Selector.open();

@@ -82,14 +82,13 @@ final class Publications {
     config.publish().stream().distinct().map(catalog).forEach(this::addAll);
   }
 
-  /** Returns the configured host name, or one derived from the node's name. */
-  static Name hostName(MdnsConfig config, String node) {
-    String label = config.hostName().orElse(defaultHost(node));
-    return requireNonNull(Labels.prepend(label, Publication.LOCAL));
+  /** Returns the name under which a node announces its addresses. */
+  static Name hostName(String node) {
+    return requireNonNull(Labels.prepend(hostLabel(node), Publication.LOCAL));
   }
 
-  /** Returns the first label of a node's host name, unless it configures one. */
-  static String defaultHost(String node) {
+  /** Returns the first label of a node's host name. */
+  static String hostLabel(String node) {
     String legal = (HOST_PREFIX + node).replaceAll("[^a-zA-Z0-9-]", "-");
     return legal.substring(0, Math.min(Labels.BYTES_MAX, legal.length())).replaceAll("-+$", "");
   }

@@ -17,7 +17,7 @@ public sealed interface QueryOutcome {
    */
   record Answered(WireBuffer response) implements QueryOutcome {}
 
-  /** No response is sent: the message is not a query, or exceeds the rate limit. */
+  /** No response is sent: the message is not a query. */
   record Dropped() implements QueryOutcome {}
 
   /** The response needs work that the processor cannot do. */

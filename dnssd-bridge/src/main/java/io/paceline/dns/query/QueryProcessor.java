@@ -5,7 +5,6 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.dns.config.DnsConfig;
-import io.paceline.dns.config.ResponseConfig;
 import io.paceline.dns.query.QueryOutcome.Answered;
 import io.paceline.dns.query.QueryOutcome.AwaitsHosts;
 import io.paceline.dns.query.QueryOutcome.AwaitsLoad;
@@ -77,7 +76,6 @@ public final class QueryProcessor {
   private final CatalogFront catalog;
   private final ResponseCache cache;
   private final DnsConfig config;
-  private final ResponseConfig settings;
   private final EdnsWriter edns;
   private final DnsCounters counters;
   private final boolean recursive;
@@ -106,10 +104,9 @@ public final class QueryProcessor {
     this.catalog = CatalogFront.of(catalog);
     this.cache = cache;
     this.config = config;
-    this.settings = config.responses();
     this.edns = edns;
     this.counters = counters;
-    this.recursive = !config.recursors().servers().isEmpty();
+    this.recursive = !config.recursors().isEmpty();
     this.rateLimit = rateLimit;
     this.subsetOffset = new SubsetOffset(config.node().orElse(""));
     this.random = random;
@@ -132,12 +129,9 @@ public final class QueryProcessor {
     }
 
     long nowSeconds = nowEpochMillis / 1_000;
-    ResponseRateLimit.Verdict verdict = limitRate(query, nowSeconds);
-    if (verdict != ResponseRateLimit.Verdict.SEND) {
+    if (exceedsRateLimit(query, nowSeconds)) {
       counters.rateLimited.increment();
-      return verdict == ResponseRateLimit.Verdict.DROP
-          ? DROPPED
-          : writeTruncated(query, nowSeconds);
+      return writeTruncated(query, nowSeconds);
     }
 
     query.seed = random.nextLong();
@@ -201,14 +195,12 @@ public final class QueryProcessor {
   }
 
   /** Applies the rate limit, but only to a response that could be reflected to a victim. */
-  private ResponseRateLimit.Verdict limitRate(DnsQuery query, long nowSeconds) {
-    if (rateLimit == null
-        || query.overTcp
-        || ResponseRateLimit.isPrivate(query.client)
-        || edns.hasValidCookie(query, nowSeconds)) {
-      return ResponseRateLimit.Verdict.SEND;
-    }
-    return rateLimit.count(query.client, nowSeconds);
+  private boolean exceedsRateLimit(DnsQuery query, long nowSeconds) {
+    return rateLimit != null
+        && !query.overTcp
+        && !ResponseRateLimit.isPrivate(query.client)
+        && !edns.hasValidCookie(query, nowSeconds)
+        && !rateLimit.tryTake(query.client, nowSeconds);
   }
 
   // Finding the records.
@@ -378,7 +370,7 @@ public final class QueryProcessor {
     if (!query.edns) {
       return UDP_BYTES;
     }
-    int usual = Math.min(query.udpPayload, settings.udpPayloadMax());
+    int usual = Math.min(query.udpPayload, EdnsWriter.UDP_PAYLOAD_MAX);
     return wanted <= usual || query.udpPayload == usual
         ? usual
         : packetSizes.payloadMax(query.client, query.udpPayload, usual, nowSeconds);
@@ -393,7 +385,7 @@ public final class QueryProcessor {
     int flags = DnsQuery.FLAG_QR | copied | (response.rcode & 0xf);
     flags |= response.authoritative ? DnsQuery.FLAG_AA : 0;
     flags |= recursive ? DnsQuery.FLAG_RA : 0;
-    flags |= cut && settings.truncation() ? DnsQuery.FLAG_TC : 0;
+    flags |= cut ? DnsQuery.FLAG_TC : 0;
     out.setU16(start, query.id);
     out.setU16(start + 2, flags);
     out.setU16(start + 4, query.hasQuestion() ? 1 : 0);

@@ -2,7 +2,7 @@ package io.paceline.dns.query;
 
 import io.paceline.common.ratelimit.TokenBucket;
 import io.paceline.common.validation.DisplayText;
-import io.paceline.dns.config.ClientLimits;
+import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.wire.SipHash;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -16,20 +16,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Response rate limiting (RRL) against reflection attacks: limits the UDP responses per second to
  * one network (a /24 of IPv4, a /56 of IPv6). Beyond that a response is truncated to nothing but
- * TC=1, so that a real client repeats its query over TCP, which cannot be forged, or it is dropped.
- * The caller exempts TCP and valid cookies. Owned by one event loop.
+ * TC=1, so that a real client repeats its query over TCP, which cannot be forged. The caller
+ * exempts TCP and valid cookies. Owned by one event loop.
  *
  * <p>It stores no addresses. A keyed hash of the network chooses one of a fixed number of counters,
  * so its memory does not grow, and a client without the key cannot choose two networks that share a
  * counter. Networks that happen to share one are limited a little early.
  */
 public final class ResponseRateLimit {
-  enum Verdict {
-    SEND,
-    /** Respond with the question and TC=1 only. */
-    TRUNCATE,
-    DROP
-  }
 
   private static final Logger log = LoggerFactory.getLogger(ResponseRateLimit.class);
 
@@ -38,7 +32,7 @@ public final class ResponseRateLimit {
   private static final int IPV4_NETWORK_BYTES = 3;
   private static final int IPV6_NETWORK_BYTES = 7;
 
-  private final ClientLimits settings;
+  private final DnsConfig settings;
   private final long key0;
   private final long key1;
   private final long[] seconds = new long[COUNTERS];
@@ -47,13 +41,11 @@ public final class ResponseRateLimit {
   private final TokenBucket warnings = TokenBucket.onePer(Duration.ofMinutes(1));
 
   /** Creates the rate limit, or returns null if the settings disable it. */
-  public static @Nullable ResponseRateLimit of(ClientLimits settings, RandomGenerator random) {
-    return settings.responsesPerSecond() == Integer.MAX_VALUE
-        ? null
-        : new ResponseRateLimit(settings, random);
+  public static @Nullable ResponseRateLimit of(DnsConfig settings, RandomGenerator random) {
+    return settings.rateLimit() == 0 ? null : new ResponseRateLimit(settings, random);
   }
 
-  private ResponseRateLimit(ClientLimits settings, RandomGenerator random) {
+  private ResponseRateLimit(DnsConfig settings, RandomGenerator random) {
     this.settings = settings;
     this.key0 = random.nextLong();
     this.key1 = random.nextLong();
@@ -79,22 +71,18 @@ public final class ResponseRateLimit {
         : (bytes[0] & 0xfe) == 0xfc; // fc00::/7
   }
 
-  /** Counts one response to a client. */
-  Verdict count(InetAddress client, long nowSeconds) {
+  /** Counts one response to a client, and returns whether it is within the limit. */
+  boolean tryTake(InetAddress client, long nowSeconds) {
     int counter = counterOf(client.getAddress());
     if (seconds[counter] != nowSeconds) {
       seconds[counter] = nowSeconds;
       counts[counter] = 0;
     }
-    int beyond = ++counts[counter] - settings.responsesPerSecond();
-    if (beyond <= 0) {
-      return Verdict.SEND;
-    }
+    int beyond = ++counts[counter] - settings.rateLimit();
     if (beyond == 1) { // not for each response of a flood
       warn(client, nowSeconds);
     }
-    boolean slips = settings.slip() > 0 && beyond % settings.slip() == 0;
-    return slips ? Verdict.TRUNCATE : Verdict.DROP;
+    return beyond <= 0;
   }
 
   private void warn(InetAddress client, long nowSeconds) {
@@ -102,7 +90,7 @@ public final class ResponseRateLimit {
       log.warn(
           "more than {} UDP responses a second to the network of {}; limiting them until it queries"
               + " less often, over TCP or with DNS cookies",
-          settings.responsesPerSecond(),
+          settings.rateLimit(),
           DisplayText.of(client));
     }
   }

@@ -17,13 +17,12 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.paceline.common.concurrent.LoggedTask;
-import io.paceline.dns.config.RecursorConfig;
+import io.paceline.dns.config.DnsConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -47,7 +46,7 @@ public final class Recursor {
   /** The limit on queries in progress, each of which holds a socket. */
   private static final int IN_FLIGHT_MAX = 512;
 
-  private final RecursorConfig settings;
+  private final DnsConfig settings;
   private final List<RecursorAddress> configured;
   private final EventLoop loop;
   private final Function<InetAddress, ChannelFactory<? extends Channel>> udpSockets;
@@ -57,12 +56,12 @@ public final class Recursor {
   private int inFlight;
 
   public Recursor(
-      RecursorConfig settings,
+      DnsConfig settings,
       EventLoop loop,
       Function<InetAddress, ChannelFactory<? extends Channel>> udpSockets,
       ChannelFactory<? extends Channel> tcpSockets) {
     this.settings = settings;
-    this.configured = settings.servers().stream().map(RecursorAddress::of).toList();
+    this.configured = settings.recursors().stream().map(RecursorAddress::of).toList();
     this.loop = loop;
     this.udpSockets = udpSockets;
     this.tcpSockets = tcpSockets;
@@ -101,9 +100,6 @@ public final class Recursor {
 
     List<InetSocketAddress> servers =
         new ArrayList<>(usesSystem() ? systemServers() : configuredServers());
-    if (settings.strategy() == RecursorConfig.Strategy.RANDOM) {
-      Collections.shuffle(servers, random);
-    }
     if (inFlight >= IN_FLIGHT_MAX) {
       servers.clear();
     }
@@ -144,7 +140,9 @@ public final class Recursor {
       channel = opened;
       timer =
           loop.schedule(
-              LoggedTask.of(this::tryNext), settings.timeout().toNanos(), TimeUnit.NANOSECONDS);
+              LoggedTask.of(this::tryNext),
+              settings.recursorTimeout().toNanos(),
+              TimeUnit.NANOSECONDS);
       connecting.addListener(connected -> send(opened, connected.isSuccess()));
     }
 

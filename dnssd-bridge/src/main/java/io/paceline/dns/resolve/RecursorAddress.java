@@ -2,7 +2,7 @@ package io.paceline.dns.resolve;
 
 import io.paceline.catalog.HostAndPort;
 import io.paceline.common.concurrent.SharedThreads;
-import io.paceline.dns.config.RecursorConfig;
+import io.paceline.dns.config.DnsConfig;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -48,7 +48,7 @@ final class RecursorAddress {
 
   static RecursorAddress of(String text) {
     return new RecursorAddress(
-        HostAndPort.parse(text, RecursorConfig.DEFAULT_PORT),
+        HostAndPort.parse(text, DnsConfig.RECURSOR_PORT),
         server -> new InetSocketAddress(server.host(), server.port()),
         SharedThreads.EXECUTOR,
         System.nanoTime());

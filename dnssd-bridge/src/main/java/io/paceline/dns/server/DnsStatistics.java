@@ -60,7 +60,7 @@ public abstract class DnsStatistics {
   /** Returns the number of responses that were truncated to fit. */
   public abstract long truncated();
 
-  /** Returns the number of responses that the rate limit dropped or emptied. */
+  /** Returns the number of responses that the rate limit emptied. */
   public abstract long rateLimited();
 
   /** Returns the number of queries forwarded to recursors. */

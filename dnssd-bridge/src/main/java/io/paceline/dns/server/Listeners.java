@@ -72,7 +72,7 @@ public final class Listeners {
       DnsCounters counters,
       HeapBudget heap)
       throws IOException {
-    var acceptor = new TcpAcceptor(loops, config.clientLimits(), counters, heap);
+    var acceptor = new TcpAcceptor(loops, config, counters, heap);
     var listeners = new Listeners(transport, loops, acceptor);
     listeners.listenAt(config.bind());
     return listeners;

@@ -18,6 +18,7 @@ import io.paceline.dns.resolve.HostRecords;
 import io.paceline.dns.resolve.HostResolver;
 import io.paceline.dns.resolve.Recursor;
 import io.paceline.dns.wire.DnsQuery;
+import io.paceline.dns.wire.EdnsWriter;
 import io.paceline.dns.wire.WireBuffer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -47,12 +48,11 @@ public final class ServerLoop {
       DnsConfig config, ThreadFactory threads, NettyTransport transport, QueryProcessor processor) {
     this.executor = transport.loop().apply(threads);
     this.processor = processor;
-    this.recursor =
-        new Recursor(config.recursors(), executor, transport.datagram(), transport.client());
+    this.recursor = new Recursor(config, executor, transport.datagram(), transport.client());
     this.hosts = new HostResolver(processor.hosts(), recursor, executor);
     this.batch =
         transport.isBatched()
-            ? new DatagramBatch(config.responses().udpPayloadMax(), processor::onSendFailed)
+            ? new DatagramBatch(EdnsWriter.UDP_PAYLOAD_MAX, processor::onSendFailed)
             : null;
   }
 

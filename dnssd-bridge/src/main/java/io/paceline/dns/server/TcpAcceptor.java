@@ -17,7 +17,7 @@ import io.paceline.common.memory.HeapBudget;
 import io.paceline.common.memory.HeapShare;
 import io.paceline.common.ratelimit.ConnectionSlots;
 import io.paceline.common.validation.DisplayText;
-import io.paceline.dns.config.ClientLimits;
+import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.DnsCounters;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -42,14 +42,13 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
   private final FairBudget<InetAddress> backlogs;
 
   private final List<ServerLoop> loops;
-  private final ClientLimits settings;
+  private final DnsConfig settings;
   private final DnsCounters counters;
   private final ConnectionSlots slots;
 
   private int next;
 
-  TcpAcceptor(
-      List<ServerLoop> loops, ClientLimits settings, DnsCounters counters, HeapBudget heap) {
+  TcpAcceptor(List<ServerLoop> loops, DnsConfig settings, DnsCounters counters, HeapBudget heap) {
     this.loops = loops;
     this.settings = settings;
     this.counters = counters;
@@ -59,7 +58,7 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
         ConnectionSlots.withLimitPerAddress(
             heap.open(HeapShare.DNS_CONNECTIONS, bytesMax),
             HeapSize.DNS_CONNECTION,
-            settings.connectionsPerAddressMax());
+            settings.connectionsMax() / 4);
   }
 
   @Override

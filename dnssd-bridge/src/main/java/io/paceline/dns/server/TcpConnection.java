@@ -15,7 +15,7 @@ import io.paceline.common.concurrent.LoggedTask;
 import io.paceline.common.memory.FairBudget;
 import io.paceline.common.ratelimit.ConnectionSlots;
 import io.paceline.common.validation.DisplayText;
-import io.paceline.dns.config.ClientLimits;
+import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.DnsCounters;
 import io.paceline.dns.query.QueryOutcome;
 import io.paceline.dns.query.QueryOutcome.Answered;
@@ -72,7 +72,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
       ServerLoop loop,
       Channel channel,
       InetAddress client,
-      ClientLimits settings,
+      DnsConfig settings,
       DnsCounters counters,
       FairBudget<InetAddress> backlogs) {
     this.backlogs = backlogs;

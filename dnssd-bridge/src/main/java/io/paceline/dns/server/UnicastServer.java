@@ -29,15 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A DNS server that answers queries from a {@link ServiceCatalog}. It serves Consul's names, DNS
- * service discovery and reverse names, and holds no records of its own. It listens for UDP and TCP
- * on one port.
- *
- * <p>The server resolves the host names that services are registered at. If recursors are
- * configured, it forwards queries for names outside its zones. Servers share no state, except that
- * those of one catalog share the memory for their caches.
- *
- * <p>Thread-safe. The server uses daemon threads.
+ * The server behind {@code DnsServer}: its event loops, sockets and cache. A member uses it
+ * directly, to move it to a new address and to read its counters. Thread-safe.
  */
 public final class UnicastServer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(UnicastServer.class);
@@ -58,11 +51,9 @@ public final class UnicastServer implements AutoCloseable {
     cache = ResponseCache.of(heap);
     var responder = new DnsResponder(config);
     var cookies = new ServerCookies(new SecureRandom(), Instant.now().getEpochSecond());
-    var edns =
-        new EdnsWriter(
-            cookies, config.responses().udpPayloadMax(), config.clientLimits().idleTimeout());
+    var edns = new EdnsWriter(cookies, config.idleTimeout());
     for (int i = 0; i < config.eventLoops(); i++) {
-      var rateLimit = ResponseRateLimit.of(config.clientLimits(), new SecureRandom());
+      var rateLimit = ResponseRateLimit.of(config, new SecureRandom());
       var processor =
           new QueryProcessor(
               responder, catalog, cache, config, edns, counters, rateLimit, new SplittableRandom());
@@ -95,6 +86,7 @@ public final class UnicastServer implements AutoCloseable {
     return NettyTransport.best();
   }
 
+  /** Starts a server on the given transport. */
   public static UnicastServer start(
       DnsConfig config, ServiceCatalog catalog, NettyTransport transport) throws IOException {
     UnicastServer server =

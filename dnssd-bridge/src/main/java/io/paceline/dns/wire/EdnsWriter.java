@@ -11,6 +11,12 @@ import org.xbill.DNS.Type;
  * cookies.
  */
 public final class EdnsWriter {
+  /**
+   * The size limit of a UDP response, unless the path MTU is known to allow more. Larger responses
+   * may be fragmented, and fragments can be lost or forged.
+   */
+  public static final int UDP_PAYLOAD_MAX = 1_232;
+
   private static final int FIXED_BYTES = 11;
   private static final int OPTION_BYTES = 4;
   private static final int OPTION_SUBNET = 8;
@@ -20,13 +26,11 @@ public final class EdnsWriter {
   private static final int DO_BIT = 0x8000;
 
   private final ServerCookies cookies;
-  private final int udpPayloadMax;
   private final int keepAliveTenths;
 
-  public EdnsWriter(ServerCookies cookies, int udpPayloadMax, Duration idleTimeout) {
+  public EdnsWriter(ServerCookies cookies, Duration idleTimeout) {
 
     this.cookies = cookies;
-    this.udpPayloadMax = udpPayloadMax;
     this.keepAliveTenths = (int) Math.min(0xffff, idleTimeout.toMillis() / 100);
   }
 
@@ -54,7 +58,7 @@ public final class EdnsWriter {
     int bytes = bytes(query, extendedError);
     out.u8(0);
     out.u16(Type.OPT);
-    out.u16(udpPayloadMax);
+    out.u16(UDP_PAYLOAD_MAX);
     out.u8(rcode >> 4);
     out.u8(0); // our version, whatever the query's
     out.u16(query.dnssecOk ? DO_BIT : 0);
@@ -74,7 +78,7 @@ public final class EdnsWriter {
   void writeOwn(boolean dnssecOk, WireBuffer out) {
     out.u8(0);
     out.u16(Type.OPT);
-    out.u16(udpPayloadMax);
+    out.u16(UDP_PAYLOAD_MAX);
     out.u16(0);
     out.u16(dnssecOk ? DO_BIT : 0);
     out.u16(0);

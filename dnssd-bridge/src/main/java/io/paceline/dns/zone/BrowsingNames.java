@@ -4,7 +4,7 @@ import io.paceline.catalog.SelectionPolicy;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Transport;
 import io.paceline.common.validation.Names;
-import io.paceline.dns.config.TtlConfig;
+import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.records.CacheDependency;
 import io.paceline.dns.records.InstanceName;
 import io.paceline.dns.records.Labels;
@@ -36,12 +36,12 @@ final class BrowsingNames {
   private static final String SUBTYPE = "_sub";
 
   private final HostNames hosts;
-  private final TtlConfig ttls;
+  private final DnsConfig config;
   private final SelectionPolicy policy;
 
-  BrowsingNames(HostNames hosts, TtlConfig ttls, SelectionPolicy policy) {
+  BrowsingNames(HostNames hosts, DnsConfig config, SelectionPolicy policy) {
     this.hosts = hosts;
-    this.ttls = ttls;
+    this.config = config;
     this.policy = policy;
   }
 
@@ -111,7 +111,7 @@ final class BrowsingNames {
       Name name = type.in(domain.name());
       if (name != null) {
         pointers.putIfAbsent(
-            name, pointer(lookup.name(), ttls.service(type.service()).toSeconds(), name));
+            name, pointer(lookup.name(), config.serviceTtl(type.service()).toSeconds(), name));
       }
     }
     return pointers.isEmpty() && !lookup.read().freshness().isCurrent()
@@ -176,7 +176,7 @@ final class BrowsingNames {
     List<ServiceEntry> all = candidates.entries();
     // Derived from all instances, because a name must not depend on health.
     List<String> names = InstanceName.of(all);
-    long ttl = ttls.service(type.service()).toSeconds();
+    long ttl = config.serviceTtl(type.service()).toSeconds();
     Map<ServiceEntry, InstanceRecords> instances = new LinkedHashMap<>();
     for (int i = 0; i < all.size(); i++) {
       ServiceEntry entry = all.get(i);

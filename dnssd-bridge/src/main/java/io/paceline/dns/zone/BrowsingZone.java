@@ -20,11 +20,7 @@ final class BrowsingZone implements Zone {
   BrowsingZone(Name origin, DnsConfig config, HostNames hosts) {
     this.origin = origin;
     this.hosts = hosts;
-    this.browsing =
-        new BrowsingNames(
-            hosts,
-            config.ttls(),
-            SelectedInstances.narrowed(config.selection(), config.responses()));
+    this.browsing = new BrowsingNames(hosts, config, config.selection());
   }
 
   @Override

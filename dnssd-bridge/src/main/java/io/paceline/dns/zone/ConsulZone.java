@@ -12,8 +12,6 @@ import io.paceline.catalog.balancer.eligibility.SelectionContext;
 import io.paceline.catalog.snapshot.Failover;
 import io.paceline.common.validation.Names;
 import io.paceline.dns.config.DnsConfig;
-import io.paceline.dns.config.ResponseConfig;
-import io.paceline.dns.config.TtlConfig;
 import io.paceline.dns.records.CacheDependency;
 import java.time.Duration;
 import java.util.List;
@@ -38,21 +36,17 @@ final class ConsulZone implements Zone {
 
   private final Name origin;
   private final HostNames hosts;
-  private final TtlConfig ttls;
-  private final ResponseConfig settings;
+  private final DnsConfig settings;
   private final SelectionPolicy policy;
   private final BrowsingNames browsing;
 
   ConsulZone(Name origin, DnsConfig config, HostNames hosts) {
     this.origin = origin;
     this.hosts = hosts;
-    this.ttls = config.ttls();
-    this.settings = config.responses();
+    this.settings = config;
     // Consul returns the instances of suspect members.
-    this.policy =
-        SelectedInstances.narrowed(
-            config.selection().toBuilder().suspectsEjected(false).build(), settings);
-    this.browsing = new BrowsingNames(hosts, ttls, policy);
+    this.policy = config.selection().toBuilder().suspectsEjected(false).build();
+    this.browsing = new BrowsingNames(hosts, config, policy);
   }
 
   @Override
@@ -151,7 +145,7 @@ final class ConsulZone implements Zone {
     if (selected.isEmpty()) {
       return null;
     }
-    Duration ttl = ownTtl.orElse(ttls.service(entries.get(0).instance().service()));
+    Duration ttl = ownTtl.orElse(settings.serviceTtl(entries.get(0).instance().service()));
     long seconds = Math.max(0, Math.min(ttl.toSeconds(), Integer.MAX_VALUE));
     int priority = LOCAL_PRIORITY + candidates.distance();
     return new ServiceRecords(

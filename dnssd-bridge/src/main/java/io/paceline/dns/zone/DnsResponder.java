@@ -3,12 +3,9 @@ package io.paceline.dns.zone;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.RoundTrips;
-import io.paceline.catalog.SelectionPolicy;
-import io.paceline.catalog.SelectionPolicy.Locality;
 import io.paceline.catalog.balancer.eligibility.SelectionContext;
 import io.paceline.common.validation.Names;
 import io.paceline.dns.config.DnsConfig;
-import io.paceline.dns.config.ResponseConfig;
 import io.paceline.dns.records.CacheDependency;
 import io.paceline.dns.records.DnsResponse;
 import io.paceline.dns.records.Labels;
@@ -38,9 +35,7 @@ public final class DnsResponder {
   private final List<Zone> zones;
 
   private final ZoneAuthority authority;
-  private final ResponseConfig settings;
-  private final SelectionPolicy policy;
-  private final String availabilityZone;
+  private final DnsConfig settings;
   private final Function<String, RoundTrips> roundTripsFrom;
   private final String node;
   private final Name domain;
@@ -51,9 +46,7 @@ public final class DnsResponder {
   public DnsResponder(DnsConfig config) {
     this.zones = zones(config);
     this.authority = new ZoneAuthority(config);
-    this.settings = config.responses();
-    this.policy = config.selection();
-    this.availabilityZone = config.availabilityZone().orElse("");
+    this.settings = config;
     this.roundTripsFrom = config.roundTrips();
     this.node = config.node().orElse("");
     this.domain = Labels.absolute(config.domain());
@@ -193,7 +186,7 @@ public final class DnsResponder {
     var targets = new Targets(question, catalog, dependency, freshness);
     CNAMERecord alias = set.alias();
     if (alias != null && type != Type.CNAME && type != Type.ANY) {
-      return targets.follow(alias, settings.recordLimit(), origin.length());
+      return targets.follow(alias, settings.recordsMax(), origin.length());
     }
     List<Record> additional = new ArrayList<>(set.additional());
     additional.addAll(targets.addresses(records, additional));
@@ -210,7 +203,7 @@ public final class DnsResponder {
         List.of(),
         records,
         set.weights(),
-        type == Type.ANY ? Integer.MAX_VALUE : settings.recordLimit(), // any() limits each type
+        type == Type.ANY ? Integer.MAX_VALUE : settings.recordsMax(), // any() limits each type
         beside,
         additional,
         null,
@@ -224,7 +217,7 @@ public final class DnsResponder {
     List<Record> records = new ArrayList<>();
     for (int type : found.types()) {
       List<Record> all = found.of(type).withOneAlias(question.seed()).records();
-      List<Record> more = all.subList(0, Math.min(all.size(), settings.recordLimit()));
+      List<Record> more = all.subList(0, Math.min(all.size(), settings.recordsMax()));
       records.addAll(more);
       if (!more.isEmpty() && !question.overTcp()) {
         break;
@@ -269,7 +262,7 @@ public final class DnsResponder {
   }
 
   public boolean dependsOnSource() {
-    return policy.locality() == Locality.SHORTEST_ROUND_TRIP || policy.subsetMax().isPresent();
+    return settings.near();
   }
 
   public QuerySource source(DnsQuery query, CatalogSnapshot catalog) {
@@ -282,7 +275,6 @@ public final class DnsResponder {
     RoundTrips roundTrips = source.isMember() ? roundTripsFrom.apply(caller) : RoundTrips.UNKNOWN;
     return SelectionContext.builder(Instant.ofEpochMilli(question.nowEpochMillis()))
         .caller(caller)
-        .zone(availabilityZone)
         .roundTrips(roundTrips)
         .build();
   }

@@ -28,12 +28,10 @@ final class HostNames {
 
   private final String datacenter;
   private final long ttl;
-  private final boolean nodeMetaTxt;
 
   HostNames(DnsConfig config) {
-    this.datacenter = config.datacenter();
-    this.ttl = config.ttls().node().toSeconds();
-    this.nodeMetaTxt = config.responses().nodeMetaTxt();
+    this.datacenter = config.dc();
+    this.ttl = config.nodeTtl().toSeconds();
   }
 
   /** The datacenter of a node; the local one where the catalog names none. */
@@ -144,7 +142,7 @@ final class HostNames {
     if (node.isPresent()) {
       lookup.read().add(freshness);
       var dependency = CacheDependency.of(node.get(), freshness);
-      return new NodeRecords(lookup.name(), node.get(), ttl, nodeMetaTxt, dependency);
+      return new NodeRecords(lookup.name(), node.get(), ttl, dependency);
     }
     return lookup.withoutRecords(lookup.index().hasNodeBelow(wanted));
   }
@@ -164,8 +162,7 @@ final class HostNames {
   }
 
   private @Nullable NameRecords uncached(Optional<NodeEntry> node, Zone.Lookup lookup) {
-    return node.map(found -> new NodeRecords(lookup.name(), found, ttl, nodeMetaTxt, null))
-        .orElse(null);
+    return node.map(found -> new NodeRecords(lookup.name(), found, ttl, null)).orElse(null);
   }
 
   /**
@@ -179,8 +176,7 @@ final class HostNames {
     if (node.isPresent()) {
       // The list of nodes is unknown unless all services are imported, but this node is not.
       lookup.read().add(remote.freshness());
-      return new NodeRecords(
-          lookup.name(), node.get(), ttl, nodeMetaTxt, CacheDependency.of(remote));
+      return new NodeRecords(lookup.name(), node.get(), ttl, CacheDependency.of(remote));
     }
     lookup.read().add(remote.catalog().freshness());
     lookup.loads().startAllLinked();

@@ -15,18 +15,12 @@ import org.xbill.DNS.Type;
  *
  * @param dependency the catalog data that the node is from
  */
-record NodeRecords(
-    Name owner,
-    NodeEntry node,
-    long ttl,
-    boolean metaBesideAddress,
-    @Nullable CacheDependency dependency)
+record NodeRecords(Name owner, NodeEntry node, long ttl, @Nullable CacheDependency dependency)
     implements NameRecords {
   @Override
   public RecordSet of(int type) {
     return switch (type) {
-      case Type.A, Type.AAAA ->
-          RecordSet.of(addressOrAlias(type), metaBesideAddress ? meta() : List.of());
+      case Type.A, Type.AAAA -> RecordSet.of(addressOrAlias(type), meta());
       case Type.CNAME -> RecordSet.of(addressOrAlias(type));
       case Type.TXT -> RecordSet.of(meta());
       default -> RecordSet.EMPTY;

@@ -2,13 +2,11 @@ package io.paceline.dns.zone;
 
 import static io.paceline.dns.records.SrvRecords.configuredWeight;
 
-import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.SelectionPolicy;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.balancer.eligibility.SelectionContext;
 import io.paceline.catalog.balancer.eligibility.Selector;
 import io.paceline.catalog.balancer.eligibility.Shares;
-import io.paceline.dns.config.ResponseConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -57,13 +55,6 @@ record SelectedInstances(
     }
     long until = Math.min(first.validUntilEpochMillis(), last.validUntilEpochMillis());
     return new SelectedInstances(entries, weights, until);
-  }
-
-  /** Restricts a policy to the health states that responses may include. */
-  static SelectionPolicy narrowed(SelectionPolicy policy, ResponseConfig responses) {
-    return responses.onlyPassing()
-        ? policy.toBuilder().worstHealth(HealthStatus.PASSING).build()
-        : policy;
   }
 
   boolean isEmpty() {

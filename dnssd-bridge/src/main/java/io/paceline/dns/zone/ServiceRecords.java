@@ -3,7 +3,7 @@ package io.paceline.dns.zone;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.dns.config.ResponseConfig;
+import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.records.CacheDependency;
 import io.paceline.dns.records.IpAddress;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ final class ServiceRecords implements NameRecords {
   private final List<Integer> weights;
   private final int priority;
   private final HostNames hosts;
-  private final ResponseConfig settings;
+  private final DnsConfig settings;
   private final long ttl;
   private final @Nullable CacheDependency dependency;
 
@@ -38,7 +38,7 @@ final class ServiceRecords implements NameRecords {
       SelectedInstances selected,
       int priority,
       HostNames hosts,
-      ResponseConfig settings,
+      DnsConfig settings,
       long ttl,
       @Nullable CacheDependency dependency) {
     this.lookup = lookup;
@@ -154,7 +154,7 @@ final class ServiceRecords implements NameRecords {
    */
   private RecordSet txtRecords() {
     List<Server> all = servers();
-    boolean limited = all.size() > settings.recordLimit();
+    boolean limited = all.size() > settings.recordsMax();
     Map<Record, Integer> records = new LinkedHashMap<>();
     for (Server server : limited ? onePerEndpoint(all) : all) {
       Record txt =

@@ -38,8 +38,8 @@ final class ZoneAuthority {
   ZoneAuthority(DnsConfig config) {
     this.domain = Labels.absolute(config.domain());
     this.node = config.node().orElse("");
-    this.negativeTtl = config.ttls().negative().toSeconds();
-    this.nodeTtl = config.ttls().node().toSeconds();
+    this.negativeTtl = config.negativeTtl().toSeconds();
+    this.nodeTtl = config.nodeTtl().toSeconds();
     boolean wildcard = config.bind().getAddress().isAnyLocalAddress();
     this.bound = wildcard ? null : IpAddress.parse(config.bind().getAddress().getHostAddress());
   }

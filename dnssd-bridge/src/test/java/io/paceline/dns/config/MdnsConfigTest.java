@@ -11,13 +11,6 @@ class MdnsConfigTest {
   private final MdnsConfig.Builder builder = MdnsConfig.builder(InetAddress.getLoopbackAddress());
 
   @Test
-  void to_builder_keeps_the_settings() {
-    MdnsConfig config =
-        builder.hostName("h").publish(List.of("web")).browse(List.of("_ipp._tcp")).build();
-    assertThat(config.toBuilder().build()).isEqualTo(config);
-  }
-
-  @Test
   void types_that_devices_use_can_be_browsed() {
     builder.browse(List.of("_androidtvremote2._tcp", "_ibisip_http._tcp"));
     assertThat(builder.build().browsedServices()).containsOnly("androidtvremote2", "ibisip_http");
@@ -27,7 +20,6 @@ class MdnsConfigTest {
   void build_rejects_invalid_values() {
     MdnsConfig valid = builder.build();
 
-    assertThatIllegalArgumentException().isThrownBy(valid.toBuilder().hostName("a.b")::build);
     assertThatIllegalArgumentException()
         .isThrownBy(valid.toBuilder().browse(List.of("ipp"))::build);
   }

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.netty.util.NetUtil;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.dns.MdnsBridge;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.embedded.DefaultGossipNode;
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** A Paceline member with the bridge, as a process on an {@link AvahiLink}. */
 final class MdnsPeer {
   private final GossipNode node;
-  private @Nullable MdnsBridge bridge;
+  private @Nullable MdnsDriver bridge;
 
   private MdnsPeer() throws IOException {
     InetSocketAddress loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
@@ -49,11 +48,12 @@ final class MdnsPeer {
     switch (words.get(0)) {
       case "start" ->
           bridge =
-              MdnsBridge.start(
+              MdnsDriver.start(
                   config(words.subList(1, words.size())),
                   node.name(),
                   node.catalog(),
-                  node.registry());
+                  node.registry(),
+                  incomplete -> {});
       case "register" -> node.registry().register(instance("web", words).build()).join();
       case "register-elsewhere" ->
           node.registry().register(instance("db", words).address("10.77.0.9").build()).join();
@@ -70,7 +70,7 @@ final class MdnsPeer {
     return switch (words.get(0)) {
       case "instances" ->
           node.catalog().lookup(words.get(1)).entries().stream().map(MdnsPeer::shown).toList();
-      case "status" -> requireNonNull(bridge).status();
+      case "status" -> status(requireNonNull(bridge));
       case "threads" ->
           Thread.getAllStackTraces().keySet().stream()
               .map(Thread::getName)
@@ -101,5 +101,9 @@ final class MdnsPeer {
     ServiceInstance instance = entry.instance();
     String queue = instance.attributes().text("rp").orElse("");
     return instance.id() + " " + entry.address() + ":" + instance.port() + " " + queue;
+  }
+
+  private static String status(MdnsDriver bridge) {
+    return bridge.hostName() + " " + bridge.published() + " imported=" + bridge.imported();
   }
 }

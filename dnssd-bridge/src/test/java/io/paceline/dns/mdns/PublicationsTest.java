@@ -131,12 +131,7 @@ class PublicationsTest {
   }
 
   @Test
-  void host_name_is_derived_from_the_node_unless_configured() {
-    MdnsConfig.Builder config = MdnsConfig.builder(ip("10.1.0.1"));
-
-    assertThat(Publications.hostName(config.build(), "my.host"))
-        .hasToString("paceline-my-host.local.");
-    assertThat(Publications.hostName(config.hostName("printer").build(), "my.host"))
-        .hasToString("printer.local.");
+  void host_name_is_derived_from_the_node() {
+    assertThat(Publications.hostName("my.host")).hasToString("paceline-my-host.local.");
   }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Weights;
 import io.paceline.dns.config.DnsConfig;
-import io.paceline.dns.config.ResponseConfig;
 import io.paceline.testing.fakes.FakeSource;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -166,9 +165,7 @@ class LargeServiceTest {
 
   @Test
   void the_record_limit_applies_to_every_type() {
-    var settings = ResponseConfig.builder().recordLimit(2).build();
-    var limited =
-        new WireExchange(DnsConfig.builder().responses(settings).build(), catalog.front());
+    var limited = new WireExchange(DnsConfig.builder().recordLimit(2).build(), catalog.front());
     for (int type : List.of(Type.A, Type.SRV, Type.TXT)) {
       assertThat(limited.tcp(WireExchange.query(WEB, type)).getSection(Section.ANSWER))
           .as(Type.string(type))

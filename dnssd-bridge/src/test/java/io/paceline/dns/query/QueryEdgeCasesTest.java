@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.dns.ConsulVectorCatalog;
 import io.paceline.dns.RawQuery;
 import io.paceline.dns.config.DnsConfig;
-import io.paceline.dns.config.TtlConfig;
 import io.paceline.testing.fakes.FakeSource;
 import java.util.Arrays;
 import java.util.List;
@@ -232,10 +231,10 @@ class QueryEdgeCasesTest {
 
   @Test
   void missing_name_is_nxdomain_with_the_negative_ttl_of_the_soa() {
-    var ttls = TtlConfig.builder().negative(java.time.Duration.ofSeconds(7)).build();
     var patient =
         new WireExchange(
-            DnsConfig.builder().ttls(ttls).build(), ConsulVectorCatalog.load().front());
+            DnsConfig.builder().negativeTtl(java.time.Duration.ofSeconds(7)).build(),
+            ConsulVectorCatalog.load().front());
     Message response = patient.udp(RawQuery.of("x.service.consul", Type.A).build());
     assertThat(response.getRcode()).isEqualTo(Rcode.NXDOMAIN);
     assertThat(response.getHeader().getFlag(Flags.AA)).isTrue();

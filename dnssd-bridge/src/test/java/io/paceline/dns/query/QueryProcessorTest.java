@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
 import io.paceline.dns.config.DnsConfig;
-import io.paceline.dns.config.RecursorConfig;
 import io.paceline.dns.query.QueryOutcome.Answered;
 import io.paceline.dns.query.QueryOutcome.AwaitsHosts;
 import io.paceline.dns.query.QueryOutcome.AwaitsLoad;
@@ -37,7 +36,7 @@ class QueryProcessorTest {
   @Test
   void name_outside_the_zones_is_forwarded_only_if_there_are_recursors() {
     var plain = new WireExchange(config.build(), new FakeSource().front());
-    config.recursors(RecursorConfig.builder().servers(List.of("192.0.2.1")).build());
+    config.recursors(List.of("192.0.2.1"));
     var recursive = new WireExchange(config.build(), new FakeSource().front());
 
     assertThat(ask(plain, "example.org")).isInstanceOf(Answered.class);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.dns.ConsulVectorCatalog;
 import io.paceline.dns.RawQuery;
-import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.config.DnsConfig;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -24,10 +23,7 @@ class RateLimitTest {
 
   private final WireExchange server =
       new WireExchange(
-          DnsConfig.builder()
-              .clientLimits(ClientLimits.builder().responsesPerSecond(10).slip(3).build())
-              .build(),
-          ConsulVectorCatalog.load().front());
+          DnsConfig.builder().rateLimit(10).build(), ConsulVectorCatalog.load().front());
   private final byte[] query = WireExchange.query("web.service.consul", Type.SRV);
 
   private static InetAddress address(String text) {
@@ -56,15 +52,15 @@ class RateLimitTest {
   }
 
   @Test
-  void beyond_the_limit_every_third_response_is_tc_alone_and_the_others_are_dropped() {
-    assertThat(resolve("192.0.2.1", query, 1)).containsExactly(10, 10, 20);
+  void beyond_the_limit_responses_are_empty_and_have_tc() {
+    assertThat(resolve("192.0.2.1", query, 1)).containsExactly(10, 30, 0);
     assertThat(server.counters.rateLimited.sum()).isEqualTo(30);
-    assertThat(resolve("192.0.2.1", query, 2)).as("a second later").containsExactly(10, 10, 20);
+    assertThat(resolve("192.0.2.1", query, 2)).as("a second later").containsExactly(10, 30, 0);
   }
 
   @Test
   void limit_applies_per_network() {
-    assertThat(resolve("192.0.2.1", query, 1)).containsExactly(10, 10, 20);
+    assertThat(resolve("192.0.2.1", query, 1)).containsExactly(10, 30, 0);
     assertThat(resolve("192.0.2.254", query, 1)[0]).isZero();
     assertThat(resolve("192.0.3.1", query, 1)[0]).isEqualTo(10);
     assertThat(resolve("2001:db8:0:1::1", query, 1)[0]).isEqualTo(10);
@@ -110,13 +106,13 @@ class RateLimitTest {
         "2001:db8::1"
       })
   void public_address_is_limited(String client) {
-    assertThat(resolve(client, query, 1)).containsExactly(10, 10, 20);
+    assertThat(resolve(client, query, 1)).containsExactly(10, 30, 0);
   }
 
   @Test
   void tcp_is_not_limited() {
     for (int i = 0; i < 40; i++) {
-      assertThat(server.send(query, address("192.0.2.1"), true, 1)).isNotNull();
+      assertThat(server.send(query, address("192.0.2.1"), true, 1)).hasSizeGreaterThan(100);
     }
   }
 
@@ -156,7 +152,7 @@ class RateLimitTest {
 
   @Test
   void negative_limit_is_an_error_that_names_it() {
-    assertThatThrownBy(ClientLimits.builder().responsesPerSecond(-1)::build)
+    assertThatThrownBy(DnsConfig.builder().rateLimit(-1)::build)
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("(-1)");
   }

@@ -12,7 +12,6 @@ import io.paceline.dns.ConsulVector;
 import io.paceline.dns.ConsulVectorCatalog;
 import io.paceline.dns.RecordedResponse;
 import io.paceline.dns.config.DnsConfig;
-import io.paceline.dns.config.ResponseConfig;
 import io.paceline.dns.records.DnsResponse;
 import io.paceline.dns.resolve.HostCache;
 import io.paceline.dns.wire.DnsQuery;
@@ -200,8 +199,9 @@ class ResponseCacheTest {
 
   @Test
   void owners_are_uncompressed_where_a_pointer_does_not_reach() {
-    var all = ResponseConfig.builder().recordLimit(Integer.MAX_VALUE).build();
-    var unlimited = new WireExchange(DnsConfig.builder().responses(all).build(), catalog.front());
+    var unlimited =
+        new WireExchange(
+            DnsConfig.builder().recordLimit(Integer.MAX_VALUE).build(), catalog.front());
     int instances = 600; // the last answer records are beyond 16,383 bytes
     for (int i = 0; i < instances; i++) {
       catalog.instance(at("web", i));

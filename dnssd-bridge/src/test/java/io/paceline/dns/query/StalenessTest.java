@@ -10,7 +10,6 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.Cause;
 import io.paceline.dns.config.DnsConfig;
-import io.paceline.dns.config.RecursorConfig;
 import io.paceline.dns.query.QueryOutcome.Answered;
 import io.paceline.dns.query.QueryOutcome.AwaitsLoad;
 import io.paceline.dns.query.QueryOutcome.Forwarded;
@@ -198,8 +197,8 @@ class StalenessTest {
 
   @Test
   void recursor_cannot_deny_an_address_that_the_catalog_may_have() {
-    var recursors = RecursorConfig.builder().servers(List.of("192.0.2.53")).build();
-    QueryProcessor processor = server(DnsConfig.builder().recursors(recursors)).processor;
+    QueryProcessor processor =
+        server(DnsConfig.builder().recursors(List.of("192.0.2.53"))).processor;
     String name = "9.0.0.10.in-addr.arpa";
     Message denial = WireExchange.message(name, Type.PTR, DClass.IN);
     denial.getHeader().setRcode(Rcode.NXDOMAIN);

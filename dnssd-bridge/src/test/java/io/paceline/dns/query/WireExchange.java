@@ -38,9 +38,7 @@ public final class WireExchange {
 
   public WireExchange(DnsConfig config, ServiceCatalog catalog) {
     var cookies = new ServerCookies(new Random(7), NOW_SECONDS);
-    var edns =
-        new EdnsWriter(
-            cookies, config.responses().udpPayloadMax(), config.clientLimits().idleTimeout());
+    var edns = new EdnsWriter(cookies, config.idleTimeout());
     processor =
         new QueryProcessor(
             new DnsResponder(config),
@@ -49,7 +47,7 @@ public final class WireExchange {
             config,
             edns,
             counters,
-            ResponseRateLimit.of(config.clientLimits(), new Random(8)),
+            ResponseRateLimit.of(config, new Random(8)),
             new SplittableRandom(1));
   }
 

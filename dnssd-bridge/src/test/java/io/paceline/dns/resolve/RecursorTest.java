@@ -9,9 +9,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.ConsulVectorCatalog;
 import io.paceline.dns.RawQuery;
 import io.paceline.dns.RemoteServer;
-import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.config.DnsConfig;
-import io.paceline.dns.config.RecursorConfig;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.dns.server.UnicastServer;
 import io.paceline.testing.fakes.FakeSource;
@@ -64,12 +62,12 @@ class RecursorTest {
   }
 
   private static UnicastServer start(InetSocketAddress... recursors) throws IOException {
-    var settings =
-        RecursorConfig.builder()
-            .servers(Stream.of(recursors).map(NetUtil::toSocketAddressString).toList())
-            .timeout(Duration.ofSeconds(10))
+    DnsConfig config =
+        DnsConfig.builder()
+            .bind(ANY_PORT)
+            .recursors(Stream.of(recursors).map(NetUtil::toSocketAddressString).toList())
+            .recursorTimeout(Duration.ofSeconds(10))
             .build();
-    DnsConfig config = DnsConfig.builder().bind(ANY_PORT).recursors(settings).build();
     return UnicastServer.start(config, ConsulVectorCatalog.load().front());
   }
 
@@ -165,15 +163,15 @@ class RecursorTest {
   @Test
   void silent_recursor_times_out() throws IOException {
     try (DatagramSocket silent = new DatagramSocket(ANY_PORT)) {
-      var settings =
-          RecursorConfig.builder()
-              .servers(
+      DnsConfig config =
+          DnsConfig.builder()
+              .bind(ANY_PORT)
+              .recursors(
                   List.of(
                       NetUtil.toSocketAddressString(
                           (InetSocketAddress) silent.getLocalSocketAddress())))
-              .timeout(Duration.ofMillis(50))
+              .recursorTimeout(Duration.ofMillis(50))
               .build();
-      DnsConfig config = DnsConfig.builder().bind(ANY_PORT).recursors(settings).build();
       try (UnicastServer server = UnicastServer.start(config, empty())) {
         byte[] query = WireExchange.query("n1.node.example", Type.A);
         assertThat(udp(server, query).getRcode()).isEqualTo(Rcode.SERVFAIL);
@@ -186,18 +184,17 @@ class RecursorTest {
   @Test
   void connection_is_not_idle_while_a_recursor_is_queried() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 1, ANY_PORT.getAddress())) {
-      var settings =
-          RecursorConfig.builder()
-              .servers(
+      // The server must read the query within this time, even on a busy host.
+      DnsConfig config =
+          DnsConfig.builder()
+              .bind(ANY_PORT)
+              .recursors(
                   List.of(
                       NetUtil.toSocketAddressString(
                           (InetSocketAddress) silent.getLocalSocketAddress())))
-              .timeout(Duration.ofSeconds(4))
+              .recursorTimeout(Duration.ofSeconds(4))
+              .idleTimeout(Duration.ofSeconds(3))
               .build();
-      // The server must read the query within this time, even on a busy host.
-      ClientLimits impatient = ClientLimits.builder().idleTimeout(Duration.ofSeconds(3)).build();
-      DnsConfig config =
-          DnsConfig.builder().bind(ANY_PORT).recursors(settings).clientLimits(impatient).build();
       try (UnicastServer server = UnicastServer.start(config, empty())) {
         Message response = tcp(server, WireExchange.query("n1.node.example", Type.A));
         assertThat(response.getRcode()).isEqualTo(Rcode.SERVFAIL);
@@ -244,9 +241,9 @@ class RecursorTest {
 
     assertThatThrownBy(
             () ->
-                RecursorConfig.builder()
-                    .servers(List.of("resolver:x"))
-                    .timeout(Duration.ofSeconds(2))
+                DnsConfig.builder()
+                    .recursors(List.of("resolver:x"))
+                    .recursorTimeout(Duration.ofSeconds(2))
                     .build())
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("its port must be a number");

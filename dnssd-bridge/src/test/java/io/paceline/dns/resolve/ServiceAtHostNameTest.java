@@ -8,8 +8,6 @@ import io.paceline.catalog.Weights;
 import io.paceline.dns.RawQuery;
 import io.paceline.dns.RemoteServer;
 import io.paceline.dns.config.DnsConfig;
-import io.paceline.dns.config.RecursorConfig;
-import io.paceline.dns.config.TtlConfig;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.dns.server.UnicastServer;
 import io.paceline.testing.fakes.FakeSource;
@@ -56,13 +54,13 @@ class ServiceAtHostNameTest {
   }
 
   private UnicastServer start(InetSocketAddress recursor, Duration timeout) throws IOException {
-    var recursors =
-        RecursorConfig.builder()
-            .servers(List.of(NetUtil.toSocketAddressString(recursor)))
-            .timeout(timeout)
-            .build();
     return UnicastServer.start(
-        DnsConfig.builder().bind(ANY_PORT).recursors(recursors).build(), catalog.front());
+        DnsConfig.builder()
+            .bind(ANY_PORT)
+            .recursors(List.of(NetUtil.toSocketAddressString(recursor)))
+            .recursorTimeout(timeout)
+            .build(),
+        catalog.front());
   }
 
   @AfterEach
@@ -223,7 +221,7 @@ class ServiceAtHostNameTest {
             DnsConfig.builder()
                 .bind(resolver.address())
                 .domain("example")
-                .ttls(TtlConfig.builder().node(Duration.ofMinutes(1)).build())
+                .nodeTtl(Duration.ofMinutes(1))
                 .build(),
             external.front());
     for (int i = 0; i < 10; i++) {

@@ -1,6 +1,7 @@
 package io.paceline.dns.server;
 
 import static io.paceline.dns.LoopbackDns.TIMEOUT_MILLIS;
+import static io.paceline.dns.LoopbackDns.config;
 import static io.paceline.dns.LoopbackDns.connect;
 import static io.paceline.dns.LoopbackDns.framed;
 import static io.paceline.dns.LoopbackDns.readEnd;
@@ -13,7 +14,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.dns.RawQuery;
-import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
@@ -35,7 +35,7 @@ import org.xbill.DNS.Type;
 class DnsTcpServerTest {
   @EachTransport
   void tcp_takes_queries_in_pieces_of_one_byte(NettyTransport transport) throws IOException {
-    try (UnicastServer server = start(transport, ClientLimits.builder().build());
+    try (UnicastServer server = start(transport);
         Socket socket = connect(server)) {
       socket.setTcpNoDelay(true);
       byte[] query = WireExchange.query("web.service.consul", Type.A);
@@ -59,7 +59,7 @@ class DnsTcpServerTest {
     byte high = (byte) (query.length >> 8);
     byte[] shifted =
         ByteBuffer.allocate(query.length + 2).put((byte) query.length).put(query).put(high).array();
-    try (UnicastServer server = start(transport, ClientLimits.builder().build());
+    try (UnicastServer server = start(transport);
         Socket socket = connect(server)) {
       long before = Listeners.BUFFERS.metric().usedDirectMemory();
       socket.getOutputStream().write(high);
@@ -74,7 +74,7 @@ class DnsTcpServerTest {
   @EachTransport
   void tcp_client_that_announces_more_than_a_query_is_closed(NettyTransport transport)
       throws IOException {
-    try (UnicastServer server = start(transport, ClientLimits.builder().build());
+    try (UnicastServer server = start(transport);
         Socket socket = connect(server)) {
       byte[] query = WireExchange.query("web.service.consul", Type.A);
       socket.getOutputStream().write(framed(query));
@@ -87,7 +87,7 @@ class DnsTcpServerTest {
   @EachTransport
   void half_closed_client_gets_all_its_responses_and_then_eof(NettyTransport transport)
       throws IOException {
-    try (UnicastServer server = start(transport, ClientLimits.builder().build());
+    try (UnicastServer server = start(transport);
         Socket socket = connect(server)) {
       byte[] query = WireExchange.query("many.service.consul", Type.SRV);
       byte[][] pipelined = new byte[500][];
@@ -103,7 +103,7 @@ class DnsTcpServerTest {
 
   @EachTransport
   void idle_connection_is_closed(NettyTransport transport) throws IOException {
-    var quick = ClientLimits.builder().idleTimeout(Duration.ofMillis(100)).build();
+    var quick = config("127.0.0.1").idleTimeout(Duration.ofMillis(100)).build();
     try (UnicastServer server = start(transport, quick);
         Socket socket = connect(server)) {
       socket.getOutputStream().write(0); // half a length keeps nothing alive
@@ -116,7 +116,7 @@ class DnsTcpServerTest {
   @Promise("L8")
   void connection_beyond_the_limit_of_an_address_replaces_an_idle_one(NettyTransport transport)
       throws IOException {
-    var narrow = ClientLimits.builder().connectionsMax(8).connectionsPerAddressMax(1).build();
+    var narrow = config("127.0.0.1").connectionsMax(4).build();
     byte[] query = WireExchange.query("web.service.consul", Type.A);
     try (UnicastServer server = start(transport, narrow);
         Socket idle = connect(server)) {
@@ -133,7 +133,7 @@ class DnsTcpServerTest {
   void server_moves_to_another_address_and_stays_if_it_cannot(NettyTransport transport)
       throws IOException {
     byte[] query = WireExchange.query("web.service.consul", Type.A);
-    try (UnicastServer server = start(transport, ClientLimits.builder().build())) {
+    try (UnicastServer server = start(transport)) {
       var moved = new InetSocketAddress("127.0.0.2", server.address().getPort());
       server.rebind(moved.getAddress());
       assertThatThrownBy(() -> server.rebind(InetAddress.getByName("192.0.2.1")))
@@ -162,7 +162,7 @@ class DnsTcpServerTest {
       NettyTransport transport) throws IOException {
     int queries = 20_000;
     byte[] query = WireExchange.query("many.service.consul", Type.SRV);
-    try (UnicastServer server = start(transport, ClientLimits.builder().build());
+    try (UnicastServer server = start(transport);
         Socket greedy = new Socket()) {
       greedy.setReceiveBufferSize(8 * 1024);
       greedy.setSoTimeout(TIMEOUT_MILLIS);
@@ -198,7 +198,7 @@ class DnsTcpServerTest {
   void three_hundred_idle_connections_delay_no_client(NettyTransport transport) throws IOException {
     List<Socket> idle = new java.util.ArrayList<>();
     byte[] query = WireExchange.query("web.service.consul", Type.A);
-    try (UnicastServer server = start(transport, ClientLimits.builder().build())) {
+    try (UnicastServer server = start(transport)) {
       for (int i = 0; i < 300; i++) {
         idle.add(connect(server));
       }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.paceline.common.memory.HeapBudget;
-import io.paceline.dns.config.ClientLimits;
+import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.DnsCounters;
 import java.io.IOException;
 import java.util.List;
@@ -17,7 +17,7 @@ class TcpAcceptorTest {
     var socket =
         new EmbeddedChannel(
             new TcpAcceptor(
-                List.of(), ClientLimits.builder().build(), new DnsCounters(), new HeapBudget()));
+                List.of(), DnsConfig.builder().build(), new DnsCounters(), new HeapBudget()));
     socket.freezeTime();
 
     socket.pipeline().fireExceptionCaught(new IOException("Too many open files"));

@@ -2,14 +2,10 @@ package io.paceline.dns.zone;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.catalog.RoundTrips;
-import io.paceline.catalog.SelectionPolicy;
-import io.paceline.catalog.SelectionPolicy.Locality;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Suspicion;
 import io.paceline.catalog.Weights;
 import io.paceline.dns.config.DnsConfig;
-import io.paceline.dns.config.ResponseConfig;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.testing.fakes.FakeSource;
 import java.net.InetAddress;
@@ -22,7 +18,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -52,16 +47,6 @@ class SelectionTest {
     }
     return new WireExchange(
         settings.apply(DnsConfig.builder().node("n9")).build(), catalog.front());
-  }
-
-  private void select(
-      UnaryOperator<SelectionPolicy> policy, String zone, Function<String, RoundTrips> trips) {
-    server =
-        server(
-            config ->
-                (zone.isEmpty() ? config : config.availabilityZone(zone))
-                    .selection(policy.apply(SelectionPolicy.DEFAULT))
-                    .roundTrips(trips));
   }
 
   /** Instance number n lives on node n and listens on port n. */
@@ -217,8 +202,7 @@ class SelectionTest {
   void clients_of_a_limited_response_are_divided_by_weight() throws Exception {
     catalog.instance(web(1).weights(Weights.of(9, 1)).address("10.9.0.1"));
     catalog.instance(web(2).weights(Weights.of(1, 1)).address("10.9.0.2"));
-    var settings = ResponseConfig.builder().recordLimit(1).build();
-    server = server(config -> config.responses(settings));
+    server = server(config -> config.recordLimit(1));
     List<String> given = new ArrayList<>();
     for (int i = 0; i < 250; i++) {
       var answers = resolve(query(CONSUL, Type.A), "192.0.2." + i).getSection(Section.ANSWER);
@@ -228,24 +212,12 @@ class SelectionTest {
     assertThat(given.stream().filter("10.9.0.1"::equals).count()).isBetween(223L, 227L);
   }
 
-  @Test
-  void zone_of_the_server_is_preferred_while_enough_of_it_is_healthy() {
-    catalog.instance(web(1).zone("a")).instance(web(2).zone("a")).instance(web(3).zone("b"));
-    select(
-        p -> p.toBuilder().locality(Locality.SAME_ZONE).build(), "a", member -> RoundTrips.UNKNOWN);
-    assertThat(ports()).containsExactly(1, 2);
-    assertThat(listed()).isEqualTo(2);
-    catalog.instance(web(2).zone("a").drainingUntil(Instant.ofEpochMilli(1_000 * (NOW + 60))));
-    // half of the zone is left, 70 % would keep all work there: 5 of 7 parts stay
-    assertThat(weights()).isEqualTo(Map.of(1, 65_535, 3, 26_214));
-  }
-
   /** Each member is 1 ms from itself and 50 ms from the others. */
   private void preferShortRoundTrips() {
-    select(
-        p -> p.toBuilder().locality(Locality.SHORTEST_ROUND_TRIP).build(),
-        "",
-        member -> node -> node.equals(member) ? 0.001 : 0.05);
+    server =
+        server(
+            config ->
+                config.near(true).roundTrips(member -> node -> node.equals(member) ? 0.001 : 0.05));
   }
 
   @Test
@@ -293,19 +265,5 @@ class SelectionTest {
     Message response = resolveForSubnet("10.0.0.2", 32);
     assertThat(ports(response)).hasSize(2);
     assertThat(scope(response)).isZero();
-  }
-
-  @Test
-  void each_query_source_has_its_own_subset_of_a_large_service_and_keeps_it() {
-    IntStream.rangeClosed(1, 8).forEach(i -> catalog.instance(web(i)));
-    select(p -> p.toBuilder().subsetMax(3).build(), "", member -> RoundTrips.UNKNOWN);
-    Set<Integer> used = new TreeSet<>();
-    for (int i = 1; i <= 30; i++) {
-      String client = "192.0.2." + i;
-      Set<Integer> own = portsFor(client);
-      assertThat(own).hasSize(3).isEqualTo(portsFor(client));
-      used.addAll(own);
-    }
-    assertThat(used).as("every instance is in some subset").hasSize(8);
   }
 }

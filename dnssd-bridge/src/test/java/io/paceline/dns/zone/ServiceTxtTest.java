@@ -12,7 +12,6 @@ import io.paceline.catalog.TxtAttributes.Attribute;
 import io.paceline.catalog.Weights;
 import io.paceline.dns.ConsulVectorCatalog;
 import io.paceline.dns.config.DnsConfig;
-import io.paceline.dns.config.ResponseConfig;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.testing.Promise;
 import io.paceline.testing.fakes.FakeDatacenters;
@@ -40,8 +39,8 @@ class ServiceTxtTest {
   private static final String TARGET = "srv-target=n1.node.dc1.consul.";
 
   private final FakeSource catalog = new FakeSource().node("n1", "10.0.0.1", Map.of());
-  private final WireExchange server = server(ResponseConfig.builder());
-  private final WireExchange revealing = server(ResponseConfig.builder().txtTagsAndMeta(true));
+  private final WireExchange server = server(DnsConfig.builder());
+  private final WireExchange revealing = server(DnsConfig.builder().txtTagsAndMeta(true));
 
   @ParameterizedTest
   @ValueSource(
@@ -238,8 +237,8 @@ class ServiceTxtTest {
     }
 
     assertSameSubsets(server, true, 100);
-    assertSameSubsets(server(ResponseConfig.builder().recordLimit(7)), true, 7);
-    assertSameSubsets(server(ResponseConfig.builder().recordLimit(3)), false, 3);
+    assertSameSubsets(server(DnsConfig.builder().recordLimit(7)), true, 7);
+    assertSameSubsets(server(DnsConfig.builder().recordLimit(3)), false, 3);
   }
 
   private static void assertSameSubsets(WireExchange server, boolean tcp, int size)
@@ -288,7 +287,7 @@ class ServiceTxtTest {
   @Test
   void any_has_txt_only_over_tcp_and_for_the_same_instances_as_srv() {
     catalog.instance(web(80)).instance(web(81)).instance(web(82));
-    WireExchange limited = server(ResponseConfig.builder().recordLimit(2));
+    WireExchange limited = server(DnsConfig.builder().recordLimit(2));
 
     for (String name : List.of(WEB, "_web._tcp.consul")) {
       Message all = limited.tcp(WireExchange.query(name, Type.ANY));
@@ -297,9 +296,8 @@ class ServiceTxtTest {
     }
   }
 
-  private WireExchange server(ResponseConfig.Builder responses) {
-    return new WireExchange(
-        DnsConfig.builder().responses(responses.build()).build(), catalog.front());
+  private WireExchange server(DnsConfig.Builder config) {
+    return new WireExchange(config.build(), catalog.front());
   }
 
   private static ServiceInstance.Builder web(int port) {

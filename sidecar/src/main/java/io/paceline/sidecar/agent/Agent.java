@@ -297,7 +297,7 @@ public final class Agent implements AutoCloseable {
     metrics.addAll(httpMetrics.of(httpFaults));
     paceline.dns().ifPresent(dns -> metrics.addAll(DnsMetrics.of(dns.statistics())));
     paceline.consul().ifPresent(consul -> metrics.addAll(consul.metrics()));
-    paceline.mdns().ifPresent(mdns -> metrics.addAll(MdnsMetrics.of(mdns.status())));
+    paceline.mdns().ifPresent(mdns -> metrics.addAll(MdnsMetrics.of(mdns)));
     return metrics;
   }
 
@@ -365,7 +365,7 @@ public final class Agent implements AutoCloseable {
   }
 
   public InetSocketAddress dnsAddress() {
-    return paceline.dns().orElseThrow().address();
+    return paceline.dnsAddress().orElseThrow();
   }
 
   public InetSocketAddress httpAddress() {

@@ -3,7 +3,7 @@ package io.paceline.sidecar.agent;
 import static io.paceline.gossip.metrics.MetricFamily.counter;
 import static io.paceline.gossip.metrics.MetricFamily.gauge;
 
-import io.paceline.dns.MdnsStatus;
+import io.paceline.dns.mdns.MdnsDriver;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.metrics.MetricFamily;
 import java.util.List;
@@ -25,7 +25,7 @@ final class MdnsMetrics {
 
   private MdnsMetrics() {}
 
-  static List<Metric> of(MdnsStatus mdns) {
+  static List<Metric> of(MdnsDriver mdns) {
     return List.of(
         IMPORTS_DROPPED.of(mdns.dropped()),
         OVERFLOWS.of(mdns.overflows()),

@@ -132,8 +132,8 @@ class ConsulOptionsTest {
         "--consul c --consul-max-stale -5s; must be >= 0s",
         "--consul c --consul-register perhaps; true or false",
         "--consul c --consul-cert-file x; must be given together",
-        "--consul http://c --consul-ca-file x; every address in --consul begins with http",
-        "--consul http://c --consul-tls-server-name x; every address in --consul begins with http",
+        "--consul http://c --consul-ca-file x; --consul: TLS is configured, but every",
+        "--consul http://c --consul-tls-server-name x; --consul: TLS is configured, but every",
         "--consul c/d; --consul: address \"c/d\" cannot be used",
       })
   void usage_error_is_named(String line, String message) {

@@ -4,11 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.paceline.catalog.SelectionPolicy.Locality;
-import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.config.DnsConfig;
-import io.paceline.dns.config.RecursorConfig;
-import io.paceline.dns.config.ResponseConfig;
-import io.paceline.dns.config.TtlConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.sidecar.cli.Agents;
 import java.io.IOException;
@@ -25,13 +21,9 @@ class DnsOptionsTest {
     assertThat(PeerAddress.of(settings.bind())).hasToString("127.0.0.1:8600");
     assertThat(settings.domain()).isEqualTo("consul.");
     assertThat(settings.alternativeDomains()).isEmpty();
-    assertThat(settings.ttls()).isEqualTo(TtlConfig.builder().build());
-    assertThat(settings.responses()).isEqualTo(ResponseConfig.builder().build());
     assertThat(settings.allowStale()).isTrue();
-    assertThat(settings.selection().locality()).isEqualTo(Locality.ANYWHERE);
     assertThat(settings.maxStale()).isEqualTo(Duration.ofDays(3_650));
-    assertThat(settings.recursors()).isEqualTo(RecursorConfig.builder().build());
-    assertThat(settings.clientLimits()).isEqualTo(ClientLimits.builder().build());
+    assertThat(settings).isEqualTo(DnsConfig.builder().build());
   }
 
   @Test
@@ -47,22 +39,22 @@ class DnsOptionsTest {
                 + " --dns-near --dns-rate-limit 50 --dns-txt-tags-and-meta");
     assertThat(settings.domain()).isEqualTo("corp.");
     assertThat(settings.alternativeDomains()).containsExactly("consul.");
-    assertThat(settings.ttls().node()).isEqualTo(Duration.ofMinutes(1));
-    assertThat(settings.ttls().services())
+    assertThat(settings.nodeTtl()).isEqualTo(Duration.ofMinutes(1));
+    assertThat(settings.serviceTtls())
         .containsExactly(
             entry("web", Duration.ofSeconds(10)),
             entry("db*", Duration.ofHours(1)),
             entry("*", Duration.ofSeconds(5)));
     assertThat(settings.allowStale()).isFalse();
     assertThat(settings.maxStale()).isEqualTo(Duration.ofSeconds(30));
-    assertThat(settings.recursors().servers())
+    assertThat(settings.recursors())
         .containsExactly("10.0.0.1", "10.0.0.2:5353", "::1", "[::1]", "[::1]:54");
     assertThat(settings.selection().locality()).isEqualTo(Locality.SHORTEST_ROUND_TRIP);
-    assertThat(settings.responses().onlyPassing()).isTrue();
-    assertThat(settings.clientLimits().responsesPerSecond()).isEqualTo(50);
-    assertThat(settings.responses().recordLimit()).isEqualTo(Integer.MAX_VALUE);
-    assertThat(settings.responses().txtTagsAndMeta()).isTrue();
-    assertThat(settings.ttls().negative()).isEqualTo(Duration.ofSeconds(3));
+    assertThat(settings.onlyPassing()).isTrue();
+    assertThat(settings.rateLimit()).isEqualTo(50);
+    assertThat(settings.recordsMax()).isEqualTo(Integer.MAX_VALUE);
+    assertThat(settings.txtTagsAndMeta()).isTrue();
+    assertThat(settings.negativeTtl()).isEqualTo(Duration.ofSeconds(3));
   }
 
   @ParameterizedTest

@@ -45,7 +45,7 @@ class OptionSourcesTest {
     assertThat(gossip.join()).containsExactly("10.0.0.1", "10.0.0.2:7947");
     assertThat(gossip.tags()).isEqualTo(Map.of("role", "web", "zone", "a", "dc", "from-env"));
     assertThat(gossip.allowUnencrypted()).isTrue();
-    assertThat(options.member().dns().orElseThrow().ttls().services()).containsOnlyKeys("web", "*");
+    assertThat(options.member().dns().orElseThrow().serviceTtls()).containsOnlyKeys("web", "*");
     assertThat(sources.yaml("from-flag").lines().toList())
         .containsExactly(
             "# node: \"from-flag\"",

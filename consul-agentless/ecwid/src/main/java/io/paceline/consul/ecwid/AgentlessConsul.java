@@ -2,8 +2,12 @@ package io.paceline.consul.ecwid;
 
 import com.ecwid.consul.v1.ConsulClient;
 import com.ecwid.consul.v1.ConsulRawClient;
+import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.RegistrationConfig;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Ecwid's {@link ConsulClient} without a Consul agent. Services and checks that are registered "at
@@ -24,36 +28,55 @@ public final class AgentlessConsul extends ConsulClient implements AutoCloseable
 
   /**
    * Creates a client with the default settings, in place of {@code new ConsulClient(agentHost)}.
-   * For an ACL token or a private CA, use {@link #client(ClientConfig)}.
+   * For an ACL token or a private CA, use {@link #client(ConsulConfig)}.
    *
    * @param servers the Consul servers, each as {@code [http[s]://]HOST[:PORT]}
    * @throws IllegalArgumentException if there is no server, or an address is invalid
    */
   public static AgentlessConsul client(String... servers) {
-    return client(ClientConfig.of(servers));
+    return onDefaultNode(
+        ClientConfig.of(servers), RegistrationConfig.sessionTtlOrDefault(Optional.empty()));
   }
 
   /**
    * Creates a client for the given servers, without sending anything yet. The first service creates
    * a node for this process, {@code paceline-HOST-SERVICEID}, at the local address that reaches the
-   * servers.
+   * servers. Each read chooses its own consistency, so {@code consistency} and {@code maxStale} do
+   * not apply.
+   *
+   * @throws IllegalArgumentException if a setting is invalid
+   * @throws IOException if a token or TLS file is unreadable or invalid
    */
-  public static AgentlessConsul client(ClientConfig config) {
+  public static AgentlessConsul client(ConsulConfig config) throws IOException {
+    return onDefaultNode(
+        ClientConfig.load(config), RegistrationConfig.sessionTtlOrDefault(config.sessionTtl()));
+  }
+
+  /**
+   * Creates a client that registers its services on the node {@code paceline-NODE}. No other
+   * process may use that node.
+   *
+   * @param advertise the IP address or host name of the node
+   * @throws IllegalArgumentException if a setting is invalid
+   * @throws IOException if a token or TLS file is unreadable or invalid
+   */
+  public static AgentlessConsul client(ConsulConfig config, String node, String advertise)
+      throws IOException {
+    RegistrationConfig.Builder builder = RegistrationConfig.builder(node, advertise);
+    config.sessionTtl().ifPresent(builder::sessionTtl);
+    RegistrationConfig own = builder.build();
+    return new AgentlessConsul(new InProcessAgent(ClientConfig.load(config), serviceId -> own));
+  }
+
+  private static AgentlessConsul onDefaultNode(ClientConfig config, Duration sessionTtl) {
     return new AgentlessConsul(
-        new InProcessAgent(config, serviceId -> DefaultNode.of(config, serviceId)));
+        new InProcessAgent(
+            config, serviceId -> DefaultNode.of(config, serviceId).sessionTtl(sessionTtl).build()));
   }
 
   /**
-   * Creates a client that registers its services on the given node. No other process may use that
-   * node.
-   */
-  public static AgentlessConsul client(ClientConfig config, RegistrationConfig node) {
-    return new AgentlessConsul(new InProcessAgent(config, serviceId -> node));
-  }
-
-  /**
-   * Removes the node from the catalog, unless {@link RegistrationConfig#skipLeaveOnInterrupt()},
-   * and ends all calls. Blocks for at most 5 s. The node is also removed when the JVM exits.
+   * Removes the node from the catalog, and ends all calls. Blocks for at most 5 s. The node is also
+   * removed when the JVM exits.
    */
   @Override
   public void close() {

@@ -104,7 +104,7 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
 
   private synchronized void leave() {
     if (registration != null) {
-      registration.onInterrupt();
+      registration.close();
     }
   }
 

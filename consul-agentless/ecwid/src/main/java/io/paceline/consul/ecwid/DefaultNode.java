@@ -13,14 +13,14 @@ final class DefaultNode {
    * Derives the node's name from a service ID. Such an ID is unique at a host's agent and survives
    * a restart, and a node's name needs both properties.
    */
-  static RegistrationConfig of(ClientConfig config, String serviceId) {
+  static RegistrationConfig.Builder of(ClientConfig config, String serviceId) {
     try {
       String host = InetAddress.getLocalHost().getHostName();
-      return RegistrationConfig.of(
+      return RegistrationConfig.builder(
           serviceId.isEmpty() ? host : host + "-" + serviceId, config.sourceAddress());
     } catch (IOException e) {
       throw new IllegalArgumentException(
-          "could not find this host's name and address; pass a RegistrationConfig: "
+          "could not find this host's name and address; pass them to AgentlessConsul.client: "
               + e.getMessage(),
           e);
     }

@@ -15,9 +15,7 @@ import com.ecwid.consul.v1.health.HealthServicesRequest;
 import com.ecwid.consul.v1.kv.model.PutParams;
 import com.ecwid.consul.v1.session.model.NewSession;
 import com.google.gson.annotations.SerializedName;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulToken;
-import io.paceline.consul.settings.RegistrationConfig;
+import io.paceline.consul.config.ConsulConfig;
 import io.paceline.testing.ConsulOverHttp;
 import io.paceline.testing.ConsulProcess;
 import java.io.IOException;
@@ -55,7 +53,7 @@ final class AgentlessConsulInteropTest {
   }
 
   @BeforeEach
-  void connect() {
+  void connect() throws IOException {
     client = AgentlessConsul.client(config(server.http()));
   }
 
@@ -64,8 +62,8 @@ final class AgentlessConsulInteropTest {
     client.close();
   }
 
-  private static ClientConfig config(String address) {
-    return ClientConfig.builder("127.0.0.1:1", address).token(ConsulToken.of("root")).build();
+  private static ConsulConfig config(String address) {
+    return ConsulConfig.builder("127.0.0.1:1", address).token("root").build();
   }
 
   private static NewService service(String name, String id) {
@@ -107,8 +105,7 @@ final class AgentlessConsulInteropTest {
 
   @Test
   void http_check_runs_in_this_process_on_the_configured_node() throws IOException {
-    try (var named =
-        AgentlessConsul.client(config(server.http()), RegistrationConfig.of("named", "10.0.0.5"))) {
+    try (var named = AgentlessConsul.client(config(server.http()), "named", "10.0.0.5")) {
       NewService api = service("api", "api-1");
       api.setCheck(new NewService.Check());
       api.getCheck().setHttp("http://" + server.http() + "/v1/status/leader");
@@ -155,7 +152,7 @@ final class AgentlessConsulInteropTest {
   }
 
   /** An application that never closes its client. */
-  public static void main(String[] address) {
+  public static void main(String[] address) throws IOException {
     ConsulClient client = AgentlessConsul.client(config(address[0]));
     client.agentServiceRegister(service("twin", "twin-2"));
     awaitInstances(client, "twin", true, 2);
@@ -226,7 +223,7 @@ final class AgentlessConsulInteropTest {
 
   @Test
   void without_servers_reads_fail_and_registrations_are_kept() {
-    try (var alone = AgentlessConsul.client(ClientConfig.of("127.0.0.1:1"))) {
+    try (var alone = AgentlessConsul.client("127.0.0.1:1")) {
       assertThatThrownBy(alone::getStatusLeader).isInstanceOf(TransportException.class);
       alone.agentServiceRegister(service("web", "web-1"));
       assertThat(alone.getAgentServices().getValue()).containsOnlyKeys("web-1");

@@ -73,7 +73,7 @@ public final class ConsulAcls implements AutoCloseable {
       ConsulToken defaultToken,
       boolean showsConsul,
       Optional<String> node) {
-    this.servers = servers.unwrap(ServerGroup.class);
+    this.servers = servers.group();
     this.authorizer = new AclAuthorizer(this.servers);
     this.defaultToken = defaultToken;
     this.showsConsul = showsConsul;

@@ -57,7 +57,7 @@ public final class PassThrough implements AutoCloseable {
       ConsulToken defaultToken,
       boolean catalogWrites,
       Optional<SessionNode> sessionNode) {
-    this.servers = servers.unwrap(ServerGroup.class);
+    this.servers = servers.group();
     this.proxy = ConsulProxy.to(servers);
     this.defaultToken = defaultToken;
     this.catalogWrites = catalogWrites;

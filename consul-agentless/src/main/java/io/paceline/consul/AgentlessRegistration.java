@@ -1,0 +1,72 @@
+package io.paceline.consul;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.consul.embedded.NodeRegistration;
+import io.paceline.consul.status.ConsulException;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Registers this process's services directly with the Consul servers, on a node of its own. The
+ * node is created with the first service. An instance is written again whenever the catalog loses
+ * it, until it is deregistered (Consul: anti-entropy). Unreachable servers only delay
+ * registrations.
+ *
+ * <p>The process renews a session while it runs. If it is killed, the session ends, and its
+ * instances count as critical. For servers that do not mark them by themselves, each registration
+ * also marks and removes the nodes of killed peers, if its token may write them.
+ *
+ * <p>Thread-safe. Only {@link #close} blocks. Futures complete on shared threads, so code that is
+ * chained to them may block.
+ */
+public final class AgentlessRegistration implements AutoCloseable {
+  private final NodeRegistration registration;
+
+  private AgentlessRegistration(NodeRegistration registration) {
+    this.registration = registration;
+  }
+
+  /**
+   * Starts a registration that has no services yet. Close it before the servers.
+   *
+   * @param node the name of this process, which appears in Consul as {@code paceline-NODE}. It must
+   *     be unique in the datacenter, and stay the same after a restart
+   * @param advertise the IP address or host name of the node
+   * @throws IllegalArgumentException if the name or the address is empty, or the address is a
+   *     wildcard
+   */
+  public static AgentlessRegistration start(ConsulServers servers, String node, String advertise) {
+    return new AgentlessRegistration(servers.startRegistration(node, advertise));
+  }
+
+  /**
+   * Registers an instance, replacing any with the same ID. The instance's own node name is ignored.
+   *
+   * @return a future that completes when the catalog has the instance. It fails with a {@link
+   *     ConsulException} if the servers deny or reject the instance, its node or the node's
+   *     session. It also fails if this registration is closed. A rejected instance stays registered
+   *     locally and is retried, without delaying other instances
+   * @throws IllegalArgumentException if Consul's rules forbid the instance
+   */
+  public CompletableFuture<Void> register(ServiceInstance instance) {
+    return registration.register(instance);
+  }
+
+  /** Deregisters the instance with the given ID. The future tells whether it was registered. */
+  public CompletableFuture<Boolean> deregister(String id) {
+    return registration.deregister(id);
+  }
+
+  /**
+   * Removes the node and its services from the catalog. Blocks for at most 5 s. If no server is
+   * reachable by then, the node is left to failure detection. Idempotent.
+   */
+  @Override
+  public void close() {
+    registration.close();
+  }
+
+  @Override
+  public String toString() {
+    return "AgentlessRegistration[" + registration.node() + "]";
+  }
+}

@@ -1,0 +1,220 @@
+package io.paceline.dns;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.common.validation.DisplayText;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.server.UnicastServer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A DNS server that answers queries from a {@link ServiceCatalog}. It serves Consul's names, DNS
+ * service discovery and reverse names, and holds no records of its own. It listens for UDP and TCP
+ * on one port.
+ *
+ * <p>The server resolves the host names that services are registered at. Servers share no state,
+ * except that those of one catalog share the memory for their caches.
+ *
+ * <p>Thread-safe. The server uses daemon threads.
+ */
+public final class DnsServer implements AutoCloseable {
+  private final UnicastServer server;
+  private final InetSocketAddress address;
+
+  private DnsServer(UnicastServer server) {
+    this.server = server;
+    this.address = server.address();
+  }
+
+  /** Returns a builder for a server that answers from the given catalog. */
+  public static Builder builder(ServiceCatalog catalog) {
+    return new Builder(requireNonNull(catalog, "catalog"));
+  }
+
+  /** Returns the bound UDP and TCP address, with the actual port if port 0 was configured. */
+  public InetSocketAddress address() {
+    return address;
+  }
+
+  /**
+   * Stops the server immediately. When this method returns, all its threads have ended and all its
+   * sockets are closed. The catalog stays open. Idempotent.
+   */
+  @Override
+  public void close() {
+    server.close();
+  }
+
+  @Override
+  public String toString() {
+    return "DnsServer[" + DisplayText.of(address) + "]";
+  }
+
+  /**
+   * A builder for {@link DnsServer}. A setting is named like the agent's option, without the prefix
+   * {@code dns}. Values are validated by {@link #start}. Not thread-safe.
+   *
+   * <p>TTLs are whole seconds. They default to zero, as in Consul, so clients see changes
+   * immediately.
+   */
+  public static final class Builder {
+    private final ServiceCatalog catalog;
+    private final DnsConfig.Builder config = DnsConfig.builder();
+    private final Map<String, Duration> serviceTtls = new LinkedHashMap<>();
+
+    private Builder(ServiceCatalog catalog) {
+      this.catalog = catalog;
+    }
+
+    /**
+     * Sets the address to listen on. A host name is resolved immediately. Port 0 selects a port
+     * that is free for both UDP and TCP. Default: port 8600 on loopback.
+     */
+    public Builder bind(String host, int port) {
+      config.bind(host, port);
+      return this;
+    }
+
+    /**
+     * Sets the local node in the catalog, whose address is published for the name server. By
+     * default, the bound address is published.
+     */
+    public Builder node(String name) {
+      config.node(name);
+      return this;
+    }
+
+    /** Sets the datacenter that is assumed for names without one. Default: {@code dc1}. */
+    public Builder dc(String name) {
+      config.dc(name);
+      return this;
+    }
+
+    /**
+     * Sets one or more domains with Consul's names. Further domains get the same answers as the
+     * first (Consul: {@code alt_domain}). Default: {@code consul}.
+     */
+    public Builder domain(String... domains) {
+      config.domains(List.of(domains));
+      return this;
+    }
+
+    /**
+     * Sets the domains that are dedicated to DNS service discovery (RFC 6763). Default: {@code
+     * dnssd} below the first domain, so that one forwarding rule covers both.
+     */
+    public Builder browsingDomain(String... domains) {
+      config.browsingDomains(List.of(domains));
+      return this;
+    }
+
+    /**
+     * Sets the reverse zones that this server owns, such as {@code 10.in-addr.arpa}. Reverse
+     * queries for addresses in the catalog are answered even without a zone. Default: none.
+     */
+    public Builder reverseZone(String... zones) {
+      config.reverseZones(List.of(zones));
+      return this;
+    }
+
+    /** Sets whether instances with a warning are omitted, like critical ones. Default: false. */
+    public Builder onlyPassing(boolean on) {
+      config.onlyPassing(on);
+      return this;
+    }
+
+    /** Sets the TTL of the addresses and TXT records of nodes. */
+    public Builder nodeTtl(Duration ttl) {
+      config.nodeTtl(ttl);
+      return this;
+    }
+
+    /**
+     * Sets the TTL of a service, or of all services with a prefix if the name ends in {@code *}.
+     * The exact name wins, then the longest prefix.
+     */
+    public Builder serviceTtl(String service, Duration ttl) {
+      serviceTtls.put(requireNonNull(service, "service"), requireNonNull(ttl, "ttl"));
+      return this;
+    }
+
+    /** Sets the TTL of NXDOMAIN and NODATA responses (RFC 2308). */
+    public Builder negativeTtl(Duration ttl) {
+      config.negativeTtl(ttl);
+      return this;
+    }
+
+    /**
+     * Sets whether stale data is served, with the extended error "Stale Answer" (RFC 8914). If
+     * false, such queries get SERVFAIL. Default: true.
+     */
+    public Builder allowStale(boolean allowed) {
+      config.allowStale(allowed);
+      return this;
+    }
+
+    /**
+     * Sets how long stale data is served. After that, queries get SERVFAIL. Default: ten years, as
+     * in Consul.
+     */
+    public Builder maxStale(Duration time) {
+      config.maxStale(time);
+      return this;
+    }
+
+    /**
+     * Sets up to 8 upstream resolvers, each as {@code HOST[:PORT]}, which are tried in order. Every
+     * client can use them, so restrict access with a firewall. By default, queries for other
+     * domains are refused.
+     */
+    public Builder recursor(String... servers) {
+      config.recursors(List.of(servers));
+      return this;
+    }
+
+    /**
+     * Limits the records of one type in a response; 0 means no limit. Beyond the limit, each client
+     * gets a stable subset. Default: 100, the most that BIND accepts by default.
+     */
+    public Builder recordLimit(int count) {
+      config.recordLimit(count);
+      return this;
+    }
+
+    /**
+     * Sets whether the TXT records at a service's name include the tags and meta of its instances.
+     * Every client that reaches the server can then read them. Default: false.
+     */
+    public Builder txtTagsAndMeta(boolean on) {
+      config.txtTagsAndMeta(on);
+      return this;
+    }
+
+    /**
+     * Limits the UDP responses per second and event loop to one /24 of IPv4 or /56 of IPv6; 0 means
+     * no limit. Further responses tell the client to use TCP. Clients with a private address or a
+     * valid cookie are exempt. Default: 1,000.
+     */
+    public Builder rateLimit(int count) {
+      config.rateLimit(count);
+      return this;
+    }
+
+    /**
+     * Starts a server, which is ready for queries when this method returns.
+     *
+     * @throws IllegalArgumentException if a setting is invalid, or a zone is configured twice
+     * @throws IllegalStateException if a required library is missing from the class path
+     * @throws IOException if the server cannot listen on its address
+     */
+    public DnsServer start() throws IOException {
+      return new DnsServer(UnicastServer.start(config.serviceTtls(serviceTtls).build(), catalog));
+    }
+  }
+}
