@@ -56,10 +56,10 @@ public abstract class KeyringReport {
    */
   public abstract Map<String, Integer> primaryKeyCounts();
 
-  /** Returns the report as text. The keys are omitted, because they are secrets. */
+  /** Returns the numbers of members. The keys are omitted, because they are secrets. */
   @Override
   public final String toString() {
     return "KeyringReport[responded=%s, errors=%s, unresponsive=%s]"
-        .formatted(responded(), errors(), unresponsive());
+        .formatted(responded().size(), errors().size(), unresponsive().size());
   }
 }

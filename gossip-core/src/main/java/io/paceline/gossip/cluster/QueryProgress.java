@@ -58,5 +58,12 @@ public sealed interface QueryProgress {
 
     /** Returns the response of each member, in order of arrival. */
     public abstract Map<String, Bytes> responses();
+
+    /** Returns the numbers of acks and responses. */
+    @Override
+    public final String toString() {
+      return "Finished[acknowledged=%s, responses=%s]"
+          .formatted(acknowledged().size(), responses().size());
+    }
   }
 }
