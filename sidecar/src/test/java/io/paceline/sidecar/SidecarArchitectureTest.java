@@ -1,6 +1,7 @@
 package io.paceline.sidecar;
 
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
@@ -16,6 +17,7 @@ import io.paceline.consul.read.ConsulSource;
 import io.paceline.dns.mdns.MdnsDriver;
 import io.paceline.dns.server.UnicastServer;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.sidecar.agent.Agent;
 
 /** The agent adds only HTTP, files and signals to {@link Paceline} (docs/ARCHITECTURE.md). */
@@ -34,6 +36,7 @@ final class SidecarArchitectureTest {
                                   GossipNode.class,
                                   UnicastServer.class,
                                   MdnsDriver.class,
+                                  DefaultGossipNode.class,
                                   ConsulSource.class,
                                   NodeRegistration.class)))));
 
@@ -44,7 +47,8 @@ final class SidecarArchitectureTest {
           .that()
           .doNotBelongToAnyOf(Agent.class)
           .should()
-          .callMethod(GossipNode.class, "catalog");
+          .callMethodWhere(
+              target(nameMatching("catalog")).and(target(owner(assignableTo(GossipNode.class)))));
 
   /** An agent must not spend time and memory on loading it. */
   @ArchTest
