@@ -43,13 +43,14 @@ final class PacelineHeartbeats implements SmartLifecycle, MembershipListener {
   public synchronized void start() {
     if (executor == null) {
       Paceline paceline = lifecycle.paceline();
-      executor = Executors.newSingleThreadExecutor(PacelineHeartbeats::thread);
-      paceline.gossip().ifPresent(node -> subscriptions.add(node.listen(this, executor)));
+      ExecutorService beats = Executors.newSingleThreadExecutor(PacelineHeartbeats::thread);
+      executor = beats;
+      paceline.gossip().ifPresent(node -> subscriptions.add(node.listen(this, beats)));
       CatalogFront catalog = CatalogFront.of(paceline.catalog());
       subscriptions.add(
           needsAllServices
-              ? catalog.watchAll(snapshot -> beat(), executor)
-              : catalog.watchLoaded(snapshot -> beat(), executor));
+              ? catalog.watchAll(snapshot -> beat(), beats)
+              : catalog.watchLoaded(snapshot -> beat(), beats));
     }
   }
 

@@ -25,7 +25,6 @@ import java.util.function.Supplier;
 
 /** The catalog as one node shows it, and the registry of the services that this node owns. */
 public final class NodeCatalog implements AutoCloseable {
-  private final String nodeName;
   private final NettyDriver driver;
   private final CatalogFront front;
   private final NodeStore store;
@@ -45,7 +44,6 @@ public final class NodeCatalog implements AutoCloseable {
       NodeStore store,
       Predicate<? super InetAddress> checkTargets,
       Consumer<ServiceInstance> validator) {
-    this.nodeName = nodeName;
     this.driver = driver;
     this.front =
         CatalogFront.open(
