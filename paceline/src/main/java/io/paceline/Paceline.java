@@ -2,16 +2,16 @@ package io.paceline;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.catalog.ListenException;
 import io.paceline.catalog.NodeEntry;
-import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.server.ListenException;
 import io.paceline.catalog.source.CatalogSource;
+import io.paceline.catalog.source.RoundTrips;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.Interrupts;
 import io.paceline.common.concurrent.SharedThreads;
@@ -46,6 +46,7 @@ import io.paceline.settings.SettingValues;
 import io.paceline.settings.Settings;
 import io.paceline.settings.Variables;
 import io.paceline.wan.Wan;
+import io.paceline.wiring.ConsulIntegration;
 import io.paceline.wiring.LocalServices;
 import io.paceline.wiring.MemberServiceSource;
 import io.paceline.wiring.Parts;

@@ -17,6 +17,7 @@ import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
+import io.paceline.wiring.ConsulIntegration;
 import java.io.IOException;
 import java.net.BindException;
 import java.time.Duration;

@@ -2,10 +2,10 @@ package io.paceline.kubernetes;
 
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.registry.RegisteredService;
-import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.registry.local.OriginRegistry;
+import io.paceline.catalog.registry.local.RegisteredService;
+import io.paceline.catalog.registry.local.RegistryDraft;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.common.ratelimit.TokenBucket;

@@ -1,6 +1,6 @@
 package io.paceline.wiring;
 
-import io.paceline.catalog.ListenException;
+import io.paceline.catalog.server.ListenException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 

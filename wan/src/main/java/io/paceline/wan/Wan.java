@@ -5,11 +5,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
-import io.paceline.catalog.ListenException;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.server.ListenException;
 import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.RemoteCatalogs;

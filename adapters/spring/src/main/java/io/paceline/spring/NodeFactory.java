@@ -1,7 +1,7 @@
 package io.paceline.spring;
 
 import io.paceline.Paceline;
-import io.paceline.catalog.ListenException;
+import io.paceline.catalog.server.ListenException;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.gossip.host.DataDirectoryException;
 import io.paceline.settings.Setting;

@@ -2,8 +2,8 @@ package io.paceline.spring;
 
 import io.paceline.Paceline;
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.local.OriginRegistry;
+import io.paceline.catalog.registry.local.RegisteredService;
 import io.paceline.catalog.snapshot.Origin;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,14 +1,14 @@
 package io.paceline.spring;
 
-import static io.paceline.catalog.registry.RegisteredService.NODE;
+import static io.paceline.catalog.registry.local.RegisteredService.NODE;
 
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.RegistryDraft;
 import io.paceline.common.concurrent.SharedThreads;
 import java.time.Duration;
 import java.util.Optional;

@@ -3,11 +3,11 @@ package io.paceline.catalog.balancer;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.HealthStatus;
-import io.paceline.catalog.SelectionPolicy;
-import io.paceline.catalog.SelectionPolicy.Locality;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.balancer.eligibility.SelectionPolicy;
+import io.paceline.catalog.balancer.eligibility.SelectionPolicy.Locality;
 import io.paceline.catalog.balancer.engine.Balancer;
 import io.paceline.catalog.balancer.engine.Chosen;
 import io.paceline.catalog.balancer.engine.Selection;

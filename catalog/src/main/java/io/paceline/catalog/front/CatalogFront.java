@@ -4,7 +4,6 @@ import static io.paceline.catalog.source.CatalogSource.ALL;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
@@ -14,6 +13,7 @@ import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.ExpectedAnswer;
 import io.paceline.catalog.source.RemoteCatalogs;
+import io.paceline.catalog.source.RoundTrips;
 import io.paceline.catalog.source.SourceListener;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.ListenerExecutor;

@@ -1,6 +1,6 @@
 package io.paceline.catalog.front;
 
-import io.paceline.catalog.RoundTrips;
+import io.paceline.catalog.source.RoundTrips;
 
 /**
  * The member that reads a catalog. Choosers use its name for subsets, and its round trips to find

@@ -3,10 +3,10 @@ package io.paceline.http;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.source.RoundTrips;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.http.access.Right;
 import io.paceline.http.agent.AgentServiceApi;

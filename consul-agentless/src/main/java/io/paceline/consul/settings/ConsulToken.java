@@ -3,7 +3,7 @@ package io.paceline.consul.settings;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.registry.ServiceRegistry;
-import io.paceline.catalog.registry.ServiceToken;
+import io.paceline.catalog.registry.local.ServiceToken;
 import io.paceline.common.files.FollowedFile;
 import java.io.IOException;
 import java.nio.file.Files;

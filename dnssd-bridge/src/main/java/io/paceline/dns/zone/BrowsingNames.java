@@ -1,8 +1,8 @@
 package io.paceline.dns.zone;
 
-import io.paceline.catalog.SelectionPolicy;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Transport;
+import io.paceline.catalog.balancer.eligibility.SelectionPolicy;
 import io.paceline.common.validation.Names;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.records.CacheDependency;

@@ -2,14 +2,14 @@ package io.paceline.dns.zone;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.RemoteDatacenter;
-import io.paceline.catalog.RoundTrips;
-import io.paceline.catalog.SelectionPolicy;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.balancer.eligibility.SelectionContext;
+import io.paceline.catalog.balancer.eligibility.SelectionPolicy;
 import io.paceline.catalog.snapshot.Failover;
+import io.paceline.catalog.source.RoundTrips;
 import io.paceline.common.validation.Names;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.records.CacheDependency;

@@ -2,8 +2,8 @@ package io.paceline.dns.zone;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
-import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.balancer.eligibility.SelectionContext;
+import io.paceline.catalog.source.RoundTrips;
 import io.paceline.common.validation.Names;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.records.CacheDependency;

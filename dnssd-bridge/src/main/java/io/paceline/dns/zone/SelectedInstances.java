@@ -2,9 +2,9 @@ package io.paceline.dns.zone;
 
 import static io.paceline.dns.records.SrvRecords.configuredWeight;
 
-import io.paceline.catalog.SelectionPolicy;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.balancer.eligibility.SelectionContext;
+import io.paceline.catalog.balancer.eligibility.SelectionPolicy;
 import io.paceline.catalog.balancer.eligibility.Selector;
 import io.paceline.catalog.balancer.eligibility.Shares;
 import java.util.ArrayList;

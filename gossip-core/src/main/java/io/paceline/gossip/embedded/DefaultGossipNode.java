@@ -3,10 +3,10 @@ package io.paceline.gossip.embedded;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.source.RoundTrips;
 import io.paceline.common.concurrent.Interrupts;
 import io.paceline.common.concurrent.ListenerExecutor;
 import io.paceline.common.concurrent.OwnedThreads;

@@ -1,6 +1,6 @@
 package io.paceline.gossip.node;
 
-import io.paceline.catalog.RoundTrips;
+import io.paceline.catalog.source.RoundTrips;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.serf.Vivaldi;

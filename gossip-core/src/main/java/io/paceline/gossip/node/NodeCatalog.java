@@ -1,6 +1,5 @@
 package io.paceline.gossip.node;
 
-import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.front.CatalogFront;
@@ -10,6 +9,7 @@ import io.paceline.catalog.registry.local.RegistryOwner;
 import io.paceline.catalog.registry.local.StoredService;
 import io.paceline.catalog.source.ExpectedAnswer;
 import io.paceline.catalog.source.RemoteCatalogs;
+import io.paceline.catalog.source.RoundTrips;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.GossipEngine;
 import io.paceline.gossip.storage.NodeStore;

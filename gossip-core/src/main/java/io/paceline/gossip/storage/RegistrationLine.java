@@ -2,9 +2,9 @@ package io.paceline.gossip.storage;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.catalog.registry.RegisteredService;
-import io.paceline.catalog.registry.ServiceToken;
 import io.paceline.catalog.registry.local.CheckTimes;
+import io.paceline.catalog.registry.local.RegisteredService;
+import io.paceline.catalog.registry.local.ServiceToken;
 import io.paceline.catalog.registry.local.StoredService;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.gossip.replication.RecordCodec;

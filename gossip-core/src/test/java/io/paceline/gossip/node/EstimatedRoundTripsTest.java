@@ -3,10 +3,10 @@ package io.paceline.gossip.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.balancer.ServiceChooser;
+import io.paceline.catalog.source.RoundTrips;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.gossip.message.Coordinate;

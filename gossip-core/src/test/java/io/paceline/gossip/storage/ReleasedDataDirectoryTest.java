@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.catalog.registry.ServiceToken;
 import io.paceline.catalog.registry.local.CheckTimes;
+import io.paceline.catalog.registry.local.ServiceToken;
 import io.paceline.catalog.registry.local.StoredService;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.common.files.AtomicFile;

@@ -1,11 +1,10 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.ConsulIntegration;
 import io.paceline.Paceline;
-import io.paceline.catalog.ListenException;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.local.LocalRegistry;
 import io.paceline.catalog.registry.local.OriginRegistry;
+import io.paceline.catalog.server.ListenException;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.LoggedTask;
@@ -43,6 +42,7 @@ import io.paceline.sidecar.api.ServiceMetrics;
 import io.paceline.sidecar.options.AgentOptions;
 import io.paceline.sidecar.options.AgentSettings;
 import io.paceline.sidecar.secrets.OwnerToken;
+import io.paceline.wiring.ConsulIntegration;
 import io.paceline.wiring.Parts;
 import io.paceline.wiring.PortRange;
 import java.io.IOException;

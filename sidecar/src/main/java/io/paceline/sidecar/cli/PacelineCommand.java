@@ -1,6 +1,6 @@
 package io.paceline.sidecar.cli;
 
-import io.paceline.catalog.ListenException;
+import io.paceline.catalog.server.ListenException;
 import io.paceline.gossip.host.DataDirectoryException;
 import io.paceline.secrets.KeyFileException;
 import io.paceline.settings.UnsafeBindException;

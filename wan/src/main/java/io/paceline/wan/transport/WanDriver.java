@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.paceline.catalog.HostAndPort;
-import io.paceline.catalog.ListenException;
+import io.paceline.catalog.server.ListenException;
 import io.paceline.common.concurrent.LoggedTask;
 import io.paceline.common.memory.HeapBudget;
 import io.paceline.gossip.cluster.Metric;

@@ -1,7 +1,7 @@
 package io.paceline.catalog.balancer.eligibility;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.catalog.RoundTrips;
+import io.paceline.catalog.source.RoundTrips;
 import io.paceline.common.validation.Arguments;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,12 +1,11 @@
 package io.paceline.catalog.balancer.eligibility;
 
 import io.paceline.catalog.HealthStatus;
-import io.paceline.catalog.SelectionPolicy;
-import io.paceline.catalog.SelectionPolicy.Locality;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Suspicion;
+import io.paceline.catalog.balancer.eligibility.SelectionPolicy.Locality;
 import io.paceline.common.hash.StableHash;
 import java.time.Instant;
 import java.util.ArrayList;

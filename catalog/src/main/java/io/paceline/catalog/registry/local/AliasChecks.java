@@ -12,7 +12,6 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.registry.CheckResult;
-import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.probe.CheckSource;
 import io.paceline.common.validation.Names;
 import java.util.ArrayList;

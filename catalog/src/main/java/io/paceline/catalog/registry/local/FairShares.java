@@ -3,7 +3,6 @@ package io.paceline.catalog.registry.local;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.footprint.HeapSize;
-import io.paceline.catalog.registry.ServiceToken;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.common.memory.FairBudget;
 import io.paceline.common.memory.HeapShare;

@@ -4,8 +4,6 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.catalog.registry.RegisteredService;
-import io.paceline.catalog.registry.ServiceToken;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.common.validation.Names;
 import java.util.ArrayList;

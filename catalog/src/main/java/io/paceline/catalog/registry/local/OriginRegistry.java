@@ -1,8 +1,6 @@
 package io.paceline.catalog.registry.local;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.registry.RegisteredService;
-import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.common.concurrent.Futures;

@@ -3,8 +3,6 @@ package io.paceline.catalog.registry.local;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.catalog.registry.RegisteredCheck;
-import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.snapshot.NodeChecks;
 import io.paceline.catalog.snapshot.Origin;
 import java.time.Instant;

@@ -1,7 +1,6 @@
 package io.paceline.catalog.registry.local;
 
 import io.paceline.catalog.HealthStatus;
-import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.common.concurrent.Futures;
 import java.time.Instant;

@@ -12,12 +12,11 @@ import static org.assertj.core.api.Assertions.offset;
 
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
-import io.paceline.catalog.RoundTrips;
-import io.paceline.catalog.SelectionPolicy;
-import io.paceline.catalog.SelectionPolicy.Locality;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Suspicion;
 import io.paceline.catalog.Weights;
+import io.paceline.catalog.balancer.eligibility.SelectionPolicy.Locality;
+import io.paceline.catalog.source.RoundTrips;
 import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.time.Instant;

@@ -5,10 +5,10 @@ import static io.paceline.catalog.balancer.eligibility.Instances.on;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.offset;
 
-import io.paceline.catalog.SelectionPolicy;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Weights;
 import io.paceline.catalog.balancer.eligibility.SelectionContext;
+import io.paceline.catalog.balancer.eligibility.SelectionPolicy;
 import io.paceline.catalog.balancer.eligibility.Selector;
 import io.paceline.catalog.balancer.eligibility.Shares;
 import io.paceline.common.hash.StableHash;

@@ -2,9 +2,9 @@ package io.paceline.http.agent;
 
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.registry.CheckResult;
-import io.paceline.catalog.registry.RegisteredCheck;
-import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.RegisteredCheck;
+import io.paceline.catalog.registry.local.RegisteredService;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.CheckTypeJson;
 import io.paceline.consul.json.ConsulJson;

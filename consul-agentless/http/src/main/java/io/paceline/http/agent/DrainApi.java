@@ -1,9 +1,9 @@
 package io.paceline.http.agent;
 
 import io.paceline.catalog.registry.Acknowledgements;
-import io.paceline.catalog.registry.RegisteredService;
-import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.RegisteredService;
+import io.paceline.catalog.registry.local.RegistryDraft;
 import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.consul.json.AcknowledgementsJson;
 import io.paceline.consul.json.GoDuration;

@@ -2,11 +2,11 @@ package io.paceline.http.catalog;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.HealthStatus;
-import io.paceline.catalog.SelectionPolicy;
-import io.paceline.catalog.SelectionPolicy.Locality;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.balancer.eligibility.SelectionContext;
+import io.paceline.catalog.balancer.eligibility.SelectionPolicy;
+import io.paceline.catalog.balancer.eligibility.SelectionPolicy.Locality;
 import io.paceline.catalog.balancer.eligibility.Selector;
 import io.paceline.http.access.Right;
 import io.paceline.http.blocking.BlockingQueries;

@@ -3,7 +3,7 @@ package io.paceline.http.cluster;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.registry.local.RegisteredService;
 import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.common.validation.Names;

@@ -1,10 +1,10 @@
 package io.paceline.http.local;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.RoundTrips;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.source.RoundTrips;
 import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;

@@ -1,9 +1,9 @@
 package io.paceline.http.proxy;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.ServiceRegistry;
-import io.paceline.catalog.registry.ServiceToken;
+import io.paceline.catalog.registry.local.RegisteredService;
+import io.paceline.catalog.registry.local.ServiceToken;
 import io.paceline.consul.json.CheckTypeJson;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.LeaseJson;

@@ -7,7 +7,7 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.catalog.registry.RegisteredCheck;
+import io.paceline.catalog.registry.local.RegisteredCheck;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.CheckTypeJson;
 import io.paceline.consul.json.Unsupported.Feature;

@@ -2,10 +2,10 @@ package io.paceline.http.registration;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.catalog.registry.RegisteredCheck;
-import io.paceline.catalog.registry.RegisteredService;
-import io.paceline.catalog.registry.RegistryDraft;
-import io.paceline.catalog.registry.ServiceToken;
+import io.paceline.catalog.registry.local.RegisteredCheck;
+import io.paceline.catalog.registry.local.RegisteredService;
+import io.paceline.catalog.registry.local.RegistryDraft;
+import io.paceline.catalog.registry.local.ServiceToken;
 import io.paceline.consul.json.CheckTypeJson;
 import io.paceline.consul.json.ServiceDefinitionJson;
 import io.paceline.http.checks.CheckTargets;

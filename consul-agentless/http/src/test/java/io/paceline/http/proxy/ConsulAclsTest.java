@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.registry.ServiceToken;
+import io.paceline.catalog.registry.local.ServiceToken;
 import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulToken;

@@ -7,7 +7,7 @@ import com.google.gson.JsonParser;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.catalog.registry.RegisteredCheck;
+import io.paceline.catalog.registry.local.RegisteredCheck;
 import io.paceline.consul.json.CheckTypeJson;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.gossip.host.Cidr;

@@ -6,7 +6,7 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.CheckResult;
-import io.paceline.catalog.registry.RegisteredCheck;
+import io.paceline.catalog.registry.local.RegisteredCheck;
 import io.paceline.http.TestAgent;
 import io.paceline.http.access.TestClient;
 import io.paceline.http.routing.HttpReply;

@@ -1,6 +1,8 @@
-package io.paceline.catalog.registry;
+package io.paceline.catalog.registry.local;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.ServiceRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

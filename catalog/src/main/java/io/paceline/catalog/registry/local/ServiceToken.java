@@ -1,4 +1,4 @@
-package io.paceline.catalog.registry;
+package io.paceline.catalog.registry.local;
 
 import com.google.auto.value.AutoValue;
 

@@ -1,6 +1,7 @@
-package io.paceline.catalog.registry;
+package io.paceline.catalog.registry.local;
 
 import com.google.auto.value.AutoValue;
+import io.paceline.catalog.registry.HealthCheck;
 
 /** A health check that runs in this process. */
 @AutoValue

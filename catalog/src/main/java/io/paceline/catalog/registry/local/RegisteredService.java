@@ -1,6 +1,7 @@
-package io.paceline.catalog.registry;
+package io.paceline.catalog.registry.local;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.HealthCheck;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,5 +1,6 @@
-package io.paceline.catalog;
+package io.paceline.catalog.server;
 
+import io.paceline.catalog.Transport;
 import io.paceline.common.net.SocketErrors;
 import io.paceline.common.validation.DisplayText;
 import java.net.BindException;

@@ -1,6 +1,7 @@
-package io.paceline.catalog;
+package io.paceline.catalog.balancer.eligibility;
 
 import com.google.auto.value.AutoValue;
+import io.paceline.catalog.HealthStatus;
 import io.paceline.common.validation.Arguments;
 import java.time.Duration;
 import java.util.OptionalInt;

@@ -1,4 +1,4 @@
-package io.paceline;
+package io.paceline.wiring;
 
 import static io.paceline.gossip.metrics.MetricFamily.counter;
 import static io.paceline.gossip.metrics.MetricFamily.gauge;

@@ -1,5 +1,6 @@
-package io.paceline.catalog;
+package io.paceline.catalog.source;
 
+import io.paceline.catalog.ServiceEntry;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,5 +1,6 @@
-package io.paceline;
+package io.paceline.wiring;
 
+import io.paceline.Paceline;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
@@ -26,9 +27,6 @@ import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.settings.AgentlessConfig;
 import io.paceline.settings.MemberConfig;
-import io.paceline.wiring.BackgroundNameStore;
-import io.paceline.wiring.Parts;
-import io.paceline.wiring.StoredNames;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -69,7 +67,7 @@ public final class ConsulIntegration {
    *
    * @param parts receives everything that must be closed
    */
-  ConsulIntegration(
+  public ConsulIntegration(
       AgentlessConfig config,
       MemberConfig settings,
       Cluster members,
@@ -155,7 +153,7 @@ public final class ConsulIntegration {
   }
 
   /** Starts all writes to Consul, unless they are turned off or the member has left already. */
-  synchronized void register() {
+  public synchronized void register() {
     if (!config.register() || ended) {
       return;
     }
@@ -186,7 +184,7 @@ public final class ConsulIntegration {
    * Returns a future that completes when the servers have this local instance, and fails if they
    * reject it.
    */
-  CompletableFuture<Void> accepted(String id) {
+  public CompletableFuture<Void> accepted(String id) {
     if (ended) {
       throw new IllegalStateException("this member has left Consul");
     }
@@ -203,7 +201,7 @@ public final class ConsulIntegration {
   }
 
   /** Removes this member's node from Consul, on the first call only. It blocks for at most 5 s. */
-  synchronized void leave() {
+  public synchronized void leave() {
     if (ended) {
       return;
     }
@@ -219,7 +217,7 @@ public final class ConsulIntegration {
   }
 
   /** Makes a later {@link #leave} do nothing. */
-  void keepRegistrations() {
+  public void keepRegistrations() {
     ended = true;
   }
 
@@ -227,17 +225,17 @@ public final class ConsulIntegration {
    * Returns Consul's services merged with gossip, or empty if there is no gossip or Consul's
    * services are not shown.
    */
-  Optional<CatalogSource> merged() {
+  public Optional<CatalogSource> merged() {
     return merged;
   }
 
   /** Returns whether this member may become a gateway that exports Consul's services. */
-  boolean isExported() {
+  public boolean isExported() {
     return exported;
   }
 
   /** Returns the configuration that the integration was started with. */
-  AgentlessConfig config() {
+  public AgentlessConfig config() {
     return config;
   }
 
@@ -288,7 +286,7 @@ public final class ConsulIntegration {
    * Returns the reaper of dead peers. It exists whenever {@link #registration} does, except in
    * Consul's LAN pool.
    */
-  Optional<DeadPeerReaper> reaper() {
+  public Optional<DeadPeerReaper> reaper() {
     return registration.filter(own -> !inLanPool).map(own -> own.reaper());
   }
 
