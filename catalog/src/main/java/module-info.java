@@ -87,4 +87,12 @@ module io.paceline.catalog {
       io.paceline.sidecar,
       io.paceline.simulator,
       io.paceline.wan;
+  exports io.paceline.catalog.server to
+      io.paceline,
+      io.paceline.dns,
+      io.paceline.gossip,
+      io.paceline.http,
+      io.paceline.sidecar,
+      io.paceline.spring,
+      io.paceline.wan;
 }

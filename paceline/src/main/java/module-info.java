@@ -22,5 +22,8 @@ module io.paceline {
       io.paceline.sidecar,
       io.paceline.spring;
   exports io.paceline.wiring to
-      io.paceline.sidecar;
+      io.paceline.quarkus,
+      io.paceline.sidecar,
+      io.paceline.spring,
+      io.paceline.testkit;
 }

@@ -3,7 +3,7 @@ package io.paceline;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.RegistryDraft;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.common.validation.Names;
@@ -35,7 +35,7 @@ final class OpenRegistrations {
   /** The usual grace period of a server that is told to stop. */
   private static final Duration DRAIN_TIME = Duration.ofSeconds(30);
 
-  private final ServiceRegistry registry;
+  private final ManagedRegistry registry;
   private final Supplier<CompletableFuture<Void>> shown;
   private final Optional<ConsulIntegration> consul;
 
@@ -47,7 +47,7 @@ final class OpenRegistrations {
    * member's catalog shows what the registry has published.
    */
   OpenRegistrations(
-      ServiceRegistry registry,
+      ManagedRegistry registry,
       Supplier<CompletableFuture<Void>> shown,
       Optional<ConsulIntegration> consul) {
     this.registry = registry;

@@ -2,42 +2,22 @@ package io.paceline;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.balancer.ServiceChooser;
-import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.ServiceRegistry;
-import io.paceline.catalog.server.ListenException;
-import io.paceline.catalog.source.CatalogSource;
-import io.paceline.catalog.source.RoundTrips;
-import io.paceline.common.concurrent.Futures;
-import io.paceline.common.concurrent.Interrupts;
-import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.common.concurrent.Unloading;
 import io.paceline.common.validation.Arguments;
 import io.paceline.common.validation.Names;
 import io.paceline.common.validation.RequiredLibraries;
-import io.paceline.consul.agent.RemoteAgents;
-import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.config.ServiceSource;
-import io.paceline.consul.gossip.GossipCluster;
-import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.consul.settings.ConsulToken;
-import io.paceline.consul.sync.RegistrySync;
-import io.paceline.dns.config.DnsConfig;
-import io.paceline.dns.config.MdnsConfig;
-import io.paceline.dns.mdns.MdnsDriver;
-import io.paceline.dns.server.UnicastServer;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Encryption;
 import io.paceline.gossip.cluster.GossipProfile;
 import io.paceline.gossip.cluster.SeedProvider;
-import io.paceline.gossip.embedded.DefaultGossipNode;
-import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.settings.Customizations;
 import io.paceline.settings.MemberConfig;
 import io.paceline.settings.Resolver;
@@ -45,12 +25,8 @@ import io.paceline.settings.Setting;
 import io.paceline.settings.SettingValues;
 import io.paceline.settings.Settings;
 import io.paceline.settings.Variables;
-import io.paceline.wan.Wan;
-import io.paceline.wiring.ConsulIntegration;
-import io.paceline.wiring.LocalServices;
-import io.paceline.wiring.MemberServiceSource;
-import io.paceline.wiring.Parts;
-import io.paceline.wiring.PortRange;
+import io.paceline.wiring.PacelineInternals;
+import io.paceline.wiring.PacelineRuntime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -62,10 +38,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Service discovery in this process: gossip, a DNS server, multicast DNS and Consul, whichever of
@@ -90,151 +62,28 @@ public final class Paceline implements AutoCloseable {
   /** The default of {@link Builder#dc}, which is the same as Consul's. */
   public static final String DEFAULT_DATACENTER = Settings.DEFAULT_DATACENTER;
 
-  private static final Logger log = LoggerFactory.getLogger(Paceline.class);
-
   static {
     Unloading.initializeNetty();
+    PacelineInternals.setAccessors(
+        paceline -> paceline.runtime,
+        builder -> builder.custom,
+        (builder, values) -> builder.values = values);
   }
 
-  /** DNS and multicast DNS. They read the node, so they are closed before it. */
-  private final Parts servers = new Parts();
-
-  /** The catalogs and the parts for Consul. Callers need them until the node has drained. */
-  private final Parts parts = new Parts();
-
-  private final String datacenter;
-  private final Optional<String> addressWithoutGossip;
-  private final Optional<Wan> wan;
-  private final Optional<DefaultGossipNode> node;
-  private final Cluster cluster;
-  private final Optional<ConsulIntegration> consul;
-  private final Optional<RemoteAgents> agents;
-  private final CatalogFront catalog;
+  private final PacelineRuntime runtime;
   private final OpenRegistrations registrations;
-  private final Optional<UnicastServer> dns;
-  private final Optional<MdnsConfig> mdnsConfig;
-  private final Optional<Thread> shutdownHook;
-  private final Duration leaveTimeout;
   private final Map<String, ServiceChooser> choosers = new ConcurrentHashMap<>();
 
-  private volatile Optional<MdnsDriver> mdns = Optional.empty();
-  private boolean canActivate = true; // guarded by this
-
-  private Paceline(MemberConfig settings, int dnsPorts, boolean leavesAtExit) throws IOException {
-    datacenter = settings.datacenter();
-    addressWithoutGossip = settings.address();
-    mdnsConfig = settings.mdns();
-    leaveTimeout = settings.gossip().map(GossipConfig::leaveTimeout).orElse(Duration.ZERO);
-    shutdownHook =
-        leavesAtExit ? Optional.of(new Thread(this::onExit, "paceline-exit")) : Optional.empty();
-    wan = settings.wan().map(Wan::new);
-    node = bindGossip(settings);
-    try {
-      cluster = node.map(GossipCluster::of).orElseGet(() -> localServices(settings));
-      // before the first answer: the link has not been asked yet
-      mdnsConfig
-          .map(MdnsConfig::browsedServices)
-          .filter(services -> !services.isEmpty())
-          .ifPresent(services -> gossipNode().setIncompleteServices("mdns", services).join());
-      consul =
-          settings
-              .consul()
-              .map(own -> new ConsulIntegration(own, settings, cluster, gossip(), parts));
-      agents = settings.agents().map(this::connect);
-      catalog = shownCatalog();
-      if (node.isEmpty()) {
-        catalog.setCaller(name(), RoundTrips.UNKNOWN);
-      }
-      registrations = new OpenRegistrations(registry(), catalog.source()::caughtUp, consul);
-      dns =
-          settings.dns().isEmpty()
-              ? Optional.empty()
-              : Optional.of(startDns(settings.dns().get(), dnsPorts));
-    } catch (IOException | RuntimeException | LinkageError e) {
-      parts.close();
-      node.ifPresent(DefaultGossipNode::abort);
-      SharedThreads.awaitAllIfUnused();
-      throw e;
-    }
+  private Paceline(PacelineRuntime runtime) {
+    this.runtime = runtime;
+    this.registrations =
+        new OpenRegistrations(
+            runtime.registry(), runtime.catalog().source()::caughtUp, runtime.consul());
   }
 
   /** Returns a builder with the defaults: a cluster of one on loopback, without DNS or Consul. */
   public static Builder builder() {
-    return builder(new SettingValues(Setting::method));
-  }
-
-  /**
-   * Returns a builder with the values that the agent or the Spring adapter has read. It is not API.
-   *
-   * @hidden
-   */
-  // Only those two modules can name the type. Error Prone does not know the tag.
-  @SuppressWarnings({"exports", "InvalidBlockTag"})
-  public static Builder builder(SettingValues values) {
-    return new Builder(values);
-  }
-
-  private Optional<DefaultGossipNode> bindGossip(MemberConfig settings) throws IOException {
-    if (settings.gossip().isEmpty()) {
-      return Optional.empty();
-    }
-    GossipConfig config = settings.gossip().get();
-    try {
-      return Optional.of(DefaultGossipNode.bind(config, wan()));
-    } catch (ListenException e) {
-      if (!settings.anyPort() || e.protocol() != ListenException.Protocol.GOSSIP) {
-        throw e;
-      }
-      log.info("port {} is in use; gossiping on a free port", config.bind().getPort());
-      InetSocketAddress anyPort = new InetSocketAddress(config.bind().getAddress(), 0);
-      return Optional.of(DefaultGossipNode.bind(config.toBuilder().bind(anyPort).build(), wan()));
-    }
-  }
-
-  private Cluster localServices(MemberConfig settings) {
-    String address = settings.address().orElseThrow();
-    NodeEntry self = NodeEntry.builder(settings.name(), address, datacenter).build();
-    Consumer<ServiceInstance> validator =
-        settings.agents().isPresent() ? RemoteAgents::requireValid : RegistrySync::requireValid;
-    return parts.add(new LocalServices(self, this::catalog, validator));
-  }
-
-  /**
-   * Connects to the agents. If this process has a loopback address, its instances use the address
-   * of the agent's node instead.
-   */
-  private RemoteAgents connect(ClientConfig config) {
-    boolean isLoopback = new InetSocketAddress(address(), 0).getAddress().isLoopbackAddress();
-    return parts.add(new RemoteAgents(config, cluster, isLoopback ? "" : address()));
-  }
-
-  private CatalogFront shownCatalog() {
-    if (agents.isPresent()) {
-      return agents.get().catalog();
-    }
-    if (node.isEmpty()) {
-      return CatalogFront.of(consul.flatMap(ConsulIntegration::catalog).orElseThrow());
-    }
-    CatalogSource source =
-        consul
-            .flatMap(ConsulIntegration::merged)
-            .orElseGet(() -> new MemberServiceSource(gossipNode()));
-    CatalogFront shown = parts.add(CatalogFront.of(gossipNode().catalog()).withSource(source));
-    if (consul.filter(ConsulIntegration::isExported).isPresent()) {
-      wan().exportFrom(shown); // it waits until everything is loaded
-    }
-    return shown;
-  }
-
-  private UnicastServer startDns(DnsConfig config, int ports) throws IOException {
-    DnsConfig.Builder own = config.toBuilder().dc(datacenter).node(name());
-    node.ifPresent(member -> own.roundTrips(member::roundTrips));
-    return servers.add(
-        PortRange.listen(
-            ListenException.Protocol.DNS,
-            config.bind(),
-            ports,
-            address -> UnicastServer.start(own.bind(address).build(), catalog)));
+    return new Builder();
   }
 
   /**
@@ -245,35 +94,8 @@ public final class Paceline implements AutoCloseable {
    * @throws IllegalStateException if it is active or closed already, or if the JVM is exiting and
    *     {@link Builder#shutdownHook} is on
    */
-  public synchronized void activate() {
-    if (!canActivate) {
-      throw new IllegalStateException(
-          "could not activate " + name() + ": it is already active or closed");
-    }
-    canActivate = false;
-    try {
-      shutdownHook.ifPresent(Runtime.getRuntime()::addShutdownHook);
-      mdns = mdnsConfig.map(this::startMdns);
-      if (mdns.isEmpty()) {
-        MdnsDriver.deregisterImports(registry()); // those of an earlier run
-      }
-      consul.ifPresent(ConsulIntegration::register);
-      agents.ifPresent(RemoteAgents::register);
-      node.ifPresent(DefaultGossipNode::startGossip);
-    } catch (RuntimeException e) {
-      abort();
-      throw e;
-    }
-  }
-
-  private MdnsDriver startMdns(MdnsConfig config) {
-    return servers.add(
-        MdnsDriver.start(
-            config,
-            name(),
-            gossipNode().catalog(),
-            registry(),
-            services -> gossipNode().setIncompleteServices("mdns", services)));
+  public void activate() {
+    runtime.activate();
   }
 
   /**
@@ -317,7 +139,7 @@ public final class Paceline implements AutoCloseable {
   public ServiceChooser service(String name) {
     return choosers.computeIfAbsent(
         Names.lowerCase(name),
-        key -> ServiceChooser.builder(catalog, Names.require("service name", name)).build());
+        key -> ServiceChooser.builder(catalog(), Names.require("service name", name)).build());
   }
 
   /**
@@ -326,28 +148,27 @@ public final class Paceline implements AutoCloseable {
    * the members.
    */
   public ServiceCatalog catalog() {
-    return catalog;
+    return runtime.catalog();
   }
 
   /** Returns the local services and their checks. Gossip, DNS and Consul all follow it. */
   public ServiceRegistry registry() {
-    return cluster.registry();
+    return runtime.registry();
   }
 
   /** Returns the name of this member; see {@link Builder#node}. */
   public String name() {
-    return cluster.localName();
+    return runtime.name();
   }
 
   /** Returns the IP address of this process; see {@link Builder#advertise}. */
   public String address() {
-    return addressWithoutGossip.orElseGet(
-        () -> gossipNode().address().getAddress().getHostAddress());
+    return runtime.address();
   }
 
   /** Returns the name of this member's datacenter. */
   public String datacenter() {
-    return datacenter;
+    return runtime.datacenter();
   }
 
   /**
@@ -356,47 +177,12 @@ public final class Paceline implements AutoCloseable {
    * {@linkplain Builder#agent agents}.
    */
   public Optional<GossipNode> gossip() {
-    return node.map(member -> member);
-  }
-
-  /**
-   * Returns the gossip node's implementation, for the agent. It is not API.
-   *
-   * @hidden
-   */
-  @SuppressWarnings({"exports", "InvalidBlockTag"})
-  public DefaultGossipNode gossipNode() {
-    return node.orElseThrow();
-  }
-
-  /**
-   * Returns a member's links to other datacenters, for the agent. It is not API.
-   *
-   * @hidden
-   */
-  @SuppressWarnings({"exports", "InvalidBlockTag"})
-  public Wan wan() {
-    return wan.orElseThrow();
+    return runtime.gossip();
   }
 
   /** Returns the address of the DNS server, if one is configured. */
   public Optional<InetSocketAddress> dnsAddress() {
-    return dns.isPresent() ? Optional.of(dns.get().address()) : Optional.empty();
-  }
-
-  /** Returns the DNS server, if one is configured. */
-  public Optional<UnicastServer> dns() {
-    return dns;
-  }
-
-  /** Returns multicast DNS, if it is configured and started. */
-  public Optional<MdnsDriver> mdns() {
-    return mdns;
-  }
-
-  /** Returns the parts that use Consul's servers, if those are configured. */
-  public Optional<ConsulIntegration> consul() {
-    return consul;
+    return runtime.dnsAddress();
   }
 
   /**
@@ -408,13 +194,7 @@ public final class Paceline implements AutoCloseable {
    *     slow
    */
   public CompletableFuture<Void> leave() {
-    if (agents.isPresent()) {
-      return agents.get().leave();
-    }
-    return consul.isEmpty()
-        ? gossipNode().leave()
-        : CompletableFuture.runAsync(consul.get()::leave, SharedThreads.EXECUTOR)
-            .thenCompose(out -> node.map(DefaultGossipNode::leave).orElse(Futures.DONE));
+    return runtime.leave();
   }
 
   /**
@@ -424,14 +204,7 @@ public final class Paceline implements AutoCloseable {
    */
   @Override
   public void close() {
-    Interrupts.setAside(
-        () -> {
-          leaveServers();
-          closeServers();
-          node.ifPresent(DefaultGossipNode::close);
-          parts.close();
-          release();
-        });
+    runtime.close();
   }
 
   /**
@@ -440,57 +213,12 @@ public final class Paceline implements AutoCloseable {
    * until peers report the failure. For an orderly stop, use {@link #close}. Idempotent.
    */
   public void abort() {
-    Interrupts.setAside(
-        () -> {
-          closeServers();
-          parts.close();
-          node.ifPresent(DefaultGossipNode::abort);
-          release();
-        });
+    runtime.abort();
   }
 
-  /**
-   * Leaves and stops the DNS servers when the JVM exits. Lookups keep working, because the
-   * application's own shutdown hooks run concurrently and may still make calls.
-   */
-  void onExit() {
-    leaveServers();
-    closeServers();
-    if (!leaveTimeout.isZero()) {
-      gossipNode()
-          .registry()
-          .drainAll()
-          .thenCompose(
-              drained -> SharedThreads.completeAfter(leaveTimeout, gossipNode().leave(), null))
-          .exceptionally(closedAlready -> null)
-          .join();
-    }
-  }
-
-  private void leaveServers() {
-    consul.ifPresent(ConsulIntegration::leave);
-    agents.ifPresent(client -> client.leave().join());
-  }
-
-  private void closeServers() {
-    synchronized (this) {
-      canActivate = false;
-    }
-    consul.ifPresent(ConsulIntegration::keepRegistrations);
-    servers.close();
-  }
-
-  /**
-   * Waits for unused threads to end, and removes the shutdown hook. The hook is removed last, so
-   * that a JVM that gets a signal during the close still waits for the leave.
-   */
-  private void release() {
-    SharedThreads.awaitAllIfUnused();
-    try {
-      shutdownHook.ifPresent(Runtime.getRuntime()::removeShutdownHook);
-    } catch (IllegalStateException exiting) {
-      // The JVM has taken its hooks already.
-    }
+  @Override
+  public String toString() {
+    return "Paceline[" + name() + " in " + datacenter() + "]";
   }
 
   /**
@@ -502,19 +230,13 @@ public final class Paceline implements AutoCloseable {
    * <pre>{@code
    * Paceline.builder().join("seeds").keyFile(key).tag("role", "web").start()
    * }</pre>
-   *
-   * <p>Methods such as {@link #gossip} pass the builder of a part to a function, for details that
-   * have no setting. These functions run on the thread that starts the member, in the order in
-   * which they were added, after the settings have been applied.
    */
   public static final class Builder {
-    private final SettingValues values;
+    private SettingValues values = new SettingValues(Setting::method);
     private final Customizations custom = new Customizations();
     private boolean shutdownHook = true;
 
-    private Builder(SettingValues values) {
-      this.values = values;
-    }
+    private Builder() {}
 
     private <T> Builder set(Setting<T> setting, T value) {
       values.set(setting, value);
@@ -750,10 +472,10 @@ public final class Paceline implements AutoCloseable {
      * there, and the catalog has Consul's services. Unreachable servers only delay that. All other
      * Consul settings require this one.
      *
-     * <p>Gossip then runs only if there are seeds or a key, or if {@link #bind}, {@link #consulLan}
-     * or {@link #gossip} is called too. Without it, no gossip port is opened, and it takes up to a
-     * minute instead of seconds until a crashed process is critical. A process that registers no
-     * service gets no node in Consul.
+     * <p>Gossip then runs only if there are seeds or a key, or if {@link #bind} or {@link
+     * #consulLan} is called too. Without it, no gossip port is opened, and it takes up to a minute
+     * instead of seconds until a crashed process is critical. A process that registers no service
+     * gets no node in Consul.
      */
     public Builder consul(String... servers) {
       return set(Settings.CONSUL, List.of(servers));
@@ -956,39 +678,6 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Customizes the internal settings of gossip, for the agent and the test kit. It is not API.
-     *
-     * @hidden
-     */
-    @SuppressWarnings({"exports", "InvalidBlockTag"})
-    public Builder gossip(UnaryOperator<GossipConfig.Builder> change) {
-      custom.gossip.add(requireNonNull(change, "change"));
-      return this;
-    }
-
-    /**
-     * Customizes details of DNS that have no method in this builder, and adds a server at
-     * 127.0.0.1:8600 if there is none. Its node, datacenter and round-trip times are always those
-     * of the member.
-     */
-    public Builder dns(UnaryOperator<DnsConfig.Builder> change) {
-      custom.dns.add(requireNonNull(change, "change"));
-      return values.has(Settings.DNS) ? this : dns(Settings.DNS_PORT);
-    }
-
-    /** Customizes the connections to {@link #consul}, for example their timeouts. */
-    public Builder consulConnection(UnaryOperator<ClientConfig.Builder> change) {
-      custom.consulConnection.add(requireNonNull(change, "change"));
-      return this;
-    }
-
-    /** Changes which services of {@link #consul} are followed, and for how long. */
-    public Builder consulReads(UnaryOperator<ConsulCatalogConfig.Builder> change) {
-      custom.consulReads.add(requireNonNull(change, "change"));
-      return this;
-    }
-
-    /**
      * Takes settings from the environment: {@code PACELINE_WAN_JOIN} for {@link #wanJoin}, and so
      * on. They replace those of earlier calls, so call it last. An empty variable counts as absent.
      * If no token for Consul is set, it may be in {@code CONSUL_HTTP_TOKEN_FILE} or {@code
@@ -1037,7 +726,8 @@ public final class Paceline implements AutoCloseable {
     public Paceline prepare() throws IOException {
       RequiredLibraries.requireHostResolver();
       return new Paceline(
-          Resolver.resolve(values, custom), values.portCount(Settings.DNS), shutdownHook);
+          new PacelineRuntime(
+              Resolver.resolve(values, custom), values.portCount(Settings.DNS), shutdownHook));
     }
 
     /**

@@ -7,6 +7,7 @@ import io.paceline.consul.settings.ConsulToken;
 import io.paceline.settings.Setting;
 import io.paceline.settings.SettingValues;
 import io.paceline.settings.Settings;
+import io.paceline.wiring.PacelineInternals;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
@@ -14,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -44,13 +44,12 @@ class BuilderSettingsTest {
       List<Method> methods =
           Stream.of(Paceline.Builder.class.getMethods())
               .filter(method -> method.getName().equals(setting.method()))
-              .filter(method -> method.getParameterTypes()[0] != UnaryOperator.class)
               .toList();
       assertThat(methods).as("Paceline.Builder.%s", setting.method()).isNotEmpty();
       for (Method method : methods) {
         SettingValues given = new SettingValues(Setting::method);
         method.invoke(
-            Paceline.builder(given),
+            PacelineInternals.builder(given),
             Stream.of(method.getParameterTypes()).map(BuilderSettingsTest::argument).toArray());
         assertThat(SETTINGS).filteredOn(given::has).containsExactly(setting);
       }
@@ -76,7 +75,7 @@ class BuilderSettingsTest {
 
   @Test
   void variables_replace_earlier_calls_unless_they_are_empty() {
-    Paceline.builder(values)
+    PacelineInternals.builder(values)
         .node("own")
         .dc("east")
         .dnsNear(true)
@@ -98,7 +97,7 @@ class BuilderSettingsTest {
   @Test
   void consuls_own_variable_gives_the_token_only_if_there_are_servers() {
     Map<String, String> token = Map.of("CONSUL_HTTP_TOKEN", "secret");
-    Paceline.Builder builder = Paceline.builder(values).environment(token);
+    Paceline.Builder builder = PacelineInternals.builder(values).environment(token);
     assertThat(values.has(Settings.CONSUL_TOKEN)).isFalse();
 
     builder.consul("c").environment(token);

@@ -9,6 +9,8 @@ import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.server.HttpSecurity;
 import io.paceline.http.server.HttpServer;
+import io.paceline.wiring.PacelineInternals;
+import io.paceline.wiring.PacelineRuntime;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -25,7 +27,8 @@ final class EmbeddedAgent implements AutoCloseable {
 
   EmbeddedAgent(String... seeds) throws IOException {
     member = Paceline.builder().bind("127.0.0.1:0").join(seeds).start();
-    api = HttpApi.builder(member.catalog(), member.registry(), member.name()).build();
+    PacelineRuntime runtime = PacelineInternals.runtime(member);
+    api = HttpApi.builder(runtime.catalog(), runtime.registry(), member.name()).build();
     HttpSecurity tokens =
         new HttpSecurity(
             secret -> Optional.of(Identity.ofToken("application", Rights.parse(secret))),

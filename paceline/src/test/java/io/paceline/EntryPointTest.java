@@ -10,7 +10,6 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.balancer.ServiceChooser;
-import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.source.SourceListener;
@@ -21,6 +20,7 @@ import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
+import io.paceline.wiring.PacelineInternals;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -154,9 +154,9 @@ class EntryPointTest {
   void interrupted_thread_still_leaves_and_keeps_its_interrupt() throws Exception {
     try (Paceline peer = member().start()) {
       Paceline leaving =
-          member()
-              .join("127.0.0.1:" + peer.gossip().orElseThrow().address().getPort())
-              .gossip(gossip -> gossip.leaveTimeout(PATIENCE))
+          PacelineInternals.customizeGossip(
+                  member().join("127.0.0.1:" + peer.gossip().orElseThrow().address().getPort()),
+                  gossip -> gossip.leaveTimeout(PATIENCE))
               .start();
       String name = leaving.name();
       try (leaving) {
@@ -215,15 +215,16 @@ class EntryPointTest {
   void lookups_work_after_the_shutdown_hook_has_left() throws Exception {
     try (Paceline billing = member().start();
         Paceline orders =
-            member()
-                .join("127.0.0.1:" + billing.gossip().orElseThrow().address().getPort())
-                .gossip(gossip -> gossip.leaveTimeout(PATIENCE))
+            PacelineInternals.customizeGossip(
+                    member()
+                        .join("127.0.0.1:" + billing.gossip().orElseThrow().address().getPort()),
+                    gossip -> gossip.leaveTimeout(PATIENCE))
                 .start()) {
       billing.register("billing", 80);
       ServiceChooser chooser = orders.service("billing");
       assertThat(chooser.await(PATIENCE).instance().port()).isEqualTo(80);
 
-      orders.onExit();
+      PacelineInternals.runtime(orders).onExit();
 
       assertThat(chooser.choose()).isPresent();
       await()
@@ -255,7 +256,8 @@ class EntryPointTest {
               duringDrain.completeAsync(() -> closing.catalog().lookup("db"), Runnable::run);
               return CompletableFuture.completedFuture(null);
             };
-        CatalogFront.of(caller.catalog())
+        PacelineInternals.runtime(caller)
+            .catalog()
             .source()
             .subscribe(new SourceListener(() -> {}, beforeAck));
       }
@@ -273,8 +275,8 @@ class EntryPointTest {
 
   private static GossipConfig gossipOf(Paceline.Builder builder) throws IOException {
     CompletableFuture<GossipConfig> config = new CompletableFuture<>();
-    builder
-        .gossip(
+    PacelineInternals.customizeGossip(
+            builder,
             gossip -> {
               config.complete(gossip.build());
               return gossip;
@@ -293,7 +295,10 @@ class EntryPointTest {
       int taken = first.gossip().orElseThrow().address().getPort();
       assertThatThrownBy(Paceline.builder().bind("127.0.0.1:" + taken)::prepare)
           .isInstanceOf(BindException.class);
-      assertThatThrownBy(Paceline.builder().gossip(own -> own.bind("127.0.0.1", taken))::prepare)
+      assertThatThrownBy(
+              PacelineInternals.customizeGossip(
+                      Paceline.builder(), own -> own.bind("127.0.0.1", taken))
+                  ::prepare)
           .isInstanceOf(BindException.class);
     }
   }
@@ -384,9 +389,9 @@ class EntryPointTest {
   }
 
   private static Paceline.Builder member() {
-    return Paceline.builder()
-        .bind("127.0.0.1:0")
-        .gossip(gossip -> gossip.profile(GossipProfile.LOCAL).leaveTimeout(Duration.ZERO));
+    return PacelineInternals.customizeGossip(
+        Paceline.builder().bind("127.0.0.1:0"),
+        gossip -> gossip.profile(GossipProfile.LOCAL).leaveTimeout(Duration.ZERO));
   }
 
   private static Paceline.Builder consulAlone() {

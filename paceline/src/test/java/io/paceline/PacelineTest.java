@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.source.SourceListener;
 import io.paceline.consul.cluster.ClusterMember;
 import io.paceline.consul.reap.DeadPeerReaper;
@@ -18,6 +17,7 @@ import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import io.paceline.wiring.ConsulIntegration;
+import io.paceline.wiring.PacelineInternals;
 import java.io.IOException;
 import java.net.BindException;
 import java.time.Duration;
@@ -84,9 +84,12 @@ class PacelineTest {
   @Test
   void a_service_is_incomplete_until_its_member_says_otherwise() throws Exception {
     try (Paceline a = member(gossip("a").tag("role", "x")).start()) {
-      a.gossipNode().setIncompleteServices("one", Set.of("ipp", "smb")).join();
-      a.gossipNode().setIncompleteServices("one", Set.of("smb")).join();
-      a.gossipNode().setIncompleteServices("another", Set.of()).join();
+      PacelineInternals.runtime(a)
+          .gossipNode()
+          .setIncompleteServices("one", Set.of("ipp", "smb"))
+          .join();
+      PacelineInternals.runtime(a).gossipNode().setIncompleteServices("one", Set.of("smb")).join();
+      PacelineInternals.runtime(a).gossipNode().setIncompleteServices("another", Set.of()).join();
       assertThat(a.catalog().lookup("ipp").isAbsent()).isTrue();
       assertThat(a.catalog().lookup("smb").isUnknown()).isTrue();
       assertThat(a.gossip().orElseThrow().localMember().tags()).containsEntry("role", "x");
@@ -126,7 +129,7 @@ class PacelineTest {
   void prepared_member_answers_dns_but_neither_joins_nor_registers() throws Exception {
     try (Paceline a = member(gossip("a")).start();
         Paceline b = member(gossip("b").join(address(a))).consul(UNREACHABLE_CONSUL).prepare()) {
-      ConsulIntegration consul = b.consul().orElseThrow();
+      ConsulIntegration consul = PacelineInternals.runtime(b).consul().orElseThrow();
       assertThat(srv(b, "web")).isEmpty();
       assertThat(a.gossip().orElseThrow().member("b")).isEmpty();
       assertThat(consul.registration()).isEmpty();
@@ -180,7 +183,7 @@ class PacelineTest {
                 awaited.complete(b.catalog().lookup("web"));
                 return delivered;
               });
-      CatalogFront.of(b.catalog()).source().subscribe(listener);
+      PacelineInternals.runtime(b).catalog().source().subscribe(listener);
 
       CompletableFuture<?> drain = a.registry().drainAll();
       CompletableFuture.anyOf(awaited, drain).join();
@@ -206,7 +209,8 @@ class PacelineTest {
         assertThat(a.registry().acknowledged().join().received()).isEqualTo(1);
         assertThat(consul.get("/v1/health/service/web?passing")).contains("paceline-a");
         eventually(() -> srv(a, "legacy").toString().contains(":70"));
-        assertThat(a.consul().orElseThrow().registerNode()).succeedsWithin(PATIENCE);
+        assertThat(PacelineInternals.runtime(a).consul().orElseThrow().registerNode())
+            .succeedsWithin(PATIENCE);
       }
       assertThat(consul.get("/v1/catalog/node/paceline-a")).isEqualToIgnoringWhitespace("null");
     }
@@ -242,7 +246,8 @@ class PacelineTest {
       eventually(() -> a.gossip().orElseThrow().member("b").isPresent());
 
       b.abort();
-      DeadPeerReaper reaper = a.consul().orElseThrow().reaper().orElseThrow();
+      DeadPeerReaper reaper =
+          PacelineInternals.runtime(a).consul().orElseThrow().reaper().orElseThrow();
       eventually(() -> reaper.counts().markedCritical() == 1);
       assertThat(consul.get("/v1/health/service/web?passing")).isEqualToIgnoringWhitespace("[]");
     }
@@ -253,7 +258,7 @@ class PacelineTest {
   }
 
   private static Paceline.Builder member(GossipConfig.Builder gossip) {
-    return Paceline.builder().gossip(defaults -> gossip).dns(0);
+    return PacelineInternals.customizeGossip(Paceline.builder(), defaults -> gossip).dns(0);
   }
 
   private static String address(Paceline member) {

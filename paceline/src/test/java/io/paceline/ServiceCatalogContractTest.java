@@ -20,6 +20,7 @@ import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.testing.Allocation;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
+import io.paceline.wiring.PacelineInternals;
 import io.paceline.wiring.Parts;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -380,10 +381,8 @@ final class ServiceCatalogContractTest {
   }
 
   private static Paceline.Builder withConsul(Paceline.Builder builder) throws IOException {
-    return builder
-        .consul(consul().http())
-        .consulReads(reads -> SHORT_IDLE.toBuilder())
-        .consulRegister(false);
+    PacelineInternals.customizations(builder).consulReads.add(reads -> SHORT_IDLE.toBuilder());
+    return builder.consul(consul().http()).consulRegister(false);
   }
 
   @Nested

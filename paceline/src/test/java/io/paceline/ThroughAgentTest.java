@@ -15,6 +15,7 @@ import io.paceline.catalog.Weights;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.testing.Promise;
+import io.paceline.wiring.PacelineInternals;
 import io.paceline.wiring.Parts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -115,7 +116,10 @@ final class ThroughAgentTest {
     parts.add(catalog.watchAll(seen::set));
     Callable<CatalogSnapshot> latest = seen::get;
 
-    agent.member.gossipNode().setIncompleteServices("test", Set.of("orders", "printer")).join();
+    PacelineInternals.runtime(agent.member)
+        .gossipNode()
+        .setIncompleteServices("test", Set.of("orders", "printer"))
+        .join();
     CatalogSnapshot doubting =
         await()
             .atMost(TIMEOUT)
@@ -134,7 +138,10 @@ final class ThroughAgentTest {
     assertThat(doubting.toString())
         .endsWith("freshness=current, nodes=1, services=[billing=1, consul=1, orders=1]}");
 
-    agent.member.gossipNode().setIncompleteServices("test", Set.of()).join();
+    PacelineInternals.runtime(agent.member)
+        .gossipNode()
+        .setIncompleteServices("test", Set.of())
+        .join();
     await()
         .atMost(TIMEOUT)
         .until(
@@ -196,7 +203,7 @@ final class ThroughAgentTest {
   void an_instance_leaves_a_stopping_agent_only_when_another_one_has_it() throws IOException {
     EmbeddedAgent one = agent();
     EmbeddedAgent two = agent(one.seed());
-    eventually(() -> one.member.gossipNode().members().size() == 2);
+    eventually(() -> PacelineInternals.runtime(one.member).gossipNode().members().size() == 2);
     application("read,register:orders", one, two).register("orders", 8080);
     eventually(() -> holdsAny(one) != holdsAny(two));
     EmbeddedAgent stopping = holdsAny(one) ? one : two;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.gossip.cluster.GossipProfile;
+import io.paceline.wiring.PacelineInternals;
 import java.io.File;
 import java.lang.ref.WeakReference;
 import java.net.URL;
@@ -120,9 +121,8 @@ class UnloadingTest {
     }
 
     private static Paceline.Builder member() {
-      return Paceline.builder()
-          .bind("127.0.0.1:0")
-          .gossip(gossip -> gossip.profile(GossipProfile.LOCAL));
+      return PacelineInternals.customizeGossip(
+          Paceline.builder().bind("127.0.0.1:0"), gossip -> gossip.profile(GossipProfile.LOCAL));
     }
   }
 }

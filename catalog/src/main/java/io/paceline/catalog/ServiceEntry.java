@@ -35,7 +35,7 @@ public abstract class ServiceEntry {
   public abstract Suspicion suspicion();
 
   /** Returns whether the owner is suspected. */
-  public boolean suspect() {
+  public boolean isSuspect() {
     return suspicion() != Suspicion.NONE;
   }
 
@@ -86,7 +86,7 @@ public abstract class ServiceEntry {
    */
   @Override
   public final String toString() {
-    String flags = (suspect() ? ", suspect" : "") + (isStale() ? ", stale" : "");
+    String flags = (isSuspect() ? ", suspect" : "") + (isStale() ? ", stale" : "");
     return instance().describe("at " + HostAndPort.of(address(), port()), flags);
   }
 }

@@ -112,8 +112,7 @@ final class ConsulAclInteropTest {
     try (ConsulConnection servers = servers("own-a");
         NodeRegistration registration = start(servers, "a");
         CatalogFront catalog =
-            CatalogFront.of(
-                servers.startCatalog(ConsulCatalogConfig.builder().followAll(true).build()))) {
+            servers.startCatalog(ConsulCatalogConfig.builder().followAll(true).build())) {
       register(registration, "a1");
       register(registration, "a2");
       eventually(() -> catalog.lookup("shop-a").entries().size() == 2);
@@ -163,9 +162,8 @@ final class ConsulAclInteropTest {
     try (ConsulConnection servers = servers("own-b");
         NodeRegistration registration = start(servers, "b");
         CatalogFront catalog =
-            CatalogFront.of(
-                servers.startCatalog(
-                    ConsulCatalogConfig.builder().maxStale(Duration.ofSeconds(1)).build()))) {
+            servers.startCatalog(
+                ConsulCatalogConfig.builder().maxStale(Duration.ofSeconds(1)).build())) {
       register(registration, "b1");
       eventually(() -> !catalog.lookup("shop-b").isEmpty());
 

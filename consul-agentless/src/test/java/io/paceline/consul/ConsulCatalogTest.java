@@ -41,9 +41,7 @@ final class ConsulCatalogTest {
                 .blockingQueryWait(SHORT)
                 .bodyBytesMax(64 * 1024)
                 .build());
-    catalog =
-        CatalogFront.of(
-            servers.startCatalog(ConsulCatalogConfig.builder().maxStale(SHORT).build()));
+    catalog = servers.startCatalog(ConsulCatalogConfig.builder().maxStale(SHORT).build());
   }
 
   @AfterEach
@@ -115,7 +113,7 @@ final class ConsulCatalogTest {
         (request, out) ->
             !request.path().contains("/health/node/")
                 || !ScriptedServer.write(out, 200, "[]", "Connection: close"));
-    CatalogFront other = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT));
+    CatalogFront other = servers.startCatalog(ConsulCatalogConfig.DEFAULT);
     var watch = other.watch("other", event -> {}, Runnable::run);
     await().until(() -> queries() > 0);
     watch.close();
@@ -146,8 +144,7 @@ final class ConsulCatalogTest {
             ScriptedServer.write(
                 out, 200, request.path().contains("datacenters") ? "[\"dc1\"]" : dump));
     try (CatalogFront all =
-        CatalogFront.of(
-            servers.startCatalog(ConsulCatalogConfig.builder().followAll(true).build()))) {
+        servers.startCatalog(ConsulCatalogConfig.builder().followAll(true).build())) {
       ServiceView web = current(all, "web");
       assertThat(web.entries()).as("neither the invalid nor the imported instance").hasSize(1);
       for (String invalid : List.of("[]", "{}", dump.substring(0, 60))) {

@@ -156,7 +156,7 @@ class ConsulInteropTest {
             .checks(List.of(check))
             .build();
     try (NodeRegistration registration = NodeRegistration.start(servers, config());
-        CatalogFront catalog = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT))) {
+        CatalogFront catalog = servers.startCatalog(ConsulCatalogConfig.DEFAULT)) {
       get(registration.register(written));
       assertThat(consul.status(node(), liveness())).isEqualTo("passing");
 
@@ -294,7 +294,7 @@ class ConsulInteropTest {
   void watcher_is_told_of_instances_that_come_change_and_go() throws Exception {
     List<CatalogEvent> events = new CopyOnWriteArrayList<>();
     try (NodeRegistration registration = NodeRegistration.start(servers, config());
-        CatalogFront catalog = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT))) {
+        CatalogFront catalog = servers.startCatalog(ConsulCatalogConfig.DEFAULT)) {
       catalog.watch("s-" + member, events::add, ForkJoinPool.commonPool());
       await() // or the first full state would have the instance already
           .until(
@@ -327,7 +327,7 @@ class ConsulInteropTest {
   @Test
   void catalog_that_follows_all_shows_the_servers_own_service() throws Exception {
     ConsulCatalogConfig all = ConsulCatalogConfig.builder().followAll(true).build();
-    try (CatalogFront catalog = CatalogFront.of(servers.startCatalog(all))) {
+    try (CatalogFront catalog = servers.startCatalog(all)) {
       await().until(() -> catalog.snapshot().services().size() > 0);
       ServiceView view = current(catalog, "consul");
       assertThat(view.entries()).hasSize(1);
@@ -339,7 +339,7 @@ class ConsulInteropTest {
   void each_consistency_is_answered() throws Exception {
     for (ReadConsistency consistency : ReadConsistency.values()) {
       ConsulCatalogConfig config = ConsulCatalogConfig.builder().consistency(consistency).build();
-      try (CatalogFront catalog = CatalogFront.of(servers.startCatalog(config))) {
+      try (CatalogFront catalog = servers.startCatalog(config)) {
         assertThat(current(catalog, "consul").entries()).as("%s", consistency).hasSize(1);
       }
     }
@@ -367,7 +367,7 @@ class ConsulInteropTest {
   void what_a_restored_snapshot_does_not_have_is_there_again_soon() throws Exception {
     byte[] before = consul.snapshot();
     try (NodeRegistration registration = NodeRegistration.start(servers, config());
-        CatalogFront catalog = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT))) {
+        CatalogFront catalog = servers.startCatalog(ConsulCatalogConfig.DEFAULT)) {
       get(registration.register(service("a")));
       await().until(() -> !catalog.lookup("s-" + member).isEmpty());
       consul.restore(before);
@@ -390,7 +390,7 @@ class ConsulInteropTest {
     ConsulCatalogConfig config =
         ConsulCatalogConfig.builder().maxStale(Duration.ofSeconds(2)).build();
     try (ConsulConnection own = ConsulConnection.of(impatient);
-        CatalogFront catalog = CatalogFront.of(own.startCatalog(config))) {
+        CatalogFront catalog = own.startCatalog(config)) {
       current(catalog, "consul");
       consul.pause();
       try {

@@ -162,7 +162,7 @@ final class ConsulTlsInteropTest {
         RegistrationConfig.builder("tls-1", "127.0.0.1").expectedProcesses(1).build();
     try (ConsulConnection servers = servers(withCertificate("localhost"));
         NodeRegistration registration = NodeRegistration.start(servers, config);
-        CatalogFront catalog = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT))) {
+        CatalogFront catalog = servers.startCatalog(ConsulCatalogConfig.DEFAULT)) {
       registration
           .register(io.paceline.catalog.ServiceInstance.builder("tls-web").port(1).build())
           .get();

@@ -108,8 +108,8 @@ final class FailoverInteropTest {
     RegistrationConfig own =
         RegistrationConfig.builder("failover", "127.0.0.1").expectedProcesses(1).build();
     try (NodeRegistration registration = NodeRegistration.start(servers, own);
-        CatalogFront catalog = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT));
-        CatalogFront single = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT))) {
+        CatalogFront catalog = servers.startCatalog(ConsulCatalogConfig.DEFAULT);
+        CatalogFront single = servers.startCatalog(ConsulCatalogConfig.DEFAULT)) {
       registerAll(registration, 1);
       awaitTrue(() -> !single.lookup("s0").isEmpty());
       awaitTrue(() -> shown(catalog, 1) == WATCHES);

@@ -94,8 +94,7 @@ final class LargeCatalogInteropTest {
   void one_query_follows_every_kind_of_change() throws Exception {
     try (ConsulConnection servers = servers();
         CatalogFront catalog =
-            CatalogFront.of(
-                servers.startCatalog(ConsulCatalogConfig.builder().followAll(true).build()))) {
+            servers.startCatalog(ConsulCatalogConfig.builder().followAll(true).build())) {
       ServiceView untouched = current(catalog, "s0");
       assertThat(catalog.snapshot().services()).as("with the service consul").hasSize(SERVICES + 1);
 
@@ -115,7 +114,7 @@ final class LargeCatalogInteropTest {
   void five_hundred_services_in_use_need_neither_their_own_connections_nor_the_whole_catalog()
       throws Exception {
     try (ConsulConnection servers = servers();
-        CatalogFront catalog = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT))) {
+        CatalogFront catalog = servers.startCatalog(ConsulCatalogConfig.DEFAULT)) {
       var watch = catalog.watch("s1", event -> {}, Runnable::run);
       IntStream.range(0, 500).forEach(i -> catalog.lookup("s" + i));
       for (int i = 0; i < 500; i++) {

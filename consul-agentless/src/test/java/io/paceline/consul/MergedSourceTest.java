@@ -6,14 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.NodeEntry;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.front.Scope;
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.source.MemorySource;
@@ -27,7 +26,6 @@ import io.paceline.consul.merge.SharedServices;
 import io.paceline.consul.read.ServiceNameStore;
 import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulCatalogConfig;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.testing.Extended;
@@ -65,7 +63,7 @@ final class MergedSourceTest {
 
   private ScriptedCatalog server;
   private ConsulConnection servers;
-  private GossipNode node;
+  private DefaultGossipNode node;
   private @Nullable CatalogFront consul;
   private @Nullable CatalogFront merged;
   private volatile Set<String> stored = Set.of();
@@ -110,7 +108,7 @@ final class MergedSourceTest {
             stored = names;
           }
         };
-    CatalogFront catalog = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT));
+    CatalogFront catalog = servers.startCatalog(ConsulCatalogConfig.DEFAULT);
     consul = catalog;
     merged =
         CatalogFront.open(
@@ -253,7 +251,7 @@ final class MergedSourceTest {
       boolean crashes, boolean withGossipServices) throws IOException {
     server.put("api", "paceline-peer", 80);
     mergeNamesOfConsul(withGossipServices);
-    try (GossipNode peer = join("peer", Map.of())) {
+    try (DefaultGossipNode peer = join("peer", Map.of())) {
       awaitPorts("api", 80);
       if (crashes) {
         peer.abort();
@@ -271,7 +269,7 @@ final class MergedSourceTest {
     server.put("api", "paceline-peer", 80);
     merge(Set.of());
     Queue<ServiceView> shown = new ConcurrentLinkedQueue<>();
-    try (GossipNode peer = join("peer", REGISTERS)) {
+    try (DefaultGossipNode peer = join("peer", REGISTERS)) {
       peer.registry().register(API).join();
       await().until(() -> !node.catalog().lookup("api").isEmpty());
       await()
@@ -297,7 +295,7 @@ final class MergedSourceTest {
       throws IOException {
     server.put("api", "paceline-peer", 80);
     mergeNamesOfConsul(withGossipServices);
-    try (GossipNode peer = join("peer", REGISTERS)) {
+    try (DefaultGossipNode peer = join("peer", REGISTERS)) {
       peer.registry().register(API).join();
       await().until(() -> !node.catalog().lookup("api").isEmpty());
       awaitPorts("api", 80);
@@ -313,7 +311,7 @@ final class MergedSourceTest {
   void copy_that_stale_gossip_contradicts_is_shown_but_not_as_current() throws IOException {
     server.put("api", "paceline-peer", 80);
     merge(Set.of("api"));
-    GossipNode peer = join("peer", REGISTERS);
+    DefaultGossipNode peer = join("peer", REGISTERS);
     try (peer) {
       await().until(() -> Objects.requireNonNull(merged).lookup("api").isAbsent());
 
@@ -328,7 +326,7 @@ final class MergedSourceTest {
   @ValueSource(booleans = {true, false})
   void service_that_a_member_has_yet_to_write_again_is_not_denied_after_a_start(
       boolean withGossipServices) throws IOException {
-    try (GossipNode peer = join("peer", REGISTERS)) {
+    try (DefaultGossipNode peer = join("peer", REGISTERS)) {
       peer.registry().register(API).join();
       await().until(() -> !node.catalog().lookup("api").isEmpty());
       mergeNamesOfConsul(withGossipServices);
@@ -347,7 +345,7 @@ final class MergedSourceTest {
   void service_is_no_longer_denied_when_the_write_of_its_only_instance_is_overdue()
       throws IOException {
     mergeNamesOfConsul(true);
-    try (GossipNode peer = join("peer", REGISTERS)) {
+    try (DefaultGossipNode peer = join("peer", REGISTERS)) {
       assertThat(current(Objects.requireNonNull(merged), "api").isAbsent()).isTrue();
 
       peer.registry().register(API).join();
@@ -377,7 +375,7 @@ final class MergedSourceTest {
     server.put("api", "paceline-peer", 80);
     MovingPeer peers = new MovingPeer();
     peers.moveTo("10.9.9.9");
-    consul = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT));
+    consul = servers.startCatalog(ConsulCatalogConfig.DEFAULT);
     merged = CatalogFront.open(MergedSource.startWithoutGossipServices(peers, consul, ""));
     awaitPorts("api", 80);
 
@@ -422,19 +420,19 @@ final class MergedSourceTest {
     }
 
     @Override
-    public ServiceCatalog catalog() {
+    public CatalogFront catalog() {
       return catalog;
     }
 
     @Override
-    public ServiceRegistry registry() {
+    public ManagedRegistry registry() {
       throw new AssertionError("merging registers nothing");
     }
   }
 
   @Test
   void lookup_waits_for_a_copy_that_is_about_to_reach_consul() throws IOException {
-    try (GossipNode peer = join("peer", REGISTERS)) {
+    try (DefaultGossipNode peer = join("peer", REGISTERS)) {
       peer.registry().register(API).join();
       await().until(() -> !node.catalog().lookup("api").isEmpty());
       mergeNamesOfConsul(false);
@@ -461,16 +459,16 @@ final class MergedSourceTest {
     if (withGossipServices) {
       merge(Set.of("api"));
     } else {
-      consul = CatalogFront.of(servers.startCatalog(ConsulCatalogConfig.DEFAULT));
+      consul = servers.startCatalog(ConsulCatalogConfig.DEFAULT);
       merged =
           CatalogFront.open(
               MergedSource.startWithoutGossipServices(GossipCluster.of(node), consul, ""));
     }
   }
 
-  private GossipNode join(String name, Map<String, String> tags) throws IOException {
+  private DefaultGossipNode join(String name, Map<String, String> tags) throws IOException {
     String seed = "127.0.0.1:" + node.address().getPort();
-    GossipNode peer =
+    DefaultGossipNode peer =
         DefaultGossipNode.start(
             GossipConfig.local(name)
                 .bind("127.0.0.1", 0)

@@ -3,6 +3,7 @@ package io.paceline.dns;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.common.validation.DisplayText;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.server.UnicastServer;
@@ -34,7 +35,7 @@ public final class DnsServer implements AutoCloseable {
 
   /** Returns a builder for a server that answers from the given catalog. */
   public static Builder builder(ServiceCatalog catalog) {
-    return new Builder(requireNonNull(catalog, "catalog"));
+    return new Builder(catalog);
   }
 
   /** Returns the bound UDP and TCP address, with the actual port if port 0 was configured. */
@@ -64,12 +65,12 @@ public final class DnsServer implements AutoCloseable {
    * immediately.
    */
   public static final class Builder {
-    private final ServiceCatalog catalog;
+    private final CatalogFront catalog;
     private final DnsConfig.Builder config = DnsConfig.builder();
     private final Map<String, Duration> serviceTtls = new LinkedHashMap<>();
 
     private Builder(ServiceCatalog catalog) {
-      this.catalog = catalog;
+      this.catalog = CatalogFront.of(catalog);
     }
 
     /**

@@ -3,7 +3,9 @@ package io.paceline.dns;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.dns.mdns.MdnsDriver;
 import java.net.InetAddress;
@@ -29,6 +31,8 @@ public final class MdnsBridge implements AutoCloseable {
    * @param node the name of the local node in the catalog
    * @param catalog the catalog with the instances to publish. It must show the registry's services
    * @param registry the local node's registry, which receives the imported instances
+   * @throws IllegalArgumentException if Paceline has not created the registry. Another one could
+   *     not tell the imports from the application's own instances
    */
   public static Builder builder(String node, ServiceCatalog catalog, ServiceRegistry registry) {
     return new Builder(node, catalog, registry);
@@ -56,15 +60,20 @@ public final class MdnsBridge implements AutoCloseable {
   /** A builder for {@link MdnsBridge}. Values are validated by {@link #start}. Not thread-safe. */
   public static final class Builder {
     private final String node;
-    private final ServiceCatalog catalog;
-    private final ServiceRegistry registry;
+    private final CatalogFront catalog;
+    private final ManagedRegistry registry;
     private List<String> publish = List.of();
     private List<String> browse = List.of();
 
     private Builder(String node, ServiceCatalog catalog, ServiceRegistry registry) {
       this.node = requireNonNull(node, "node");
-      this.catalog = requireNonNull(catalog, "catalog");
-      this.registry = requireNonNull(registry, "registry");
+      this.catalog = CatalogFront.of(catalog);
+      if (!(requireNonNull(registry, "registry") instanceof ManagedRegistry managed)) {
+        throw new IllegalArgumentException(
+            "the registry must be that of a member or an InMemoryCatalog, but is a "
+                + registry.getClass().getName());
+      }
+      this.registry = managed;
     }
 
     /** Sets the services whose instances on this node are published. Default: none. */

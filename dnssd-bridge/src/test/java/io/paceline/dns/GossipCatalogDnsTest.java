@@ -7,7 +7,6 @@ import io.paceline.catalog.CatalogEvent;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.WireExchange;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
 import java.net.InetAddress;
@@ -29,7 +28,7 @@ import org.xbill.DNS.Type;
 class GossipCatalogDnsTest {
   private static final long TIMEOUT_SECONDS = 20;
 
-  private static GossipNode start(String name) throws Exception {
+  private static DefaultGossipNode start(String name) throws Exception {
     var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     return DefaultGossipNode.start(
         GossipConfig.local(name).leaveTimeout(Duration.ZERO).bind(bind).build());
@@ -41,8 +40,8 @@ class GossipCatalogDnsTest {
 
   @Test
   void response_reflects_a_change_when_its_event_is_delivered() throws Exception {
-    try (GossipNode owner = start("owner");
-        GossipNode queried = start("queried")) {
+    try (DefaultGossipNode owner = start("owner");
+        DefaultGossipNode queried = start("queried")) {
       queried.join(List.of(NetUtil.toSocketAddressString(owner.address()))); // the join is retried
       Awaitility.await()
           .atMost(Duration.ofSeconds(TIMEOUT_SECONDS))

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.source.SourceListener;
 import io.paceline.gossip.cluster.MemberStatus;
@@ -30,7 +29,7 @@ final class NodeDrainTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final ServiceInstance WEB = ServiceInstance.builder("web").port(80).build();
 
-  private final List<GossipNode> nodes = new ArrayList<>();
+  private final List<DefaultGossipNode> nodes = new ArrayList<>();
 
   @AfterEach
   void close() {
@@ -41,14 +40,14 @@ final class NodeDrainTest {
     return GossipConfig.lan(name).bind("127.0.0.1", 0);
   }
 
-  private GossipNode start(GossipConfig.Builder config) throws IOException {
-    GossipNode node = DefaultGossipNode.start(config.build());
+  private DefaultGossipNode start(GossipConfig.Builder config) throws IOException {
+    DefaultGossipNode node = DefaultGossipNode.start(config.build());
     nodes.add(node);
     return node;
   }
 
-  private GossipNode peerOf(GossipNode owner) throws IOException {
-    GossipNode peer = start(config("peer"));
+  private DefaultGossipNode peerOf(DefaultGossipNode owner) throws IOException {
+    DefaultGossipNode peer = start(config("peer"));
     owner.registry().register(WEB).join();
     peer.join(List.of("127.0.0.1:" + owner.address().getPort())).join();
     await().until(() -> !peer.catalog().lookup("web").isEmpty());
@@ -66,8 +65,8 @@ final class NodeDrainTest {
   @Promise("S3")
   void a_drain_waits_for_the_listeners_of_peers_and_of_the_owner(boolean atOwner)
       throws IOException {
-    GossipNode owner = start(config("owner"));
-    GossipNode peer = peerOf(owner);
+    DefaultGossipNode owner = start(config("owner"));
+    DefaultGossipNode peer = peerOf(owner);
     CompletableFuture<Void> awaited = new CompletableFuture<>();
     CompletableFuture<Void> delivered = new CompletableFuture<>();
     // Unlike a plain listener, a listener of the source can tell that it is waited for.
@@ -78,7 +77,7 @@ final class NodeDrainTest {
               awaited.complete(null);
               return delivered;
             });
-    CatalogFront.of((atOwner ? owner : peer).catalog()).source().subscribe(listener);
+    (atOwner ? owner : peer).catalog().source().subscribe(listener);
 
     CompletableFuture<Acknowledgements> drain = owner.registry().drain("web", MINUTE);
     CompletableFuture.anyOf(awaited, drain).join();
@@ -90,7 +89,7 @@ final class NodeDrainTest {
 
   @Test
   void a_blocked_listener_does_not_withhold_the_acknowledgement() throws IOException {
-    GossipNode owner = start(config("owner"));
+    DefaultGossipNode owner = start(config("owner"));
     peerOf(owner).catalog().watchAll(snapshot -> {}, neverRun -> {});
 
     assertThat(owner.registry().drain("web", MINUTE).join().isComplete()).isTrue();
@@ -98,7 +97,7 @@ final class NodeDrainTest {
 
   @Test
   void a_node_that_has_not_found_its_cluster_reports_that() throws IOException {
-    GossipNode owner = start(config("owner").join("127.0.0.1:1"));
+    DefaultGossipNode owner = start(config("owner").join("127.0.0.1:1"));
     owner.registry().register(WEB).join();
 
     assertThat(owner.registry().drainAll().join().missing())
@@ -108,8 +107,8 @@ final class NodeDrainTest {
   @Test
   @Promise("S3")
   void close_drains_before_it_leaves() throws IOException {
-    GossipNode owner = start(config("owner").leaveTimeout(MINUTE));
-    GossipNode peer = peerOf(owner);
+    DefaultGossipNode owner = start(config("owner").leaveTimeout(MINUTE));
+    DefaultGossipNode peer = peerOf(owner);
     CompletableFuture<MemberStatus> whenDrained = new CompletableFuture<>();
     // Runs before the peer acknowledges. A plain listener is waited for only half a second.
     Supplier<CompletableFuture<Void>> beforeAck =
@@ -119,7 +118,7 @@ final class NodeDrainTest {
           }
           return CompletableFuture.completedFuture(null);
         };
-    CatalogFront.of(peer.catalog()).source().subscribe(new SourceListener(() -> {}, beforeAck));
+    peer.catalog().source().subscribe(new SourceListener(() -> {}, beforeAck));
 
     owner.close();
 
@@ -129,13 +128,13 @@ final class NodeDrainTest {
   @Test
   void the_drain_of_all_services_covers_later_ones_and_ends_with_the_process(@TempDir Path data)
       throws IOException {
-    GossipNode first = start(config("owner").agent(true).dataDir(data));
+    DefaultGossipNode first = start(config("owner").agent(true).dataDir(data));
     first.registry().drainAll().join();
     first.registry().register(WEB).join();
     assertThat(drains(first.catalog().snapshot())).isTrue();
     first.close();
 
-    GossipNode second = start(config("owner").agent(true).dataDir(data));
+    DefaultGossipNode second = start(config("owner").agent(true).dataDir(data));
 
     assertThat(second.catalog().lookup("web").entries()).hasSize(1);
     assertThat(drains(second.catalog().snapshot())).isFalse();

@@ -2,7 +2,7 @@ package io.paceline.kubernetes;
 
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.OriginRegistry;
 import io.paceline.catalog.registry.local.RegisteredService;
 import io.paceline.catalog.registry.local.RegistryDraft;
@@ -55,7 +55,7 @@ final class PodReconciler {
 
   /** {@code allows} says whether a namespace may register a service. */
   PodReconciler(
-      ServiceRegistry registry,
+      ManagedRegistry registry,
       ServiceCatalog catalog,
       BiPredicate<String, String> allows,
       Duration retry) {

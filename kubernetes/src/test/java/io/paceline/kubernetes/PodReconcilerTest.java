@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.common.validation.Arguments;
 import io.paceline.gossip.embedded.DefaultGossipNode;
@@ -32,7 +32,7 @@ class PodReconcilerTest {
   @TempDir Path account;
   private final TestPod web = new TestPod("web-1", "web");
   private DefaultGossipNode node;
-  private ServiceRegistry registry;
+  private ManagedRegistry registry;
   private PodReconciler reconciler;
 
   @BeforeEach

@@ -1,6 +1,5 @@
 package io.paceline.settings;
 
-import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.gossip.cluster.SeedProvider;
@@ -11,13 +10,12 @@ import java.util.function.UnaryOperator;
 
 /**
  * The parts of a configuration that only a Java program can supply, because they are code and not
- * text. Not thread-safe.
+ * text. Applications can add only seed providers. Not thread-safe.
  */
 public final class Customizations {
   public final List<SeedProvider> seedProviders = new ArrayList<>();
   public final List<UnaryOperator<GossipConfig.Builder>> gossip = new ArrayList<>();
   public final List<UnaryOperator<DnsConfig.Builder>> dns = new ArrayList<>();
-  public final List<UnaryOperator<ClientConfig.Builder>> consulConnection = new ArrayList<>();
   public final List<UnaryOperator<ConsulCatalogConfig.Builder>> consulReads = new ArrayList<>();
 
   /** Creates customizations that change nothing. */

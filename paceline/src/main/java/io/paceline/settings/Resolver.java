@@ -372,7 +372,7 @@ public final class Resolver {
     ConsulCatalogConfig reads = values.naming(Settings.CONSUL_MAX_STALE, builders.reads::build);
     return Optional.of(
         new AgentlessConfig(
-            apply(custom.consulConnection, consulServers()).build(),
+            consulServers().build(),
             apply(custom.consulReads, reads.toBuilder()).build(),
             values.get(Settings.CATALOG_SOURCE).orElse(ServiceSource.BOTH),
             values.naming(

@@ -1,12 +1,9 @@
 package io.paceline.wiring;
 
-import io.paceline.Paceline;
 import io.paceline.catalog.NodeEntry;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.Acknowledgements;
-import io.paceline.catalog.registry.local.LocalRegistry;
 import io.paceline.catalog.source.CatalogSource;
 import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.common.validation.Names;
@@ -22,8 +19,8 @@ import io.paceline.consul.read.ServiceNameStore;
 import io.paceline.consul.reap.DeadPeerReaper;
 import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.consul.sync.RegistrySync;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Metric;
+import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.settings.AgentlessConfig;
 import io.paceline.settings.MemberConfig;
@@ -35,9 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The parts of a {@link Paceline} that use Consul's servers: they read the catalog, register the
- * local services and report dead peers. They are closed together with the {@code Paceline}.
- * Thread-safe.
+ * The parts of a {@link PacelineRuntime} that use Consul's servers: they read the catalog, register
+ * the local services and report dead peers. They are closed together with it. Thread-safe.
  */
 public final class ConsulIntegration {
   private static final Logger log = LoggerFactory.getLogger(ConsulIntegration.class);
@@ -52,7 +48,7 @@ public final class ConsulIntegration {
 
   private final ConsulConnection servers;
   private final RegistrationConfig ownNode;
-  private final Optional<ServiceCatalog> catalog;
+  private final Optional<CatalogFront> catalog;
   private final Optional<CatalogSource> merged;
   private final boolean exported;
   private final CompletableFuture<Void> nodeWanted = new CompletableFuture<>();
@@ -67,11 +63,11 @@ public final class ConsulIntegration {
    *
    * @param parts receives everything that must be closed
    */
-  public ConsulIntegration(
+  ConsulIntegration(
       AgentlessConfig config,
       MemberConfig settings,
       Cluster members,
-      Optional<GossipNode> node,
+      Optional<DefaultGossipNode> node,
       Parts parts) {
     this.config = config;
     this.members = members;
@@ -88,7 +84,7 @@ public final class ConsulIntegration {
     servers = parts.add(ConsulConnection.of(config.servers()));
     parts.add(ServerDiscovery.start(servers.group()));
     ownNode = describeNode();
-    ((LocalRegistry) members.registry()).addAcknowledger(this::acknowledged);
+    members.registry().addAcknowledger(this::acknowledged);
     if (inLanPool) { // the servers register the members of their pool
       nodeRegistered.complete(null);
     }
@@ -102,13 +98,12 @@ public final class ConsulIntegration {
   }
 
   /** Warns if the first node that is read from Consul shows that the datacenter is set wrongly. */
-  private void checkDatacenter(ServiceCatalog consul) {
+  private void checkDatacenter(CatalogFront consul) {
     CompletableFuture<NodeEntry> first = new CompletableFuture<>();
     Subscription watch =
-        CatalogFront.of(consul)
-            .watchLoaded(
-                snapshot -> snapshot.nodes().stream().findAny().ifPresent(first::complete),
-                SharedThreads.EXECUTOR);
+        consul.watchLoaded(
+            snapshot -> snapshot.nodes().stream().findAny().ifPresent(first::complete),
+            SharedThreads.EXECUTOR);
     first.thenAccept(
         node -> {
           watch.close();
@@ -142,7 +137,7 @@ public final class ConsulIntegration {
     return own.build();
   }
 
-  private CatalogSource merge(ServiceCatalog consul, GossipConfig gossip) {
+  private CatalogSource merge(CatalogFront consul, GossipConfig gossip) {
     ServiceNameStore names =
         gossip
             .dataDir()
@@ -153,7 +148,7 @@ public final class ConsulIntegration {
   }
 
   /** Starts all writes to Consul, unless they are turned off or the member has left already. */
-  public synchronized void register() {
+  synchronized void register() {
     if (!config.register() || ended) {
       return;
     }
@@ -201,7 +196,7 @@ public final class ConsulIntegration {
   }
 
   /** Removes this member's node from Consul, on the first call only. It blocks for at most 5 s. */
-  public synchronized void leave() {
+  synchronized void leave() {
     if (ended) {
       return;
     }
@@ -217,7 +212,7 @@ public final class ConsulIntegration {
   }
 
   /** Makes a later {@link #leave} do nothing. */
-  public void keepRegistrations() {
+  void keepRegistrations() {
     ended = true;
   }
 
@@ -225,17 +220,17 @@ public final class ConsulIntegration {
    * Returns Consul's services merged with gossip, or empty if there is no gossip or Consul's
    * services are not shown.
    */
-  public Optional<CatalogSource> merged() {
+  Optional<CatalogSource> merged() {
     return merged;
   }
 
   /** Returns whether this member may become a gateway that exports Consul's services. */
-  public boolean isExported() {
+  boolean isExported() {
     return exported;
   }
 
   /** Returns the configuration that the integration was started with. */
-  public AgentlessConfig config() {
+  AgentlessConfig config() {
     return config;
   }
 
@@ -248,7 +243,7 @@ public final class ConsulIntegration {
    * Returns Consul's catalog without gossip's services, or empty if Consul's services are not
    * shown.
    */
-  public Optional<ServiceCatalog> catalog() {
+  public Optional<CatalogFront> catalog() {
     return catalog;
   }
 

@@ -5,8 +5,8 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.CatalogFront;
-import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.registry.local.LocalRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.MemoryOwner;
 import io.paceline.catalog.source.MemorySource;
 import io.paceline.consul.cluster.Cluster;
@@ -69,12 +69,12 @@ public final class LocalServices implements Cluster, AutoCloseable {
   }
 
   @Override
-  public ServiceCatalog catalog() {
+  public CatalogFront catalog() {
     return catalog;
   }
 
   @Override
-  public ServiceRegistry registry() {
+  public ManagedRegistry registry() {
     return registry;
   }
 

@@ -9,7 +9,6 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.snapshot.Difference;
 import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.snapshot.MemberNode;
@@ -18,8 +17,8 @@ import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.ForwardedLookups;
 import io.paceline.catalog.source.SourceListener;
 import io.paceline.common.validation.Names;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.gossip.serf.Members;
 import java.util.Collection;
@@ -40,14 +39,14 @@ import org.jspecify.annotations.Nullable;
 public final class MemberServiceSource implements CatalogSource {
   private static final String SERVICE = MemberNode.SERVICE;
 
-  private final GossipNode node;
+  private final DefaultGossipNode node;
   private final CatalogSource gossip;
   private final Instances instances = new Instances();
   private final AtomicReference<Snapshot> latest;
 
-  public MemberServiceSource(GossipNode node) {
+  public MemberServiceSource(DefaultGossipNode node) {
     this.node = node;
-    this.gossip = CatalogFront.of(node.catalog()).source();
+    this.gossip = node.catalog().source();
     this.latest = new AtomicReference<>(new Snapshot(1));
   }
 

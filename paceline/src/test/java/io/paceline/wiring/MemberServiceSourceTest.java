@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.NodeEntry;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.front.CatalogFront;
@@ -39,8 +38,7 @@ class MemberServiceSourceTest {
   @AutoClose("abort")
   private final DefaultGossipNode a = start("a");
 
-  private final ServiceCatalog services =
-      CatalogFront.of(a.catalog()).withSource(new MemberServiceSource(a));
+  private final CatalogFront services = a.catalog().withSource(new MemberServiceSource(a));
   private final HttpApi api = HttpApi.builder(services, a.registry(), "a").gossip(a).build();
 
   @Test

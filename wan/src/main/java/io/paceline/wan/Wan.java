@@ -6,7 +6,6 @@ import static java.util.Objects.requireNonNull;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.RemoteDatacenter;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.server.ListenException;
@@ -327,11 +326,11 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
    * @throws IllegalStateException if {@link WanConfig.Builder#externalSource} is not set, or if
    *     this method was called before
    */
-  public synchronized void exportFrom(ServiceCatalog external) {
+  public synchronized void exportFrom(CatalogFront external) {
     if (!config.externalSource() || source != null) {
       throw new IllegalStateException("exportFrom needs externalSource(true), and is called once");
     }
-    CatalogSource local = CatalogFront.of(external).source();
+    CatalogSource local = external.source();
     source = local;
     sourceWatch = local.subscribe(SourceListener.of(this::feedSoon)).and(local.retain(ALL));
     feedSoon();

@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.GossipMeters;
-import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.testing.Interop;
 import io.paceline.wan.config.WanConfig;
@@ -29,9 +29,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class WanTest extends WanFixture {
   @Test
   void loopback_needs_no_certificates_and_another_catalog_can_be_exported() throws Exception {
-    GossipNode other = start(member("west", "other"));
-    GossipNode origin = start(member("west", "w"), candidate().externalSource(true).build());
-    GossipNode importer =
+    DefaultGossipNode other = start(member("west", "other"));
+    DefaultGossipNode origin = start(member("west", "w"), candidate().externalSource(true).build());
+    DefaultGossipNode importer =
         start(member("east", "e"), candidate().join(at(origin)).imports(List.of("*")).build());
     wan(origin).exportFrom(other.catalog());
     CompletableFuture<Void> seen = new CompletableFuture<>();
@@ -58,7 +58,7 @@ final class WanTest extends WanFixture {
 
   @Test
   void a_member_in_another_datacenter_than_its_gateways_says_so() throws Exception {
-    GossipNode gateway = start(member("west", "w"), candidate().build());
+    DefaultGossipNode gateway = start(member("west", "w"), candidate().build());
 
     awaitProblem(start(peer(gateway, "m").tag("dc", "wets")), "gateways of its pool are in west");
   }
@@ -68,7 +68,7 @@ final class WanTest extends WanFixture {
     List<String> gossip =
         List.of("127.0.0.1:" + start(member("west", "w").cluster("")).address().getPort());
 
-    GossipNode east = start(member("east", "e"), candidate().join(gossip).build());
+    DefaultGossipNode east = start(member("east", "e"), candidate().join(gossip).build());
     assertThat(east.catalog().lookup("web").isUnknown()).isTrue();
 
     awaitProblem(east, "not the gossip port");
@@ -81,10 +81,12 @@ final class WanTest extends WanFixture {
   void pools_without_a_key_link_on_any_loopback_address(String ip) throws Exception {
     WanConfig.Builder wan =
         WanConfig.builder().bind(new InetSocketAddress(ip, 0)).exports(List.of("*"));
-    GossipNode origin = start(GossipConfig.lan("w").bind(ip, 0).tag("dc", "west"), wan.build());
+    DefaultGossipNode origin =
+        start(GossipConfig.lan("w").bind(ip, 0).tag("dc", "west"), wan.build());
     wan.join(List.of(text(wan(origin).address().orElseThrow())));
-    GossipNode gateway = start(GossipConfig.lan("e1").bind(ip, 0), wan.build());
-    GossipNode plain = start(GossipConfig.lan("e2").bind(ip, 0).join(text(gateway.address())));
+    DefaultGossipNode gateway = start(GossipConfig.lan("e1").bind(ip, 0), wan.build());
+    DefaultGossipNode plain =
+        start(GossipConfig.lan("e2").bind(ip, 0).join(text(gateway.address())));
 
     origin.registry().register(ServiceInstance.builder("web").port(0).build()).join();
     plain.catalog().watch("web", event -> {});
@@ -95,11 +97,11 @@ final class WanTest extends WanFixture {
   @Test
   void other_datacenters_dial_the_advertised_address_and_members_do_not() throws Exception {
     try (ServerSocket advertised = new ServerSocket(0, 1, ANY_PORT.getAddress())) {
-      GossipNode west = start(member("west", "w"), candidate().build());
+      DefaultGossipNode west = start(member("west", "w"), candidate().build());
       WanConfig behindNat =
           candidate().advertise("localhost:" + advertised.getLocalPort()).join(at(west)).build();
-      GossipNode gateway = start(member("east", "e1"), behindNat);
-      GossipNode plain = start(peer(gateway, "e2"));
+      DefaultGossipNode gateway = start(member("east", "e1"), behindNat);
+      DefaultGossipNode plain = start(peer(gateway, "e2"));
       await(() -> !wan(plain).datacenters().isEmpty() && !wan(west).datacenters().isEmpty());
 
       gateway.abort();
@@ -111,8 +113,8 @@ final class WanTest extends WanFixture {
 
   @Test
   void a_datacenter_that_is_closed_says_goodbye() throws Exception {
-    GossipNode west = start(member("west", "w"), candidate().build());
-    GossipNode east = start(member("east", "e"), candidate().join(at(west)).build());
+    DefaultGossipNode west = start(member("west", "w"), candidate().build());
+    DefaultGossipNode east = start(member("east", "e"), candidate().join(at(west)).build());
     await(() -> !wan(east).datacenters().isEmpty());
 
     west.close();
@@ -123,16 +125,16 @@ final class WanTest extends WanFixture {
   @Test
   void a_candidate_remembers_the_datacenters_in_its_data_directory(@TempDir Path dir)
       throws Exception {
-    GossipNode west = start(member("west", "w"), candidate().build());
+    DefaultGossipNode west = start(member("west", "w"), candidate().build());
     GossipConfig.Builder config = member("east", "e").dataDir(dir);
     WanConfig wan = candidate().join(at(west)).build();
-    GossipNode east = start(config, wan);
+    DefaultGossipNode east = start(config, wan);
     await(() -> !wan(east).datacenters().isEmpty() && !wan(west).datacenters().isEmpty());
     west.abort();
     await(() -> dir.resolve("datacenters").toFile().length() > 60); // more than the pool's id
     east.abort();
 
-    GossipNode again = start(config, wan);
+    DefaultGossipNode again = start(config, wan);
 
     await(() -> again.catalog().snapshot().remote("west").isPresent());
     assertThat(again.catalog().lookup("web").isUnknown()).isTrue();
@@ -141,7 +143,7 @@ final class WanTest extends WanFixture {
   @Test
   void a_first_gateway_whose_link_is_down_leaves_the_answers_of_its_peers_current()
       throws Exception {
-    GossipNode plain = start(member("east", "plain"));
+    DefaultGossipNode plain = start(member("east", "plain"));
     await(wan(plain)::isReady);
 
     List<String> seed = List.of("127.0.0.1:" + plain.address().getPort());
@@ -153,8 +155,8 @@ final class WanTest extends WanFixture {
 
   @Test
   void the_meters_of_a_link_end_with_it() throws IOException {
-    GossipNode far = start(member("west", "far"), candidate().build());
-    GossipNode near = start(member("east", "near"), candidate().join(at(far)).build());
+    DefaultGossipNode far = start(member("west", "far"), candidate().build());
+    DefaultGossipNode near = start(member("east", "near"), candidate().join(at(far)).build());
     await(() -> !wan(near).datacenters().isEmpty());
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
     new GossipMeters(near).bindTo(registry);
@@ -175,7 +177,7 @@ final class WanTest extends WanFixture {
 
   @Test
   void a_node_without_gateways_is_idle() throws Exception {
-    GossipNode node = start(member("West", "w"));
+    DefaultGossipNode node = start(member("West", "w"));
 
     assertThat(node.catalog().load("web")).isDone();
     assertThat(wan(node).address()).isEmpty();

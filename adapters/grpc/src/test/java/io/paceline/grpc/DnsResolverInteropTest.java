@@ -8,7 +8,6 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.server.UnicastServer;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.testing.Interop;
@@ -44,7 +43,7 @@ class DnsResolverInteropTest {
 
     public static void main(String[] args) throws IOException {
       InetAddress loopback = InetAddress.getLoopbackAddress();
-      GossipNode node =
+      DefaultGossipNode node =
           DefaultGossipNode.start(
               GossipConfig.local("n1").bind(new InetSocketAddress(loopback, 0)).build());
       UnicastServer.start(

@@ -10,6 +10,7 @@ import io.paceline.settings.Setting;
 import io.paceline.settings.SettingValues;
 import io.paceline.settings.Settings;
 import io.paceline.settings.Variables;
+import io.paceline.wiring.PacelineInternals;
 import io.quarkus.runtime.ShutdownDelayInitiatedEvent;
 import io.quarkus.runtime.StartupEvent;
 import io.quarkus.vertx.http.HttpServerStart;
@@ -55,7 +56,7 @@ final class QuarkusNode {
     this.application = describeApplication();
     ServiceHosts hosts = hosts();
     // Quarkus destroys this bean after the last request, which may still make calls.
-    this.paceline = Paceline.builder(settings()).shutdownHook(false).start();
+    this.paceline = PacelineInternals.builder(settings()).shutdownHook(false).start();
     this.services =
         new CalledServices(
             new ServiceChoosers(name -> ServiceChooser.builder(paceline.catalog(), name).build()),

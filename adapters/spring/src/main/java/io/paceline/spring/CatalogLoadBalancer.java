@@ -1,10 +1,10 @@
 package io.paceline.spring;
 
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.balancer.NoInstanceException;
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.balancer.engine.Balancer;
+import io.paceline.catalog.front.CatalogFront;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +20,7 @@ import reactor.core.publisher.Mono;
  * current catalog. It waits only for a service that the catalog is about to learn. Thread-safe.
  */
 final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
-  private record Source(ServiceCatalog catalog, Balancer chooser) {}
+  private record Source(CatalogFront catalog, Balancer chooser) {}
 
   private final CalledService service;
   private final Supplier<Source> source;

@@ -2,7 +2,6 @@ package io.paceline.spring;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.RemoteDatacenter;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.balancer.adapter.ServiceChoosers;
@@ -20,13 +19,13 @@ final class CatalogReader {
   /** Lists the members or Consul's servers. A gateway must not create a route to it. */
   static final String MEMBERS = "consul";
 
-  private final ServiceCatalog catalog;
+  private final CatalogFront catalog;
   private final ServiceChoosers choosers;
 
   // Guarded by this.
   private List<String> lastServices = List.of();
 
-  CatalogReader(ServiceCatalog catalog, DiscoveryRules rules) {
+  CatalogReader(CatalogFront catalog, DiscoveryRules rules) {
     this.catalog = catalog;
     this.choosers =
         new ServiceChoosers(
@@ -45,7 +44,7 @@ final class CatalogReader {
   CompletableFuture<List<ServiceInstance>> instances(String service) {
     // The local answer is always awaited, because another registry may add instances to it.
     Scope awaited = choosers.selection(service).isEmpty() ? Scope.EVERYWHERE : Scope.LOCAL;
-    return CatalogFront.of(catalog)
+    return catalog
         .load(service, awaited)
         .thenApply(done -> instances(service, choosers.selection(service)));
   }

@@ -1,8 +1,8 @@
 package io.paceline.spring;
 
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.balancer.engine.CallAttempt;
 import io.paceline.catalog.balancer.engine.Chosen;
+import io.paceline.catalog.front.CatalogFront;
 import java.net.URI;
 import java.util.Optional;
 import org.springframework.cloud.client.DefaultServiceInstance;
@@ -14,15 +14,15 @@ import org.springframework.cloud.client.ServiceInstance;
  */
 final class ChosenInstance extends DefaultServiceInstance {
   private final Chosen chosen;
-  private final ServiceCatalog catalog;
+  private final CatalogFront catalog;
   private final CalledService service;
 
-  ChosenInstance(Chosen chosen, ServiceCatalog catalog, CalledService service) {
+  ChosenInstance(Chosen chosen, CatalogFront catalog, CalledService service) {
     this(PacelineServiceInstance.of(chosen.entry(), catalog), chosen, catalog, service);
   }
 
   private ChosenInstance(
-      ServiceInstance it, Chosen chosen, ServiceCatalog catalog, CalledService service) {
+      ServiceInstance it, Chosen chosen, CatalogFront catalog, CalledService service) {
     super(
         it.getInstanceId(),
         it.getServiceId(),

@@ -7,6 +7,7 @@ import io.paceline.gossip.host.DataDirectoryException;
 import io.paceline.settings.Setting;
 import io.paceline.settings.SettingValues;
 import io.paceline.settings.Settings;
+import io.paceline.wiring.PacelineInternals;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
@@ -43,7 +44,7 @@ final class NodeFactory {
       hasSeeds = values.has(Settings.JOIN);
       addDefaults(values);
       // Spring closes the node, after the beans that use it.
-      Paceline.Builder builder = Paceline.builder(values).shutdownHook(false);
+      Paceline.Builder builder = PacelineInternals.builder(values).shutdownHook(false);
       customizers.forEach(customizer -> customizer.customize(builder));
       return builder.prepare();
     } catch (DataDirectoryException e) {

@@ -1,8 +1,8 @@
 package io.paceline.spring;
 
 import io.paceline.Paceline;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.front.CatalogFront;
+import io.paceline.wiring.PacelineInternals;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -22,16 +22,17 @@ final class OtherRegistries {
   }
 
   /** Returns the node's catalog with their instances added. It is closed with the node. */
-  ServiceCatalog addTo(Paceline paceline) {
+  CatalogFront addTo(Paceline paceline) {
     if (stopped) {
-      return paceline.catalog(); // a closing context may have destroyed the clients
+      return PacelineInternals.runtime(paceline)
+          .catalog(); // a closing context may have destroyed the clients
     }
     List<DiscoveryClient> others =
         clients.orderedStream().filter(OtherRegistries::isOtherRegistry).toList();
     if (others.isEmpty()) {
-      return paceline.catalog();
+      return PacelineInternals.runtime(paceline).catalog();
     }
-    CatalogFront own = CatalogFront.of(paceline.catalog());
+    CatalogFront own = PacelineInternals.runtime(paceline).catalog();
     UnionSource source =
         new UnionSource(own.source(), others, paceline.datacenter(), UnionSource.POLL_INTERVAL);
     union = source;

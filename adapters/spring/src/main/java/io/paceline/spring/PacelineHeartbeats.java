@@ -5,6 +5,7 @@ import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.MembershipListener;
+import io.paceline.wiring.PacelineInternals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -46,7 +47,7 @@ final class PacelineHeartbeats implements SmartLifecycle, MembershipListener {
       ExecutorService beats = Executors.newSingleThreadExecutor(PacelineHeartbeats::thread);
       executor = beats;
       paceline.gossip().ifPresent(node -> subscriptions.add(node.listen(this, beats)));
-      CatalogFront catalog = CatalogFront.of(paceline.catalog());
+      CatalogFront catalog = PacelineInternals.runtime(paceline).catalog();
       subscriptions.add(
           needsAllServices
               ? catalog.watchAll(snapshot -> beat(), beats)

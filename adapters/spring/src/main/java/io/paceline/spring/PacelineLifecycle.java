@@ -1,10 +1,11 @@
 package io.paceline.spring;
 
 import io.paceline.Paceline;
-import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.local.OriginRegistry;
 import io.paceline.catalog.registry.local.RegisteredService;
 import io.paceline.catalog.snapshot.Origin;
+import io.paceline.wiring.PacelineInternals;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -37,7 +38,7 @@ public final class PacelineLifecycle
   private final ApplicationContext context;
   private final NodeFactory factory;
   private final OtherRegistries others;
-  private final Supplier<ServiceCatalog> catalog;
+  private final Supplier<CatalogFront> catalog;
 
   // Written under the lock.
   private volatile @Nullable Paceline current;
@@ -75,7 +76,7 @@ public final class PacelineLifecycle
   /**
    * Returns the catalog for Spring's lookups, which includes the application's other registries.
    */
-  ServiceCatalog catalog() {
+  CatalogFront catalog() {
     return catalog.get();
   }
 
@@ -140,7 +141,7 @@ public final class PacelineLifecycle
   private void restore(Paceline paceline) {
     List<RegisteredService> services = lastServices;
     try {
-      paceline
+      PacelineInternals.runtime(paceline)
           .registry()
           .change(
               draft -> {
@@ -178,7 +179,8 @@ public final class PacelineLifecycle
     current = null;
     if (paceline != null) {
       // What came by multicast DNS cannot be registered as the application's own.
-      OriginRegistry own = new OriginRegistry(paceline.registry(), Origin.Kind.JAVA);
+      OriginRegistry own =
+          new OriginRegistry(PacelineInternals.runtime(paceline).registry(), Origin.Kind.JAVA);
       lastServices =
           own.instances().stream()
               .flatMap(instance -> own.service(instance.id()).stream())

@@ -1,7 +1,6 @@
 package io.paceline.spring;
 
 import io.paceline.catalog.HealthStatus;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.front.CatalogFront;
@@ -26,7 +25,7 @@ final class PacelineServiceInstance {
   private PacelineServiceInstance() {}
 
   static org.springframework.cloud.client.ServiceInstance of(
-      ServiceEntry entry, ServiceCatalog catalog) {
+      ServiceEntry entry, CatalogFront catalog) {
     boolean remote = catalog.snapshot().remote(entry.node().datacenter()).isPresent();
     ServiceInstance instance = entry.instance();
     return new DefaultServiceInstance(
@@ -39,8 +38,8 @@ final class PacelineServiceInstance {
   }
 
   /** A gateway builds its public paths from this name, so adding Paceline must not respell it. */
-  private static String serviceId(String service, ServiceCatalog catalog) {
-    return CatalogFront.of(catalog).source() instanceof UnionSource union
+  private static String serviceId(String service, CatalogFront catalog) {
+    return catalog.source() instanceof UnionSource union
         ? union.snapshot().serviceId(service)
         : service;
   }

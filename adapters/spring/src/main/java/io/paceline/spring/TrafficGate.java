@@ -3,13 +3,13 @@ package io.paceline.spring;
 import static io.paceline.catalog.registry.local.RegisteredService.NODE;
 
 import io.paceline.catalog.HealthStatus;
-import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.RegistryDraft;
 import io.paceline.common.concurrent.SharedThreads;
+import io.paceline.wiring.PacelineInternals;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -167,14 +167,15 @@ final class TrafficGate
                 return null;
               })
           .thenCompose(
-              published -> CatalogFront.of(lifecycle.paceline().catalog()).source().caughtUp())
+              published ->
+                  PacelineInternals.runtime(lifecycle.paceline()).catalog().source().caughtUp())
           .join();
     } catch (CompletionException e) {
       LOG.warn("could not publish the application's readiness: {}", e.getMessage());
     }
   }
 
-  private ServiceRegistry registry() {
-    return lifecycle.paceline().registry();
+  private ManagedRegistry registry() {
+    return PacelineInternals.runtime(lifecycle.paceline()).registry();
   }
 }

@@ -11,6 +11,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.local.OriginRegistry;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.testing.Ports;
+import io.paceline.wiring.PacelineInternals;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
@@ -138,7 +139,8 @@ class ApplicationLifecycleTest {
       DiscoveryClient discovery = context.getBean(DiscoveryClient.class);
       PacelineLifecycle lifecycle = context.getBean(PacelineLifecycle.class);
       lifecycle.paceline().register("admin", 9090);
-      new OriginRegistry(lifecycle.paceline().registry(), Origin.Kind.MDNS)
+      new OriginRegistry(
+              PacelineInternals.runtime(lifecycle.paceline()).registry(), Origin.Kind.MDNS)
           .register(ServiceInstance.builder("printer").port(631).build())
           .join();
       InetSocketAddress gossip = lifecycle.paceline().gossip().orElseThrow().address();
@@ -154,7 +156,8 @@ class ApplicationLifecycleTest {
           .extracting(one -> Integer.toString(one.getPort()))
           .containsExactly(context.getEnvironment().getProperty("local.server.port"));
       assertThat(discovery.getInstances("admin")).hasSize(1);
-      assertThat(lifecycle.paceline().registry().service("printer")).isEmpty();
+      assertThat(PacelineInternals.runtime(lifecycle.paceline()).registry().service("printer"))
+          .isEmpty();
       assertThat(lifecycle.paceline().registry().registrations())
           .extracting(ServiceInstance::drainingUntil)
           .allMatch(until -> until.isEmpty());

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.Paceline;
 import io.paceline.gossip.embedded.GossipConfig;
+import io.paceline.wiring.PacelineInternals;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -62,7 +63,7 @@ class TestIsolationTest {
       assertThat(paceline.gossip().orElseThrow().address().getPort())
           .isNotEqualTo(GossipConfig.DEFAULT_PORT);
       assertThat(paceline.gossip().orElseThrow().localMember().tags()).doesNotContainKey("pl_wan");
-      assertThat(paceline.consul()).isEmpty();
+      assertThat(PacelineInternals.runtime(paceline).consul()).isEmpty();
       assertThat(paceline.gossip().orElseThrow().localMember().tags())
           .containsEntry("role", "web")
           .containsEntry("dc", Paceline.DEFAULT_DATACENTER);

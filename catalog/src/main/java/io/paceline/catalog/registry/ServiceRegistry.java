@@ -1,28 +1,15 @@
 package io.paceline.catalog.registry;
 
-import static java.util.Objects.requireNonNull;
 
-import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.Subscription;
-import io.paceline.catalog.registry.local.RegisteredCheck;
-import io.paceline.catalog.registry.local.RegisteredService;
-import io.paceline.catalog.registry.local.RegistryDraft;
-import io.paceline.common.concurrent.SharedThreads;
-import io.paceline.common.validation.Arguments;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * Registers and changes the services of this process and their checks. Thread-safe.
+ * Registers and changes the services of this process and their checks. Thread-safe; no method
+ * blocks.
  *
  * <p>A method with an invalid argument throws {@link NullPointerException} or {@link
  * IllegalArgumentException} immediately.
@@ -46,64 +33,18 @@ public interface ServiceRegistry {
    */
   List<ServiceInstance> registrations();
 
-  /** Returns the service with the given ID, if it is registered. */
-  Optional<RegisteredService> service(String id);
-
-  /**
-   * Returns the local checks by ID. The map is the same object until a check is added or removed.
-   * If several checks share an ID, it contains the first.
-   */
-  Map<String, RegisteredCheck> checks();
-
-  /** Returns the last results of the checks of the whole node, including its maintenance. */
-  List<CheckReport> nodeChecks();
-
-  /**
-   * Runs the listener on the executor after changes of {@link #nodeChecks}. The catalog does not
-   * notice them while the node has no service. Calls may overlap if the executor has several
-   * threads.
-   */
-  Subscription watchNodeChecks(Runnable listener, Executor executor);
-
-  /** Like {@link #watchNodeChecks(Runnable, Executor)}, on Paceline's shared daemon threads. */
-  default Subscription watchNodeChecks(Runnable listener) {
-    return watchNodeChecks(listener, SharedThreads.EXECUTOR);
-  }
-
-  /**
-   * Applies several changes atomically.
-   *
-   * @param change makes the changes on a draft. It runs on another thread, must not block, and may
-   *     run more than once. If it throws, the future fails with that exception
-   */
-  <T> CompletableFuture<T> change(Function<? super RegistryDraft, T> change);
-
   /**
    * Reports a result to a TTL check and restarts its TTL.
    *
-   * @param id the ID of the service, or {@link RegisteredService#NODE} for the node
+   * @param id the ID of the service
    * @return a future that completes when every reader at this node sees the status. It fails with
    *     {@link IllegalArgumentException} if there is no such check
    */
-  default CompletableFuture<Void> report(String id, String checkId, CheckResult result) {
-    return report(id, checkId, result, owner -> {});
-  }
+  CompletableFuture<Void> report(String id, String checkId, CheckResult result);
 
-  /**
-   * Like {@link #report(String, String, CheckResult)}, but atomically with a test of the service.
-   *
-   * @param precondition runs on another thread and must not block; if it throws, nothing is
-   *     reported, and the future fails with that exception
-   */
-  CompletableFuture<Void> report(
-      String id,
-      String checkId,
-      CheckResult result,
-      Consumer<? super RegisteredService> precondition);
-
-  /** Registers a service without checks, or replaces the one with its id. */
-  default CompletableFuture<Void> register(ServiceInstance instance) {
-    return register(instance, List.of());
+  /** Like {@link #register(ServiceInstance, List)}, with any number of checks. */
+  default CompletableFuture<Void> register(ServiceInstance instance, HealthCheck... checks) {
+    return register(instance, List.of(checks));
   }
 
   /**
@@ -115,7 +56,7 @@ public interface ServiceRegistry {
    * <p>If the ID belonged to another service name, or was not registered through Java, nothing of
    * that registration is kept. The meta key {@code paceline-origin} is reserved.
    *
-   * @param checks at most {@value RegisteredService#CHECKS_MAX}, with different ids
+   * @param checks at most 24, with different ids
    * @throws IllegalArgumentException if there are too many checks, duplicate ids, or an oversized
    *     check
    */
@@ -125,18 +66,10 @@ public interface ServiceRegistry {
    * Changes a service; its checks keep running. Fails with {@link IllegalArgumentException} if no
    * service has this id.
    *
-   * @param change returns the new description, with the same ID and service name; see {@link
-   *     #change}
+   * @param change returns the new description, with the same ID and service name. It runs on
+   *     another thread, must not block, and may run more than once
    */
-  default CompletableFuture<Void> update(String id, UnaryOperator<ServiceInstance> change) {
-    requireNonNull(id, "id");
-    requireNonNull(change, "change");
-    return change(
-        draft -> {
-          draft.update(id, change);
-          return null;
-        });
-  }
+  CompletableFuture<Void> update(String id, UnaryOperator<ServiceInstance> change);
 
   /**
    * Marks a service as draining, so that callers send it no new work, and waits until they have
@@ -148,11 +81,7 @@ public interface ServiceRegistry {
    *     {@link #update}
    * @throws IllegalArgumentException if the time is negative
    */
-  default CompletableFuture<Acknowledgements> drain(String id, Duration time) {
-    Instant until = Instant.now().plus(Arguments.notNegative("drain time", time));
-    return update(id, old -> old.toBuilder().drainingUntil(until).build())
-        .thenCompose(published -> acknowledged());
-  }
+  CompletableFuture<Acknowledgements> drain(String id, Duration time);
 
   /**
    * Drains all services of this node, because its process is about to stop. That includes services
@@ -177,8 +106,5 @@ public interface ServiceRegistry {
   CompletableFuture<Acknowledgements> acknowledged();
 
   /** Removes a service and its checks; returns whether it existed. */
-  default CompletableFuture<Boolean> deregister(String id) {
-    requireNonNull(id, "id");
-    return change(draft -> draft.deregister(id));
-  }
+  CompletableFuture<Boolean> deregister(String id);
 }

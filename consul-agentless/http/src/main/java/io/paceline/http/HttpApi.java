@@ -3,9 +3,8 @@ package io.paceline.http;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.front.CatalogFront;
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.source.RoundTrips;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.http.access.Right;
@@ -80,7 +79,7 @@ public final class HttpApi implements HttpHandler {
    *
    * @param node the name of the node that the registry registers services on
    */
-  public static Builder builder(ServiceCatalog catalog, ServiceRegistry registry, String node) {
+  public static Builder builder(CatalogFront catalog, ManagedRegistry registry, String node) {
     return new Builder(catalog, registry, node);
   }
 
@@ -91,7 +90,7 @@ public final class HttpApi implements HttpHandler {
    * @param targets where checks may connect to
    */
   public static Router.Builder registryRoutes(
-      ServiceRegistry registry, String node, String datacenter, CheckTargets targets) {
+      ManagedRegistry registry, String node, String datacenter, CheckTargets targets) {
     Router.Builder routes = Router.builder();
     new RegistryApi(registry, node, datacenter, targets, /* keepsTokens= */ true).addTo(routes);
     return routes;
@@ -123,7 +122,7 @@ public final class HttpApi implements HttpHandler {
   /** Collects what the API answers from. Not thread-safe. */
   public static final class Builder {
     private final CatalogFront catalog;
-    private final ServiceRegistry registry;
+    private final ManagedRegistry registry;
     private final String node;
     private final List<Consumer<Router.Builder>> moreRoutes = new ArrayList<>();
     private String datacenter = "dc1";
@@ -139,8 +138,8 @@ public final class HttpApi implements HttpHandler {
 
     private Optional<ConsulAcls> acls = Optional.empty();
 
-    private Builder(ServiceCatalog catalog, ServiceRegistry registry, String node) {
-      this.catalog = CatalogFront.of(catalog);
+    private Builder(CatalogFront catalog, ManagedRegistry registry, String node) {
+      this.catalog = catalog;
       this.registry = requireNonNull(registry, "registry");
       this.node = requireNonNull(node, "node");
     }

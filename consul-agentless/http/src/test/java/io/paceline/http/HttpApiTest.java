@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.inmemory.InMemoryCatalog;
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.http.access.Right;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.testing.fakes.FakeSource;
@@ -20,7 +20,7 @@ class HttpApiTest {
   @AutoClose
   private final InMemoryCatalog own = InMemoryCatalog.create(ConsulFixture.SELF, "127.0.0.1");
 
-  private final ServiceRegistry registry = own.registry();
+  private final ManagedRegistry registry = (ManagedRegistry) own.registry();
   private final FakeSource catalog = ConsulFixture.catalog();
   private final HttpApi api =
       HttpApi.builder(catalog.front(), registry, ConsulFixture.SELF).build();

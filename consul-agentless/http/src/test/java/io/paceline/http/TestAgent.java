@@ -5,9 +5,8 @@ import static org.awaitility.Awaitility.await;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.NodeEntry;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.front.CatalogFront;
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.source.RoundTrips;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
@@ -38,17 +37,17 @@ public final class TestAgent implements AutoCloseable {
     this(name, DefaultGossipNode::catalog);
   }
 
-  public TestAgent(String name, Function<DefaultGossipNode, ServiceCatalog> catalog) {
+  public TestAgent(String name, Function<DefaultGossipNode, CatalogFront> catalog) {
     this(GossipConfig.lan(name).bind("127.0.0.1", 0).build(), catalog);
   }
 
-  TestAgent(GossipConfig config, Function<DefaultGossipNode, ServiceCatalog> catalog) {
+  TestAgent(GossipConfig config, Function<DefaultGossipNode, CatalogFront> catalog) {
     try {
       node = DefaultGossipNode.start(config);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    CatalogFront services = CatalogFront.of(catalog.apply(node));
+    CatalogFront services = catalog.apply(node);
     Function<String, RoundTrips> estimates = member -> roundTrips.apply(member);
     local =
         new LocalAgent(
@@ -66,7 +65,7 @@ public final class TestAgent implements AutoCloseable {
             .build();
   }
 
-  public ServiceRegistry registry() {
+  public ManagedRegistry registry() {
     return node.registry();
   }
 

@@ -4,7 +4,6 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.Acknowledgements;
-import io.paceline.catalog.registry.local.LocalRegistry;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.consul.client.Pending;
@@ -77,7 +76,7 @@ public final class RemoteAgents implements AutoCloseable {
   /** Keeps the local services registered from now on. Call it once. */
   public void register() {
     active = true;
-    ((LocalRegistry) local.registry()).addAcknowledger(this::acknowledged);
+    local.registry().addAcknowledger(this::acknowledged);
     local.catalog().watchAll(changed -> update(), agents.driver());
   }
 

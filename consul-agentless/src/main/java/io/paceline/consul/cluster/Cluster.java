@@ -1,8 +1,8 @@
 package io.paceline.consul.cluster;
 
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -26,8 +26,8 @@ public interface Cluster {
   Subscription listen(Consumer<ClusterMember> listener, Executor executor);
 
   /** Returns the catalog of all members' services. */
-  ServiceCatalog catalog();
+  CatalogFront catalog();
 
   /** Returns the registry of the local member's services. */
-  ServiceRegistry registry();
+  ManagedRegistry registry();
 }

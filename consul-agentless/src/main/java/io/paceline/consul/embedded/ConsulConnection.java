@@ -1,6 +1,5 @@
 package io.paceline.consul.embedded;
 
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.consul.client.ServerGroup;
@@ -38,7 +37,7 @@ public final class ConsulConnection implements AutoCloseable {
    *
    * @throws IllegalStateException if this client is closed
    */
-  public synchronized ServiceCatalog startCatalog(ConsulCatalogConfig config) {
+  public synchronized CatalogFront startCatalog(ConsulCatalogConfig config) {
     if (closed) {
       throw new IllegalStateException("the client for Consul's servers is closed");
     }

@@ -1,14 +1,15 @@
 package io.paceline.consul.gossip;
 
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.cluster.ClusterMember;
 import io.paceline.consul.cluster.ClusterMember.Status;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.embedded.DefaultGossipNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,9 +21,9 @@ public final class GossipCluster implements Cluster {
   private record Snapshot(String name, Map<String, String> tags, Status status)
       implements ClusterMember {}
 
-  private final GossipNode node;
+  private final DefaultGossipNode node;
 
-  private GossipCluster(GossipNode node) {
+  private GossipCluster(DefaultGossipNode node) {
     this.node = node;
   }
 
@@ -30,7 +31,7 @@ public final class GossipCluster implements Cluster {
    * Returns a view of the given node's cluster. The caller remains responsible for closing the
    * node.
    */
-  public static Cluster of(GossipNode node) {
+  public static Cluster of(DefaultGossipNode node) {
     return new GossipCluster(node);
   }
 
@@ -55,12 +56,12 @@ public final class GossipCluster implements Cluster {
   }
 
   @Override
-  public ServiceCatalog catalog() {
+  public CatalogFront catalog() {
     return node.catalog();
   }
 
   @Override
-  public ServiceRegistry registry() {
+  public ManagedRegistry registry() {
     return node.registry();
   }
 

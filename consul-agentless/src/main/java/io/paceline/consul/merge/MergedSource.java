@@ -2,7 +2,6 @@ package io.paceline.consul.merge;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.NodeEntry;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.CatalogFront;
@@ -40,9 +39,9 @@ public final class MergedSource implements CatalogSource {
   private final CoalescedTask update;
   private final List<Subscription> sources = new ArrayList<>();
 
-  private MergedSource(Cluster peers, ServiceCatalog consul, Ownership ownership, String cluster) {
+  private MergedSource(Cluster peers, CatalogFront consul, Ownership ownership, String cluster) {
     this.peers = peers;
-    this.memberServices = CatalogFront.of(peers.catalog()).source();
+    this.memberServices = peers.catalog().source();
     this.consul = ConsulSource.of(consul);
     this.cluster = cluster;
     this.ownership = ownership;
@@ -60,7 +59,7 @@ public final class MergedSource implements CatalogSource {
    */
   public static MergedSource start(
       Cluster peers,
-      ServiceCatalog consul,
+      CatalogFront consul,
       SharedServices shared,
       String cluster,
       ServiceNameStore store) {
@@ -70,7 +69,7 @@ public final class MergedSource implements CatalogSource {
 
   /** Shows only Consul's services, as gossip corrects them. See {@link #start}. */
   public static MergedSource startWithoutGossipServices(
-      Cluster peers, ServiceCatalog consul, String cluster) {
+      Cluster peers, CatalogFront consul, String cluster) {
     Ownership ownership =
         new Ownership(false, SharedServices.NONE, new ConsulNames(ServiceNameStore.NONE));
     return new MergedSource(peers, consul, ownership, cluster).listen();

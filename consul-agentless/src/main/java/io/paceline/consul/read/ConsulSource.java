@@ -2,7 +2,6 @@ package io.paceline.consul.read;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.NodeEntry;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.CatalogFront;
@@ -57,8 +56,8 @@ public final class ConsulSource implements CatalogSource {
   }
 
   /** Returns the source of a catalog that {@code ConsulConnection.startCatalog} has returned. */
-  public static ConsulSource of(ServiceCatalog catalog) {
-    return (ConsulSource) CatalogFront.of(catalog).source();
+  public static ConsulSource of(CatalogFront catalog) {
+    return (ConsulSource) catalog.source();
   }
 
   public ServerGroup servers() {

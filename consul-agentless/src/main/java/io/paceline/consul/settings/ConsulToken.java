@@ -2,7 +2,7 @@ package io.paceline.consul.settings;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.ServiceToken;
 import io.paceline.common.files.FollowedFile;
 import java.io.IOException;
@@ -59,7 +59,7 @@ public final class ConsulToken {
    * {@link #NONE}, if the service has no token. After the service is deregistered, it keeps its
    * last value, which is needed to remove the service from Consul.
    */
-  public static ConsulToken ofService(ServiceRegistry registry, String id) {
+  public static ConsulToken ofService(ManagedRegistry registry, String id) {
     AtomicReference<String> last = new AtomicReference<>("");
     Supplier<String> current =
         () -> {

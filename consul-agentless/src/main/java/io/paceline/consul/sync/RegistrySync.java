@@ -3,10 +3,10 @@ package io.paceline.consul.sync;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.NodeEntry;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.common.concurrent.CoalescedTask;
@@ -62,7 +62,7 @@ public final class RegistrySync implements AutoCloseable {
       ServerGroup servers,
       Cluster cluster,
       NodeRegistration registration,
-      Optional<ServiceCatalog> catalog) {
+      Optional<CatalogFront> catalog) {
     this.servers = servers;
     this.cluster = cluster;
     this.registration = registration;
@@ -86,7 +86,7 @@ public final class RegistrySync implements AutoCloseable {
       ServerGroup servers,
       Cluster cluster,
       NodeRegistration registration,
-      Optional<ServiceCatalog> catalog) {
+      Optional<CatalogFront> catalog) {
     RegistrySync sync = new RegistrySync(servers, cluster, registration, catalog);
     sync.catalog.ifPresent(shown -> shown.awaitOverlay(sync::caughtUp));
     return sync;

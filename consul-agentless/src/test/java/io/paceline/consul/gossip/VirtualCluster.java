@@ -1,10 +1,9 @@
 package io.paceline.consul.gossip;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.CatalogFront;
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.source.MemorySource;
 import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.cluster.ClusterMember;
@@ -80,17 +79,17 @@ public final class VirtualCluster implements Cluster, Checker {
   }
 
   @Override
-  public ServiceCatalog catalog() {
+  public CatalogFront catalog() {
     return catalog;
   }
 
   /** The real registry has a thread. This one only lists the node's instances, without tokens. */
   @Override
-  public ServiceRegistry registry() {
-    return (ServiceRegistry)
+  public ManagedRegistry registry() {
+    return (ManagedRegistry)
         Proxy.newProxyInstance(
             getClass().getClassLoader(),
-            new Class<?>[] {ServiceRegistry.class},
+            new Class<?>[] {ManagedRegistry.class},
             (proxy, method, arguments) ->
                 switch (method.getName()) {
                   case "registrations" -> isUp() ? List.copyOf(node.services()) : List.of();

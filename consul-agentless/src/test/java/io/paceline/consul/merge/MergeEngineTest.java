@@ -7,14 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.front.Scope;
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.source.MemorySource;
@@ -253,12 +252,12 @@ final class MergeEngineTest {
     }
 
     @Override
-    public ServiceCatalog catalog() {
+    public CatalogFront catalog() {
       return catalog;
     }
 
     @Override
-    public ServiceRegistry registry() {
+    public ManagedRegistry registry() {
       throw new AssertionError("merging registers nothing");
     }
   }

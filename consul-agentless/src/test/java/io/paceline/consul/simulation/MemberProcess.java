@@ -1,7 +1,6 @@
 package io.paceline.consul.simulation;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.source.CatalogSource;
@@ -49,7 +48,7 @@ final class MemberProcess {
     driver.latency = Duration.ofMillis(1 + world.random.nextInt(20));
     world.bug.putInto(driver);
     servers = new ConsulConnection(driver.servers());
-    ServiceCatalog consul =
+    CatalogFront consul =
         servers.startCatalog(
             ConsulCatalogConfig.builder()
                 .maxStale(Duration.ofSeconds(10))
@@ -61,7 +60,7 @@ final class MemberProcess {
       registration =
           NodeRegistration.start(
               servers, RegistrationConfig.of(name, "10.0.0." + name.substring(1)));
-      source = CatalogFront.of(consul).source();
+      source = consul.source();
     } else {
       node.get()
           .start(

@@ -2,7 +2,7 @@ package io.paceline.dns.mdns;
 
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.OriginRegistry;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.common.concurrent.Futures;
@@ -68,7 +68,7 @@ final class Importer {
       Set<String> services,
       String node,
       ServiceCatalog catalog,
-      ServiceRegistry registry,
+      ManagedRegistry registry,
       Consumer<Set<String>> incompleteListener) {
     this.catalog = catalog;
     this.registry = new OriginRegistry(registry, Origin.Kind.MDNS);

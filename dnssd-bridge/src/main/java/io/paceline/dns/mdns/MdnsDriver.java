@@ -2,10 +2,9 @@ package io.paceline.dns.mdns;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.CatalogFront;
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.OriginRegistry;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.common.concurrent.OwnedThreads;
@@ -90,8 +89,8 @@ public final class MdnsDriver implements AutoCloseable {
   public static MdnsDriver start(
       MdnsConfig config,
       String node,
-      ServiceCatalog catalog,
-      ServiceRegistry registry,
+      CatalogFront catalog,
+      ManagedRegistry registry,
       Consumer<Set<String>> incomplete) {
     RequiredLibraries.of("multicast DNS")
         .require("dnsjava", "dnsjava", "org.xbill.DNS.Name")
@@ -103,20 +102,20 @@ public final class MdnsDriver implements AutoCloseable {
   }
 
   /** Deregisters the instances that an earlier run has imported. */
-  public static void deregisterImports(ServiceRegistry registry) {
+  public static void deregisterImports(ManagedRegistry registry) {
     var unused = new OriginRegistry(registry, Origin.Kind.MDNS).deregisterRestored();
   }
 
   private MdnsDriver(
       MdnsConfig config,
       String node,
-      ServiceCatalog catalog,
-      ServiceRegistry registry,
+      CatalogFront catalog,
+      ManagedRegistry registry,
       Consumer<Set<String>> incomplete) {
     this.config = config;
     this.node = node;
     this.host = Publications.hostName(node);
-    this.catalog = CatalogFront.of(catalog);
+    this.catalog = catalog;
     try {
       selector = Selector.open();
     } catch (IOException e) {

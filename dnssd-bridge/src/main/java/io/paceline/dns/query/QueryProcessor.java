@@ -2,7 +2,6 @@ package io.paceline.dns.query;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.QueryOutcome.Answered;
@@ -93,7 +92,7 @@ public final class QueryProcessor {
 
   public QueryProcessor(
       DnsResponder responder,
-      ServiceCatalog catalog,
+      CatalogFront catalog,
       ResponseCache cache,
       DnsConfig config,
       EdnsWriter edns,
@@ -101,7 +100,7 @@ public final class QueryProcessor {
       @Nullable ResponseRateLimit rateLimit,
       RandomGenerator random) {
     this.responder = responder;
-    this.catalog = CatalogFront.of(catalog);
+    this.catalog = catalog;
     this.cache = cache;
     this.config = config;
     this.edns = edns;

@@ -2,7 +2,6 @@ package io.paceline.dns.server;
 
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.FastThreadLocalThread;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.common.concurrent.OwnedThreads;
 import io.paceline.common.memory.HeapBudget;
@@ -45,9 +44,9 @@ public final class UnicastServer implements AutoCloseable {
 
   private final Listeners listeners;
 
-  private UnicastServer(DnsConfig config, ServiceCatalog catalog, NettyTransport transport)
+  private UnicastServer(DnsConfig config, CatalogFront catalog, NettyTransport transport)
       throws IOException {
-    HeapBudget heap = CatalogFront.of(catalog).heap();
+    HeapBudget heap = catalog.heap();
     cache = ResponseCache.of(heap);
     var responder = new DnsResponder(config);
     var cookies = new ServerCookies(new SecureRandom(), Instant.now().getEpochSecond());
@@ -73,7 +72,7 @@ public final class UnicastServer implements AutoCloseable {
    * @throws java.net.BindException if the server cannot listen on a configured address
    * @throws IllegalStateException if a required library is missing from the class path
    */
-  public static UnicastServer start(DnsConfig config, ServiceCatalog catalog) throws IOException {
+  public static UnicastServer start(DnsConfig config, CatalogFront catalog) throws IOException {
     return start(config, catalog, bestTransport());
   }
 
@@ -88,7 +87,7 @@ public final class UnicastServer implements AutoCloseable {
 
   /** Starts a server on the given transport. */
   public static UnicastServer start(
-      DnsConfig config, ServiceCatalog catalog, NettyTransport transport) throws IOException {
+      DnsConfig config, CatalogFront catalog, NettyTransport transport) throws IOException {
     UnicastServer server =
         OwnedThreads.startAside(() -> new UnicastServer(config, catalog, transport));
     log.info(

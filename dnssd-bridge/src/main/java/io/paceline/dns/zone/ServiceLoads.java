@@ -24,8 +24,8 @@ public final class ServiceLoads {
   private final Map<List<String>, CompletableFuture<?>> forwarded = new HashMap<>();
   private @Nullable CompletableFuture<Void> pending;
 
-  public ServiceLoads(ServiceCatalog catalog) {
-    this.catalog = CatalogFront.of(catalog);
+  public ServiceLoads(CatalogFront catalog) {
+    this.catalog = catalog;
   }
 
   /**

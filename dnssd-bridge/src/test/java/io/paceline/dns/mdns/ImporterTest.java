@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.local.OriginRegistry;
 import io.paceline.catalog.snapshot.Origin;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
 import java.io.IOException;
@@ -25,7 +24,7 @@ class ImporterTest {
   private static final DiscoveredInstance A = seen("a", "h");
   private static final DiscoveredInstance B = seen("b", "h");
 
-  private final GossipNode node =
+  private final DefaultGossipNode node =
       DefaultGossipNode.start(GossipConfig.lan("n1").bind("127.0.0.1", 0).build());
   private final List<Set<String>> incomplete = new CopyOnWriteArrayList<>();
 

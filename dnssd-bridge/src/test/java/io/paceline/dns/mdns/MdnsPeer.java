@@ -6,7 +6,6 @@ import io.netty.util.NetUtil;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.config.MdnsConfig;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
 import java.io.BufferedReader;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A Paceline member with the bridge, as a process on an {@link AvahiLink}. */
 final class MdnsPeer {
-  private final GossipNode node;
+  private final DefaultGossipNode node;
   private @Nullable MdnsDriver bridge;
 
   private MdnsPeer() throws IOException {

@@ -2,7 +2,7 @@ package io.paceline.dns.query;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.common.memory.HeapBudget;
 import io.paceline.common.memory.HeapShare;
 import io.paceline.dns.config.DnsConfig;
@@ -36,7 +36,7 @@ public final class WireExchange {
   private final DnsQuery query = new DnsQuery();
   public final DnsCounters counters = new DnsCounters();
 
-  public WireExchange(DnsConfig config, ServiceCatalog catalog) {
+  public WireExchange(DnsConfig config, CatalogFront catalog) {
     var cookies = new ServerCookies(new Random(7), NOW_SECONDS);
     var edns = new EdnsWriter(cookies, config.idleTimeout());
     processor =

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.util.NetUtil;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.front.CatalogFront;
 import io.paceline.dns.ConsulVectorCatalog;
 import io.paceline.dns.RawQuery;
 import io.paceline.dns.RemoteServer;
@@ -143,7 +143,7 @@ class RecursorTest {
     return (InetSocketAddress) held.getLocalSocketAddress();
   }
 
-  private static ServiceCatalog empty() {
+  private static CatalogFront empty() {
     return new FakeSource().front();
   }
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.Paceline;
 import io.paceline.gossip.swim.SuspicionEvent;
 import io.paceline.testing.Interop;
+import io.paceline.wiring.PacelineInternals;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -49,7 +50,7 @@ class KilledApplicationTest {
           System.out.println(
               "hidden after " + (System.nanoTime() - killedNanos) / 1_000_000 + " ms");
         }
-        assertThat(caller.gossipNode().suspicionHistory(name).join())
+        assertThat(PacelineInternals.runtime(caller).gossipNode().suspicionHistory(name).join())
             .extracting(SuspicionEvent::kind)
             .contains(SuspicionEvent.Kind.CRASHED);
         assertThat(get(agent, "/v1/paceline/why/" + name)).containsIgnoringCase("crashed");

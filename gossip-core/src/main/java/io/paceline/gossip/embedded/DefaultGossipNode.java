@@ -3,9 +3,9 @@ package io.paceline.gossip.embedded;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.source.RoundTrips;
 import io.paceline.common.concurrent.Interrupts;
 import io.paceline.common.concurrent.ListenerExecutor;
@@ -269,12 +269,12 @@ public final class DefaultGossipNode implements GossipNode {
   }
 
   @Override
-  public ServiceCatalog catalog() {
+  public CatalogFront catalog() {
     return catalog.front();
   }
 
   @Override
-  public ServiceRegistry registry() {
+  public ManagedRegistry registry() {
     return catalog.registry();
   }
 

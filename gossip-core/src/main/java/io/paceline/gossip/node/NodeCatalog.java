@@ -1,10 +1,9 @@
 package io.paceline.gossip.node;
 
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.front.CatalogFront;
-import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.registry.local.LocalRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.RegistryOwner;
 import io.paceline.catalog.registry.local.StoredService;
 import io.paceline.catalog.source.ExpectedAnswer;
@@ -61,7 +60,7 @@ public final class NodeCatalog implements AutoCloseable {
     front.setCaller(nodeName, roundTrips.from(nodeName));
   }
 
-  public ServiceCatalog front() {
+  public CatalogFront front() {
     return front;
   }
 
@@ -69,7 +68,7 @@ public final class NodeCatalog implements AutoCloseable {
     return roundTrips.from(member);
   }
 
-  public ServiceRegistry registry() {
+  public ManagedRegistry registry() {
     return registry;
   }
 
@@ -89,7 +88,7 @@ public final class NodeCatalog implements AutoCloseable {
   /** The engine publishes the registry's services, the data directory keeps them. */
   private final class Owner implements RegistryOwner {
     @Override
-    public ServiceCatalog catalog() {
+    public CatalogFront catalog() {
       return front;
     }
 

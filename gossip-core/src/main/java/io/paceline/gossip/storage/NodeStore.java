@@ -174,7 +174,7 @@ public final class NodeStore implements AutoCloseable {
   private boolean outlivesProcess(StoredService service) {
     return switch (service.origin().kind()) {
       case JAVA, HTTP -> agent;
-      case FILE, POD, DNS_UPDATE, MDNS -> true;
+      case FILE, POD, MDNS -> true;
     };
   }
 

@@ -142,11 +142,11 @@ class CatalogProtocolTest {
     cluster.notifyUp(node("n2"), node("n1"), true);
     assertThat(node("n2").snapshot().service("web").entries())
         .singleElement()
-        .matches(entry -> entry.suspect());
+        .matches(entry -> entry.isSuspect());
     cluster.notifyUp(node("n2"), node("n1"), false);
     assertThat(node("n2").snapshot().service("web").entries())
         .singleElement()
-        .matches(entry -> !entry.suspect());
+        .matches(entry -> !entry.isSuspect());
   }
 
   @Test

@@ -1,8 +1,7 @@
 package io.paceline.sidecar.agent;
 
 import io.paceline.Paceline;
-import io.paceline.catalog.front.CatalogFront;
-import io.paceline.catalog.registry.local.LocalRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.OriginRegistry;
 import io.paceline.catalog.server.ListenException;
 import io.paceline.catalog.snapshot.Origin;
@@ -43,6 +42,8 @@ import io.paceline.sidecar.options.AgentOptions;
 import io.paceline.sidecar.options.AgentSettings;
 import io.paceline.sidecar.secrets.OwnerToken;
 import io.paceline.wiring.ConsulIntegration;
+import io.paceline.wiring.PacelineInternals;
+import io.paceline.wiring.PacelineRuntime;
 import io.paceline.wiring.Parts;
 import io.paceline.wiring.PortRange;
 import java.io.IOException;
@@ -82,7 +83,7 @@ public final class Agent implements AutoCloseable {
   private final AtomicReference<@Nullable CompletableFuture<Void>> leaving =
       new AtomicReference<>();
 
-  private final Paceline paceline;
+  private final PacelineRuntime paceline;
   private final Optional<Duration> restartGrace;
   private final AgentPods pods;
   private final AgentFiles files;
@@ -100,7 +101,7 @@ public final class Agent implements AutoCloseable {
 
     pods = new AgentPods(checked.pods());
     try {
-      paceline = options.paceline().prepare();
+      paceline = PacelineInternals.runtime(options.paceline().prepare());
       parts.<AutoCloseable>add(paceline::abort); // whether to leave is decided by leave()
       parts.add(pods).registerIn(paceline);
       paceline
@@ -184,7 +185,7 @@ public final class Agent implements AutoCloseable {
 
   private LivenessApi liveness() {
     DefaultGossipNode node = paceline.gossipNode();
-    LocalRegistry registry = (LocalRegistry) node.registry();
+    ManagedRegistry registry = node.registry();
     // The engine's thread answers every read of a suspicion history.
     return new LivenessApi(
         Map.of("gossip", () -> node.suspicionHistory(node.name()), "checks", registry::ping),
@@ -194,11 +195,7 @@ public final class Agent implements AutoCloseable {
   private HttpServer serveHttp(InetSocketAddress address, HttpSecurity security)
       throws IOException {
     return HttpServer.start(
-        address,
-        httpMetrics.counting(api),
-        security,
-        httpFaults,
-        CatalogFront.of(paceline.catalog()).heap());
+        address, httpMetrics.counting(api), security, httpFaults, paceline.catalog().heap());
   }
 
   private Optional<HttpServer> serveMetrics(Optional<InetSocketAddress> address)

@@ -1,12 +1,12 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.Paceline;
 import io.paceline.catalog.registry.local.OriginRegistry;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.kubernetes.KubernetesPods;
 import io.paceline.kubernetes.PodsConfig;
+import io.paceline.wiring.PacelineRuntime;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +28,7 @@ final class AgentPods implements AutoCloseable {
    * Begins to register the pods. Without {@code --kubernetes-node}, it removes those of an earlier
    * run instead, because nothing would keep them current.
    */
-  void registerIn(Paceline paceline) {
+  void registerIn(PacelineRuntime paceline) {
     if (pods != null) {
       pods.registerIn(paceline.gossipNode());
       return;

@@ -1,7 +1,7 @@
 package io.paceline.sidecar.agent;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.OriginRegistry;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.common.concurrent.Futures;
@@ -57,7 +57,7 @@ final class DefinedServices implements AutoCloseable {
   private long retryAtNanos;
 
   private DefinedServices(
-      ServiceDirectory directory, ServiceRegistry registry, Optional<Path> dataDirectory) {
+      ServiceDirectory directory, ManagedRegistry registry, Optional<Path> dataDirectory) {
     this.directory = directory;
     this.registry = new OriginRegistry(registry, Origin.Kind.FILE);
     this.storedCheckIds =
@@ -72,7 +72,7 @@ final class DefinedServices implements AutoCloseable {
    *     definition is deleted while the agent is stopped
    */
   static DefinedServices start(
-      ServiceDirectory directory, ServiceRegistry registry, Optional<Path> dataDirectory) {
+      ServiceDirectory directory, ManagedRegistry registry, Optional<Path> dataDirectory) {
     DefinedServices services = new DefinedServices(directory, registry, dataDirectory);
     services.checkIds = services.storedCheckIds.flatMap(StoredNames::read).orElse(Set.of());
     services.thread.scheduleWithFixedDelay(

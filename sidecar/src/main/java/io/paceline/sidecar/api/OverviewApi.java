@@ -3,7 +3,6 @@ package io.paceline.sidecar.api;
 import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.front.Scope;
 import io.paceline.gossip.cluster.Member;
@@ -45,13 +44,13 @@ public final class OverviewApi {
    */
   public OverviewApi(
       DefaultGossipNode node,
-      ServiceCatalog catalog,
+      CatalogFront catalog,
       ServiceHistory history,
       String dnsDomain,
       boolean encrypted,
       Supplier<List<String>> problems) {
     this.node = node;
-    this.catalog = CatalogFront.of(catalog);
+    this.catalog = catalog;
     this.history = history;
     this.dnsDomain = dnsDomain;
     this.encrypted = encrypted;

@@ -5,7 +5,6 @@ import static io.paceline.gossip.metrics.MetricFamily.gauge;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.front.Scope;
@@ -62,14 +61,14 @@ public final class ServiceMetrics {
    *
    * @param catalog the one that clients read, which may have more instances from Consul
    */
-  public static List<Metric> of(GossipNode node, ServiceHistory history, ServiceCatalog catalog) {
+  public static List<Metric> of(GossipNode node, ServiceHistory history, CatalogFront catalog) {
     List<String> agents =
         node.members().stream()
             .filter(member -> member.status() == MemberStatus.ALIVE)
             .filter(member -> member.tags().containsKey(CatalogProtocol.AGENT_TAG))
             .map(Member::name)
             .toList();
-    return of(node.name(), agents, history, CatalogFront.of(catalog));
+    return of(node.name(), agents, history, catalog);
   }
 
   static List<Metric> of(

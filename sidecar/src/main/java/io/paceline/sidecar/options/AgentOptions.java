@@ -24,6 +24,7 @@ import io.paceline.settings.Settings;
 import io.paceline.settings.UnsafeBindException;
 import io.paceline.settings.Variables;
 import io.paceline.sidecar.log.AgentLog;
+import io.paceline.wiring.PacelineInternals;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -197,10 +198,10 @@ public final class AgentOptions {
 
   /** Gossip, DNS and Consul, ready to be started. */
   public Paceline.Builder paceline() {
-    return Paceline.builder(values)
-        .gossip(this::asAgent)
-        .dns(dns -> dns.eventLoops(1))
-        .shutdownHook(false); // whether a signal makes the agent leave is an option
+    // Whether a signal makes the agent leave is an option.
+    Paceline.Builder builder = PacelineInternals.builder(values).shutdownHook(false);
+    PacelineInternals.customizations(builder).dns.add(dns -> dns.eventLoops(1));
+    return PacelineInternals.customizeGossip(builder, this::asAgent);
   }
 
   /** Sets the level and the format of the process's log, and warns of mistyped variables there. */

@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.RegisteredCheck;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.http.checks.CheckTargets;
@@ -27,8 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 class DefinedServicesTest {
   @TempDir private Path files;
 
-  private GossipNode node;
-  private ServiceRegistry registry;
+  private DefaultGossipNode node;
+  private ManagedRegistry registry;
   private DefinedServices defined;
 
   @BeforeEach

@@ -5,10 +5,10 @@ import static java.util.stream.Collectors.toMap;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.snapshot.Cause;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.wiring.PacelineInternals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +71,7 @@ final class Convergence {
     if (Cause.LOADING.explains(freshness)) {
       differences.add("the catalog of %s is %s".formatted(observer, freshness));
     }
-    CatalogFront.of(observer.paceline().catalog()).source().caughtUp().join();
+    PacelineInternals.runtime(observer.paceline()).catalog().source().caughtUp().join();
   }
 
   private void expectDown(TestNode node, String reason) {

@@ -9,6 +9,7 @@ import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.gossip.swim.SwimConfig;
+import io.paceline.wiring.PacelineInternals;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -79,7 +80,7 @@ public final class TestCluster implements AutoCloseable {
    */
   public static void isolate(Paceline.Builder builder) {
     String label = newLabel();
-    builder.gossip(gossip -> confine(gossip, label));
+    PacelineInternals.customizeGossip(builder, gossip -> confine(gossip, label));
   }
 
   /**
@@ -201,14 +202,15 @@ public final class TestCluster implements AutoCloseable {
       throw new IllegalArgumentException("a running node is named " + name + " already");
     }
     Paceline.Builder builder =
-        Paceline.builder()
-            .node(name)
-            .dc(
-                nodes.isEmpty()
-                    ? Paceline.DEFAULT_DATACENTER
-                    : nodes.get(0).paceline().datacenter())
-            .shutdownHook(false)
-            .gossip(gossip -> confine(gossip, label).join(seeds()));
+        PacelineInternals.customizeGossip(
+            Paceline.builder()
+                .node(name)
+                .dc(
+                    nodes.isEmpty()
+                        ? Paceline.DEFAULT_DATACENTER
+                        : nodes.get(0).paceline().datacenter())
+                .shutdownHook(false),
+            gossip -> confine(gossip, label).join(seeds()));
     try {
       TestNode node = add(settings.apply(builder).prepare(), stub);
       node.paceline().activate(); // after the routing is set, so that no stream bypasses it

@@ -1,11 +1,11 @@
 package io.paceline.testkit;
 
 import io.paceline.Paceline;
-import io.paceline.catalog.front.CatalogFront;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.node.GossipSource;
 import io.paceline.gossip.transport.NettyDriver;
+import io.paceline.wiring.PacelineInternals;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +35,7 @@ public final class TestNode {
   }
 
   static NettyDriver driverOf(Paceline paceline) {
-    return ((GossipSource) CatalogFront.of(paceline.gossip().orElseThrow().catalog()).source())
+    return ((GossipSource) PacelineInternals.runtime(paceline).gossipNode().catalog().source())
         .driver();
   }
 

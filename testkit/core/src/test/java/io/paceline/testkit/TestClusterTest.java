@@ -12,6 +12,7 @@ import io.paceline.gossip.cluster.GossipProfile;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.Metric;
+import io.paceline.wiring.PacelineInternals;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -151,7 +152,8 @@ class TestClusterTest {
   }
 
   private static Paceline.Builder slow(Paceline.Builder builder) {
-    return builder.gossip(
+    return PacelineInternals.customizeGossip(
+        builder,
         gossip ->
             gossip
                 .profile(GossipProfile.LOCAL)

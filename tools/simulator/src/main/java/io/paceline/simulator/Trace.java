@@ -111,7 +111,7 @@ final class Trace {
                 + entry.instance().id()
                 + ":"
                 + entry.instance().port()
-                + (entry.suspect() ? " suspect" : ""));
+                + (entry.isSuspect() ? " suspect" : ""));
       }
     }
     return entries;

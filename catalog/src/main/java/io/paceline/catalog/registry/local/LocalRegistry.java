@@ -8,7 +8,6 @@ import io.paceline.catalog.Subscription;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.registry.local.RegistryOwner.Reservation;
 import io.paceline.common.concurrent.ContextLoader;
 import io.paceline.common.concurrent.Futures;
@@ -58,7 +57,7 @@ import org.slf4j.LoggerFactory;
  * Results go the other way round: a full or slow disk must not hide that a service is critical
  * (rule R6).
  */
-public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
+public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LocalRegistry.class);
 
   private static final int BATCH_CHANGES_MAX = 1 << 14;
@@ -447,13 +446,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
     return runUntilPublished(() -> {}).thenCompose(shown -> awaitAcknowledgements());
   }
 
-  /**
-   * Adds a receiver of this registry's services, such as the gossip peers or Consul's servers.
-   * Drains and {@link #acknowledged} wait for all receivers.
-   *
-   * @param acknowledger waits until the receiver has what was published before the call; it must
-   *     not block
-   */
+  @Override
   public void addAcknowledger(Supplier<CompletableFuture<Acknowledgements>> acknowledger) {
     acknowledgers.add(acknowledger);
   }
@@ -621,7 +614,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
 
   // Calls from other threads.
 
-  /** Completes when the registry's thread has run a task. It does not wait for the disk. */
+  @Override
   public CompletableFuture<Void> ping() {
     Call<Void> call = new Call<>(draft -> null);
     return submit(call, () -> call.complete(null));

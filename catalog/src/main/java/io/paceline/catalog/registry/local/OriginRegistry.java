@@ -1,7 +1,6 @@
 package io.paceline.catalog.registry.local;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.common.concurrent.Futures;
 import java.util.List;
@@ -14,13 +13,13 @@ import java.util.function.Function;
  * and it lists and removes only such registrations. It is not API, so whatever an application
  * registers has the origin {@link Origin#JAVA}. Thread-safe.
  */
-public record OriginRegistry(ServiceRegistry registry, Origin.Kind kind) {
-  /** Applies a {@linkplain ServiceRegistry#change change} for an origin without a name. */
+public record OriginRegistry(ManagedRegistry registry, Origin.Kind kind) {
+  /** Applies a {@linkplain ManagedRegistry#change change} for an origin without a name. */
   public <T> CompletableFuture<T> change(Function<? super RegistryDraft, T> change) {
     return change("", change);
   }
 
-  /** Applies a {@linkplain ServiceRegistry#change change} for the origin with this name. */
+  /** Applies a {@linkplain ManagedRegistry#change change} for the origin with this name. */
   public <T> CompletableFuture<T> change(String name, Function<? super RegistryDraft, T> change) {
     Origin origin = new Origin(kind, name);
     return registry.change(draft -> change.apply(((Draft) draft).from(origin)));

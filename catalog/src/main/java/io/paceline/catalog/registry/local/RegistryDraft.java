@@ -2,7 +2,6 @@ package io.paceline.catalog.registry.local;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.catalog.registry.ServiceRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -10,7 +9,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * The pending state of a registry during a change. Nothing is published until the whole change is
- * accepted. Only for use within {@link ServiceRegistry#change}.
+ * accepted. Only for use within {@link ManagedRegistry#change}.
  */
 public interface RegistryDraft {
   // Reading.
@@ -31,7 +30,7 @@ public interface RegistryDraft {
   // Services.
 
   /**
-   * See {@link ServiceRegistry#register(ServiceInstance, List)}. A predecessor's maintenance
+   * See {@link ManagedRegistry#register(ServiceInstance, List)}. A predecessor's maintenance
    * continues.
    */
   void register(ServiceInstance instance, List<HealthCheck> checks);
@@ -42,17 +41,17 @@ public interface RegistryDraft {
    */
   void setToken(String id, ServiceToken token);
 
-  /** See {@link ServiceRegistry#update}. */
+  /** See {@link ManagedRegistry#update}. */
   void update(String id, UnaryOperator<ServiceInstance> change);
 
   /**
    * Drains a service whose process is about to stop, and that may not register itself when it
-   * starts again. Unlike {@link ServiceRegistry#drain}, this ends by itself: when the service
+   * starts again. Unlike {@link ManagedRegistry#drain}, this ends by itself: when the service
    * recovers from being critical, or after the given time. The drain is not stored.
    */
   void drainUntilRestart(String id, Duration time);
 
-  /** See {@link ServiceRegistry#deregister}. */
+  /** See {@link ManagedRegistry#deregister}. */
   boolean deregister(String id);
 
   // Checks and maintenance; of a service, or of the node.

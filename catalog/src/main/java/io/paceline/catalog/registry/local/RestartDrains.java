@@ -1,7 +1,6 @@
 package io.paceline.catalog.registry.local;
 
 import io.paceline.catalog.HealthStatus;
-import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.common.concurrent.Futures;
 import java.time.Instant;
 import java.util.HashMap;
@@ -20,12 +19,12 @@ final class RestartDrains {
 
   private record Drain(Instant until, boolean critical, CheckTimer.Pending end) {}
 
-  private final ServiceRegistry registry;
+  private final ManagedRegistry registry;
   private final CheckTimer timer;
   private final LongSupplier epochMillis;
   private final Map<String, Drain> byService = new HashMap<>();
 
-  RestartDrains(ServiceRegistry registry, CheckTimer timer, LongSupplier epochMillis) {
+  RestartDrains(ManagedRegistry registry, CheckTimer timer, LongSupplier epochMillis) {
     this.registry = registry;
     this.timer = timer;
     this.epochMillis = epochMillis;

@@ -332,7 +332,7 @@ class LocalRegistryTest {
   @Test
   void listener_of_node_checks_needs_no_executor() {
     CompletableFuture<Integer> seen = new CompletableFuture<>();
-    registry.watchNodeChecks(() -> seen.complete(registry.nodeChecks().size()));
+    registry.watchNodeChecks(() -> seen.complete(registry.nodeChecks().size()), Runnable::run);
     changeNode(draft -> draft.putCheck(RegisteredService.NODE, ttl("disk")));
     assertThat(seen).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(1);
   }

@@ -2,7 +2,7 @@ package io.paceline.consul.ecwid;
 
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.RegistryOwner;
 import io.paceline.catalog.registry.local.StoredService;
 import io.paceline.consul.embedded.ConsulConnection;
@@ -38,7 +38,7 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
   }
 
   /** Writes each service with the token that it was registered with. */
-  synchronized void useTokensOf(ServiceRegistry registry) {
+  synchronized void useTokensOf(ManagedRegistry registry) {
     tokenOf = id -> ConsulToken.ofService(registry, id);
   }
 

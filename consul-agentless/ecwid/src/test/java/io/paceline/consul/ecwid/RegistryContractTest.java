@@ -8,15 +8,14 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.registry.local.LocalRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.RegisteredService;
 import io.paceline.catalog.registry.local.ServiceToken;
 import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.consul.sync.RegistrySync;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
 import java.io.IOException;
@@ -30,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * What {@link ServiceRegistry} promises, for every implementation. It is in this module because no
+ * What {@link ManagedRegistry} promises, for every implementation. It is in this module because no
  * other sees them all. No registry may need Consul's servers to keep these promises.
  */
 @ParameterizedClass
@@ -45,12 +44,12 @@ final class RegistryContractTest {
     CONSUL
   }
 
-  private final ServiceRegistry registry;
+  private final ManagedRegistry registry;
   private final Runnable stop;
 
   RegistryContractTest(Implementation implementation) throws IOException {
     if (implementation == Implementation.GOSSIP) {
-      GossipNode node =
+      DefaultGossipNode node =
           DefaultGossipNode.start(
               GossipConfig.local("a")
                   .bind("127.0.0.1", 0)

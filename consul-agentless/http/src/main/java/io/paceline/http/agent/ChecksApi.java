@@ -2,7 +2,7 @@ package io.paceline.http.agent;
 
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.registry.CheckResult;
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.RegisteredCheck;
 import io.paceline.catalog.registry.local.RegisteredService;
 import io.paceline.consul.json.CheckJson;
@@ -28,10 +28,10 @@ import java.util.concurrent.CompletionStage;
 /** {@code /v1/agent/check/} and maintenance: the endpoints that change local health. */
 final class ChecksApi {
   private final String node;
-  private final ServiceRegistry registry;
+  private final ManagedRegistry registry;
   private final CheckTargets targets;
 
-  ChecksApi(ServiceRegistry registry, String node, CheckTargets targets) {
+  ChecksApi(ManagedRegistry registry, String node, CheckTargets targets) {
     this.node = node;
     this.registry = registry;
     this.targets = targets;

@@ -1,7 +1,7 @@
 package io.paceline.http.agent;
 
 import io.paceline.catalog.registry.Acknowledgements;
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.RegisteredService;
 import io.paceline.catalog.registry.local.RegistryDraft;
 import io.paceline.common.concurrent.SharedThreads;
@@ -37,9 +37,9 @@ final class DrainApi {
 
   private static final Acknowledgements NOTHING_TO_DRAIN = Acknowledgements.of(0, List.of());
 
-  private final ServiceRegistry registry;
+  private final ManagedRegistry registry;
 
-  DrainApi(ServiceRegistry registry) {
+  DrainApi(ManagedRegistry registry) {
     this.registry = registry;
   }
 

@@ -5,7 +5,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.RegisteredCheck;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.SharedThreads;
@@ -62,7 +62,7 @@ public final class LeaseApi {
   private static final HttpReply DISCONNECTED = HttpReply.text(499, "the client has disconnected");
 
   private final LocalAgent agent;
-  private final ServiceRegistry registry;
+  private final ManagedRegistry registry;
   private final boolean keepsTokens;
 
   /** For each instance, the reply to its renewal, while that is held or has lost its client. */

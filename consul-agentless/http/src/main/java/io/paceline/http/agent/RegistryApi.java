@@ -1,6 +1,6 @@
 package io.paceline.http.agent;
 
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.consul.json.AgentServiceJson;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.ServiceDefinitionJson;
@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
 public final class RegistryApi {
   private static final String REPLACE = "replace-existing-checks";
 
-  private final ServiceRegistry registry;
+  private final ManagedRegistry registry;
   private final String node;
   private final String datacenter;
   private final CheckTargets targets;
@@ -39,7 +39,7 @@ public final class RegistryApi {
    * @param keepsTokens whether a service keeps the caller's token, to be written to Consul with it
    */
   public RegistryApi(
-      ServiceRegistry registry,
+      ManagedRegistry registry,
       String node,
       String datacenter,
       CheckTargets targets,

@@ -1,7 +1,6 @@
 package io.paceline.http.blocking;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.json.GoDuration;
 import io.paceline.http.blocking.HttpResponseCache.Response;
@@ -49,7 +48,7 @@ public final class BlockingQueries {
   /** The agent's catalog is what Consul calls a cache with background refresh. */
   private static final Map<String, String> CACHE_HIT = Map.of("X-Cache", "HIT", "Age", "0");
 
-  private final ServiceCatalog catalog;
+  private final CatalogFront catalog;
   private final Executor executor;
   private final UnaryOperator<HttpReply> addHeaders;
   private final QueryIndexes indexes;
@@ -67,9 +66,9 @@ public final class BlockingQueries {
    * @param addHeaders adds the headers that every response has
    */
   public BlockingQueries(
-      ServiceCatalog catalog, Executor executor, UnaryOperator<HttpReply> addHeaders) {
+      CatalogFront catalog, Executor executor, UnaryOperator<HttpReply> addHeaders) {
     this.catalog = catalog;
-    this.indexes = new QueryIndexes(CatalogFront.of(catalog).heap());
+    this.indexes = new QueryIndexes(catalog.heap());
     this.executor = executor;
     this.addHeaders = addHeaders;
   }

@@ -48,7 +48,7 @@ public record InstanceJson(
         requireNonNullElse(extras.attributes(), Map.of()),
         instance.meta(),
         instance.health().text(),
-        entry.suspect(),
+        entry.isSuspect(),
         remote ? entry.node().datacenter() : null,
         remote ? entry.isStale() : null,
         extras.zone(),

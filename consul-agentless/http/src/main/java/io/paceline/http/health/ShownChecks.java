@@ -6,7 +6,7 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.RegisteredCheck;
 import io.paceline.catalog.snapshot.DrainCheck;
 import io.paceline.catalog.snapshot.MemberNode;
@@ -42,14 +42,14 @@ public final class ShownChecks {
           .thenComparing(check -> !check.checkId().equals(SERF_HEALTH.id()))
           .thenComparing(BY_ID);
 
-  private final ServiceRegistry registry;
+  private final ManagedRegistry registry;
   private final String self;
   private final LocalOutputs outputs;
   private final List<Member> members;
   private final Set<String> linked = new LinkedHashSet<>();
 
   /** For {@link #ofAgent}, which reads the registry alone. */
-  public ShownChecks(ServiceRegistry registry, String self) {
+  public ShownChecks(ManagedRegistry registry, String self) {
     this.registry = registry;
     this.self = self;
     this.outputs = new LocalOutputs(self, List.of());

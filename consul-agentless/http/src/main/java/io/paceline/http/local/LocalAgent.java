@@ -3,7 +3,7 @@ package io.paceline.http.local;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.front.CatalogFront;
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.source.RoundTrips;
 import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.gossip.GossipNode;
@@ -27,7 +27,7 @@ public record LocalAgent(
     String name,
     String datacenter,
     CatalogFront services,
-    ServiceRegistry registry,
+    ManagedRegistry registry,
     Optional<? extends GossipNode> gossip,
     Function<String, RoundTrips> roundTripsFrom,
     PoolDatacenters poolDatacenters) {
@@ -45,7 +45,7 @@ public record LocalAgent(
   /** Runs the listener after changes of the catalog or of this node's registrations. */
   public void watch(Runnable listener) {
     services.watchLoaded(snapshot -> listener.run(), SharedThreads.EXECUTOR);
-    registry.watchNodeChecks(listener);
+    registry.watchNodeChecks(listener, SharedThreads.EXECUTOR);
     gossip.ifPresent(node -> node.catalog().watchAll(snapshot -> listener.run()));
   }
 
@@ -60,7 +60,7 @@ public record LocalAgent(
   }
 
   /** Returns the registered services, except those of external nodes. */
-  public static List<ServiceInstance> ownServices(ServiceRegistry registry) {
+  public static List<ServiceInstance> ownServices(ManagedRegistry registry) {
     return registry.registrations().stream()
         .filter(service -> service.externalNode().isEmpty())
         .toList();

@@ -7,7 +7,7 @@ import static java.util.stream.Collectors.toSet;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.paceline.catalog.Bytes;
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.embedded.ConsulConnection;
@@ -92,7 +92,7 @@ public final class ConsulAcls implements AutoCloseable {
    *
    * @param agent the agent's name, which {@code agent} rules match
    */
-  public Router.Wrapper guard(ServiceRegistry registry, String agent) {
+  public Router.Wrapper guard(ManagedRegistry registry, String agent) {
     RoutePermissions permissions = new RoutePermissions(registry);
     return (route, right, handler) -> {
       HttpHandler open = guardCatalog(route, handler, permissions);

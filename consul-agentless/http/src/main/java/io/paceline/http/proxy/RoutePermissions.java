@@ -1,7 +1,7 @@
 package io.paceline.http.proxy;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.RegisteredService;
 import io.paceline.catalog.registry.local.ServiceToken;
 import io.paceline.consul.json.CheckTypeJson;
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * What Consul's ACLs require for each route (Consul: {@code agent/acl.go}). An unknown service or
  * check requires nothing, because its handler responds with 404.
  */
-record RoutePermissions(ServiceRegistry registry) {
+record RoutePermissions(ManagedRegistry registry) {
   static final String REGISTER = "/v1/agent/service/register";
   static final String MEMBERS = "/v1/agent/members";
   static final String EVENTS = "/v1/event/list";

@@ -4,7 +4,7 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.OriginRegistry;
 import io.paceline.catalog.registry.local.RegisteredCheck;
 import io.paceline.catalog.registry.local.RegisteredService;
@@ -40,19 +40,19 @@ import java.util.stream.Stream;
 public final class ScopedRegistry {
   private static final String SERVICE_MAINTENANCE = "_service_maintenance:";
 
-  private final ServiceRegistry registry;
+  private final ManagedRegistry registry;
   private final HttpCall call;
   private final Rights rights;
   private final Optional<Set<String>> restriction;
 
-  public ScopedRegistry(ServiceRegistry registry, HttpCall call) {
+  public ScopedRegistry(ManagedRegistry registry, HttpCall call) {
     this.registry = registry;
     this.call = call;
     this.rights = call.caller().identity().rights();
     this.restriction = call.caller().restriction();
   }
 
-  /** See {@link ServiceRegistry#change}. The audit log gets the records that it writes. */
+  /** See {@link ManagedRegistry#change}. The audit log gets the records that it writes. */
   public <T> CompletableFuture<T> change(Function<RegistryDraft, T> change) {
     String token = call.caller().identity().tokenName().orElse("");
     Function<RegistryDraft, T> checked =
@@ -70,7 +70,7 @@ public final class ScopedRegistry {
     return !rights.coversAllServices() || restriction.isPresent();
   }
 
-  /** See {@link ServiceRegistry#report}. The audit log gets it only if the status changes. */
+  /** See {@link ManagedRegistry#report}. The audit log gets it only if the status changes. */
   public CompletableFuture<Void> report(RegisteredCheck check, CheckResult result) {
     String checkId = check.check().id();
     return registry.report(

@@ -3,7 +3,6 @@ package io.paceline.http.blocking;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.front.CatalogFront;
 import io.paceline.http.TestAgent;
 import io.paceline.http.health.HealthApi;
 import io.paceline.http.routing.HttpReply;
@@ -88,7 +87,9 @@ final class WatchersTest {
       CompletableFuture<Void> asked = new CompletableFuture<>();
       CompletableFuture<Void> received = new CompletableFuture<>();
       agent.registry().register(ServiceInstance.builder("web").port(80).build()).join();
-      CatalogFront.of(agent.node.catalog())
+      agent
+          .node
+          .catalog()
           .addReceiver(
               () -> {
                 asked.complete(null);

@@ -6,6 +6,7 @@ import io.paceline.spring.PacelineAutoConfiguration;
 import io.paceline.spring.PacelineCustomizer;
 import io.paceline.spring.PacelineLifecycle;
 import io.paceline.testkit.TestCluster;
+import io.paceline.wiring.PacelineInternals;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
@@ -34,7 +35,9 @@ class WithTestClusterTest {
   static class Shop {
     @Bean
     PacelineCustomizer inProduction() {
-      return builder -> builder.gossip(gossip -> gossip.cluster("production").key(new byte[16]));
+      return builder ->
+          PacelineInternals.customizeGossip(
+              builder, gossip -> gossip.cluster("production").key(new byte[16]));
     }
   }
 

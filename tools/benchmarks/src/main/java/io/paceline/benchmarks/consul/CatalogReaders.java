@@ -3,8 +3,8 @@ package io.paceline.benchmarks.consul;
 import io.paceline.Paceline;
 import io.paceline.catalog.CatalogEvent;
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.front.Scope;
+import io.paceline.wiring.PacelineInternals;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.URI;
@@ -86,7 +86,7 @@ public final class CatalogReaders {
     }
     member.register("app", 8080);
     if (kind.equals("all")) {
-      CatalogFront.of(member.catalog()).retainAll(Scope.LOCAL);
+      PacelineInternals.runtime(member).catalog().retainAll(Scope.LOCAL);
     }
     return service -> watch(member.catalog(), service);
   }

@@ -1,0 +1,109 @@
+package io.paceline.catalog.registry.local;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.common.validation.Arguments;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * A registry as Paceline's own modules use it: with atomic changes, node checks, maintenance and
+ * tokens. Wherever a method takes the ID of a service, {@link RegisteredService#NODE} stands for
+ * the node. Thread-safe.
+ */
+public interface ManagedRegistry extends ServiceRegistry {
+  /** Returns the service with the given ID, if it is registered. */
+  Optional<RegisteredService> service(String id);
+
+  /**
+   * Returns the local checks by ID. The map is the same object until a check is added or removed.
+   * If several checks share an ID, it contains the first.
+   */
+  Map<String, RegisteredCheck> checks();
+
+  /** Returns the last results of the checks of the whole node, including its maintenance. */
+  List<CheckReport> nodeChecks();
+
+  /**
+   * Runs the listener on the executor after changes of {@link #nodeChecks}. The catalog does not
+   * notice them while the node has no service. Calls may overlap if the executor has several
+   * threads.
+   */
+  Subscription watchNodeChecks(Runnable listener, Executor executor);
+
+  /**
+   * Applies several changes atomically.
+   *
+   * @param change makes the changes on a draft. It runs on another thread, must not block, and may
+   *     run more than once. If it throws, the future fails with that exception
+   */
+  <T> CompletableFuture<T> change(Function<? super RegistryDraft, T> change);
+
+  /**
+   * Like {@link #report(String, String, CheckResult)}, but atomically with a test of the service.
+   *
+   * @param precondition runs on another thread and must not block; if it throws, nothing is
+   *     reported, and the future fails with that exception
+   */
+  CompletableFuture<Void> report(
+      String id,
+      String checkId,
+      CheckResult result,
+      Consumer<? super RegisteredService> precondition);
+
+  @Override
+  default CompletableFuture<Void> report(String id, String checkId, CheckResult result) {
+    return report(id, checkId, result, owner -> {});
+  }
+
+  @Override
+  default CompletableFuture<Void> update(String id, UnaryOperator<ServiceInstance> change) {
+    requireNonNull(id, "id");
+    requireNonNull(change, "change");
+    return change(
+        draft -> {
+          draft.update(id, change);
+          return null;
+        });
+  }
+
+  @Override
+  default CompletableFuture<Acknowledgements> drain(String id, Duration time) {
+    Instant until = Instant.now().plus(Arguments.notNegative("drain time", time));
+    return update(id, old -> old.toBuilder().drainingUntil(until).build())
+        .thenCompose(published -> acknowledged());
+  }
+
+  @Override
+  default CompletableFuture<Boolean> deregister(String id) {
+    requireNonNull(id, "id");
+    return change(draft -> draft.deregister(id));
+  }
+
+  /**
+   * Adds a receiver of this registry's services, such as the gossip peers or Consul's servers.
+   * Drains and {@link #acknowledged} wait for all receivers.
+   *
+   * @param acknowledger waits until the receiver has what was published before the call; it must
+   *     not block
+   */
+  void addAcknowledger(Supplier<CompletableFuture<Acknowledgements>> acknowledger);
+
+  /** Completes when the registry's thread has run a task. It does not wait for the disk. */
+  CompletableFuture<Void> ping();
+}

@@ -1,0 +1,60 @@
+package io.paceline.wiring;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.Paceline;
+import io.paceline.gossip.embedded.GossipConfig;
+import io.paceline.settings.Customizations;
+import io.paceline.settings.SettingValues;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives the agent, the framework adapters and the test kit the private fields of {@link Paceline}
+ * and its builder, so that those need no public method with an internal type (the JDK: {@code
+ * SharedSecrets}).
+ */
+public final class PacelineInternals {
+  private record Accessors(
+      Function<Paceline, PacelineRuntime> runtime,
+      Function<Paceline.Builder, Customizations> customizations,
+      BiConsumer<Paceline.Builder, SettingValues> setValues) {}
+
+  private static volatile @Nullable Accessors accessors;
+
+  private PacelineInternals() {}
+
+  /** Called when {@link Paceline} is initialized, and so before any instance or builder exists. */
+  public static void setAccessors(
+      Function<Paceline, PacelineRuntime> runtime,
+      Function<Paceline.Builder, Customizations> customizations,
+      BiConsumer<Paceline.Builder, SettingValues> setValues) {
+    accessors = new Accessors(runtime, customizations, setValues);
+  }
+
+  /** Returns the running parts of a member. */
+  public static PacelineRuntime runtime(Paceline paceline) {
+    return requireNonNull(accessors).runtime.apply(paceline);
+  }
+
+  /** Returns a builder with values that were read from flags, files or properties. */
+  public static Paceline.Builder builder(SettingValues values) {
+    Paceline.Builder builder = Paceline.builder();
+    requireNonNull(accessors).setValues.accept(builder, values);
+    return builder;
+  }
+
+  /** Returns the changes that a builder makes to its parts, after it has applied the settings. */
+  public static Customizations customizations(Paceline.Builder builder) {
+    return requireNonNull(accessors).customizations.apply(builder);
+  }
+
+  /** Adds a change of gossip to the builder's {@link #customizations}, and returns the builder. */
+  public static Paceline.Builder customizeGossip(
+      Paceline.Builder builder, UnaryOperator<GossipConfig.Builder> change) {
+    customizations(builder).gossip.add(change);
+    return builder;
+  }
+}

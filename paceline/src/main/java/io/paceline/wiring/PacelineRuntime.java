@@ -1,0 +1,327 @@
+package io.paceline.wiring;
+
+import io.paceline.Paceline;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.front.CatalogFront;
+import io.paceline.catalog.registry.local.ManagedRegistry;
+import io.paceline.catalog.server.ListenException;
+import io.paceline.catalog.source.CatalogSource;
+import io.paceline.catalog.source.RoundTrips;
+import io.paceline.common.concurrent.Futures;
+import io.paceline.common.concurrent.Interrupts;
+import io.paceline.common.concurrent.SharedThreads;
+import io.paceline.consul.agent.RemoteAgents;
+import io.paceline.consul.cluster.Cluster;
+import io.paceline.consul.gossip.GossipCluster;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.sync.RegistrySync;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.MdnsConfig;
+import io.paceline.dns.mdns.MdnsDriver;
+import io.paceline.dns.server.UnicastServer;
+import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.gossip.embedded.GossipConfig;
+import io.paceline.settings.MemberConfig;
+import io.paceline.wan.Wan;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The running parts behind a {@link Paceline}, which it connects, starts and closes in order. The
+ * agent uses it directly. A method that {@code Paceline} has too is documented there. Thread-safe.
+ */
+public final class PacelineRuntime implements AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(Paceline.class);
+
+  /** DNS and multicast DNS. They read the node, so they are closed before it. */
+  private final Parts servers = new Parts();
+
+  /** The catalogs and the parts for Consul. Callers need them until the node has drained. */
+  private final Parts parts = new Parts();
+
+  private final String datacenter;
+  private final Optional<String> addressWithoutGossip;
+  private final Optional<Wan> wan;
+  private final Optional<DefaultGossipNode> node;
+  private final Cluster cluster;
+  private final Optional<ConsulIntegration> consul;
+  private final Optional<RemoteAgents> agents;
+  private final CatalogFront catalog;
+  private final Optional<UnicastServer> dns;
+  private final Optional<MdnsConfig> mdnsConfig;
+  private final Optional<Thread> shutdownHook;
+  private final Duration leaveTimeout;
+
+  private volatile Optional<MdnsDriver> mdns = Optional.empty();
+  private boolean canActivate = true; // guarded by this
+
+  /** Binds the ports. After a failure, no port is bound and no thread runs. */
+  public PacelineRuntime(MemberConfig settings, int dnsPorts, boolean leavesAtExit)
+      throws IOException {
+    datacenter = settings.datacenter();
+    addressWithoutGossip = settings.address();
+    mdnsConfig = settings.mdns();
+    leaveTimeout = settings.gossip().map(GossipConfig::leaveTimeout).orElse(Duration.ZERO);
+    shutdownHook =
+        leavesAtExit ? Optional.of(new Thread(this::onExit, "paceline-exit")) : Optional.empty();
+    wan = settings.wan().map(Wan::new);
+    node = bindGossip(settings);
+    try {
+      cluster = node.map(GossipCluster::of).orElseGet(() -> localServices(settings));
+      // before the first answer: the link has not been asked yet
+      mdnsConfig
+          .map(MdnsConfig::browsedServices)
+          .filter(services -> !services.isEmpty())
+          .ifPresent(services -> gossipNode().setIncompleteServices("mdns", services).join());
+      consul =
+          settings.consul().map(own -> new ConsulIntegration(own, settings, cluster, node, parts));
+      agents = settings.agents().map(this::connect);
+      catalog = shownCatalog();
+      if (node.isEmpty()) {
+        catalog.setCaller(name(), RoundTrips.UNKNOWN);
+      }
+      dns =
+          settings.dns().isEmpty()
+              ? Optional.empty()
+              : Optional.of(startDns(settings.dns().get(), dnsPorts));
+    } catch (IOException | RuntimeException | LinkageError e) {
+      parts.close();
+      node.ifPresent(DefaultGossipNode::abort);
+      SharedThreads.awaitAllIfUnused();
+      throw e;
+    }
+  }
+
+  private Optional<DefaultGossipNode> bindGossip(MemberConfig settings) throws IOException {
+    if (settings.gossip().isEmpty()) {
+      return Optional.empty();
+    }
+    GossipConfig config = settings.gossip().get();
+    try {
+      return Optional.of(DefaultGossipNode.bind(config, wan()));
+    } catch (ListenException e) {
+      if (!settings.anyPort() || e.protocol() != ListenException.Protocol.GOSSIP) {
+        throw e;
+      }
+      log.info("port {} is in use; gossiping on a free port", config.bind().getPort());
+      InetSocketAddress anyPort = new InetSocketAddress(config.bind().getAddress(), 0);
+      return Optional.of(DefaultGossipNode.bind(config.toBuilder().bind(anyPort).build(), wan()));
+    }
+  }
+
+  private Cluster localServices(MemberConfig settings) {
+    String address = settings.address().orElseThrow();
+    NodeEntry self = NodeEntry.builder(settings.name(), address, datacenter).build();
+    Consumer<ServiceInstance> validator =
+        settings.agents().isPresent() ? RemoteAgents::requireValid : RegistrySync::requireValid;
+    return parts.add(new LocalServices(self, this::catalog, validator));
+  }
+
+  /**
+   * Connects to the agents. If this process has a loopback address, its instances use the address
+   * of the agent's node instead.
+   */
+  private RemoteAgents connect(ClientConfig config) {
+    boolean isLoopback = new InetSocketAddress(address(), 0).getAddress().isLoopbackAddress();
+    return parts.add(new RemoteAgents(config, cluster, isLoopback ? "" : address()));
+  }
+
+  private CatalogFront shownCatalog() {
+    if (agents.isPresent()) {
+      return agents.get().catalog();
+    }
+    if (node.isEmpty()) {
+      return consul.flatMap(ConsulIntegration::catalog).orElseThrow();
+    }
+    CatalogSource source =
+        consul
+            .flatMap(ConsulIntegration::merged)
+            .orElseGet(() -> new MemberServiceSource(gossipNode()));
+    CatalogFront shown = parts.add(gossipNode().catalog().withSource(source));
+    if (consul.filter(ConsulIntegration::isExported).isPresent()) {
+      wan().exportFrom(shown); // it waits until everything is loaded
+    }
+    return shown;
+  }
+
+  private UnicastServer startDns(DnsConfig config, int ports) throws IOException {
+    DnsConfig.Builder own = config.toBuilder().dc(datacenter).node(name());
+    node.ifPresent(member -> own.roundTrips(member::roundTrips));
+    return servers.add(
+        PortRange.listen(
+            ListenException.Protocol.DNS,
+            config.bind(),
+            ports,
+            address -> UnicastServer.start(own.bind(address).build(), catalog)));
+  }
+
+  public synchronized void activate() {
+    if (!canActivate) {
+      throw new IllegalStateException(
+          "could not activate " + name() + ": it is already active or closed");
+    }
+    canActivate = false;
+    try {
+      shutdownHook.ifPresent(Runtime.getRuntime()::addShutdownHook);
+      mdns = mdnsConfig.map(this::startMdns);
+      if (mdns.isEmpty()) {
+        MdnsDriver.deregisterImports(registry()); // those of an earlier run
+      }
+      consul.ifPresent(ConsulIntegration::register);
+      agents.ifPresent(RemoteAgents::register);
+      node.ifPresent(DefaultGossipNode::startGossip);
+    } catch (RuntimeException e) {
+      abort();
+      throw e;
+    }
+  }
+
+  private MdnsDriver startMdns(MdnsConfig config) {
+    return servers.add(
+        MdnsDriver.start(
+            config,
+            name(),
+            gossipNode().catalog(),
+            registry(),
+            services -> gossipNode().setIncompleteServices("mdns", services)));
+  }
+
+  public CatalogFront catalog() {
+    return catalog;
+  }
+
+  public ManagedRegistry registry() {
+    return cluster.registry();
+  }
+
+  public String name() {
+    return cluster.localName();
+  }
+
+  public String address() {
+    return addressWithoutGossip.orElseGet(
+        () -> gossipNode().address().getAddress().getHostAddress());
+  }
+
+  public String datacenter() {
+    return datacenter;
+  }
+
+  public Optional<GossipNode> gossip() {
+    return node.map(member -> member);
+  }
+
+  /** Returns the gossip node of a member that is known to have one. */
+  public DefaultGossipNode gossipNode() {
+    return node.orElseThrow();
+  }
+
+  /** Returns the links to other datacenters, which every member with gossip has. */
+  public Wan wan() {
+    return wan.orElseThrow();
+  }
+
+  public Optional<InetSocketAddress> dnsAddress() {
+    return dns.isPresent() ? Optional.of(dns.get().address()) : Optional.empty();
+  }
+
+  /** Returns the DNS server, if one is configured. */
+  public Optional<UnicastServer> dns() {
+    return dns;
+  }
+
+  /** Returns multicast DNS, if it is configured and started. */
+  public Optional<MdnsDriver> mdns() {
+    return mdns;
+  }
+
+  /** Returns the parts that use Consul's servers, if those are configured. */
+  public Optional<ConsulIntegration> consul() {
+    return consul;
+  }
+
+  public CompletableFuture<Void> leave() {
+    if (agents.isPresent()) {
+      return agents.get().leave();
+    }
+    return consul.isEmpty()
+        ? gossipNode().leave()
+        : CompletableFuture.runAsync(consul.get()::leave, SharedThreads.EXECUTOR)
+            .thenCompose(out -> node.map(DefaultGossipNode::leave).orElse(Futures.DONE));
+  }
+
+  @Override
+  public void close() {
+    Interrupts.setAside(
+        () -> {
+          leaveServers();
+          closeServers();
+          node.ifPresent(DefaultGossipNode::close);
+          parts.close();
+          release();
+        });
+  }
+
+  public void abort() {
+    Interrupts.setAside(
+        () -> {
+          closeServers();
+          parts.close();
+          node.ifPresent(DefaultGossipNode::abort);
+          release();
+        });
+  }
+
+  /**
+   * Leaves and stops the DNS servers when the JVM exits. Lookups keep working, because the
+   * application's own shutdown hooks run concurrently and may still make calls.
+   */
+  public void onExit() {
+    leaveServers();
+    closeServers();
+    if (!leaveTimeout.isZero()) {
+      gossipNode()
+          .registry()
+          .drainAll()
+          .thenCompose(
+              drained -> SharedThreads.completeAfter(leaveTimeout, gossipNode().leave(), null))
+          .exceptionally(closedAlready -> null)
+          .join();
+    }
+  }
+
+  private void leaveServers() {
+    consul.ifPresent(ConsulIntegration::leave);
+    agents.ifPresent(client -> client.leave().join());
+  }
+
+  private void closeServers() {
+    synchronized (this) {
+      canActivate = false;
+    }
+    consul.ifPresent(ConsulIntegration::keepRegistrations);
+    servers.close();
+  }
+
+  /**
+   * Waits for unused threads to end, and removes the shutdown hook. The hook is removed last, so
+   * that a JVM that gets a signal during the close still waits for the leave.
+   */
+  private void release() {
+    SharedThreads.awaitAllIfUnused();
+    try {
+      shutdownHook.ifPresent(Runtime.getRuntime()::removeShutdownHook);
+    } catch (IllegalStateException exiting) {
+      // The JVM has taken its hooks already.
+    }
+  }
+}
