@@ -7,12 +7,17 @@ import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.LoggingScheduler;
 import io.paceline.common.concurrent.OwnedThreads;
 import io.paceline.gossip.embedded.DefaultGossipNode;
+import io.paceline.kubernetes.PodFacts.Listing;
+import io.paceline.kubernetes.PodFacts.Node;
+import io.paceline.kubernetes.PodFacts.Phase;
+import io.paceline.kubernetes.PodFacts.Takeover;
+import io.paceline.kubernetes.PodPlan.Exit;
+import io.paceline.kubernetes.PodPlan.State;
 import io.paceline.kubernetes.RunRecord.Previous;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,6 +29,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +43,8 @@ import org.slf4j.LoggerFactory;
  * serves a node, another one {@linkplain NodeAgents stands in}, and offers the node's pods for as
  * long as {@linkplain Kubelet its kubelet runs}. An agent keeps the instances that it has until the
  * responsible agent serves their node, and marks their services as incomplete while it cannot keep
- * them current.
+ * them current. Each pass collects the {@link PodFacts}, and applies the plan that {@link
+ * PodPlanner} derives from them.
  *
  * <p>It starts in two steps, so that a member never shows stored instances that may be wrong: call
  * {@link #connect} before the member binds its ports, and {@link #registerIn} before it joins its
@@ -48,9 +55,6 @@ public final class KubernetesPods implements AutoCloseable {
 
   /** A pass follows each change of a pod or a member at once. This one notices everything else. */
   private static final long PASS_MILLIS = 1000;
-
-  /** Limits the work of an agent that has lost many peers, and the size of its tag. */
-  private static final int STAND_INS_MAX = 8;
 
   /**
    * The current state, for metrics.
@@ -76,15 +80,6 @@ public final class KubernetesPods implements AutoCloseable {
       PodTags tags,
       CompletableFuture<Void> joined) {}
 
-  /** How far this agent is in stopping. */
-  private enum Phase {
-    RUNNING,
-    /** The agent stops, and keeps its pods' instances until another agent has taken them over. */
-    HANDING_OVER,
-    /** The whole node stops, so nobody will take the pods over. */
-    NODE_SHUTDOWN
-  }
-
   private final PodsConfig config;
   private final String cluster;
   private final PodTimes times;
@@ -92,7 +87,9 @@ public final class KubernetesPods implements AutoCloseable {
   private final Previous previous;
   private final ApiServer server;
   private final FollowedNode own;
+  private final Kubelet kubelets;
   private final OwnKubelet kubelet;
+  private final PodPlanner planner;
   private final Map<String, StandIn> standIns = new ConcurrentHashMap<>();
   private final PodReports reports;
   private final ScheduledExecutorService thread =
@@ -100,24 +97,22 @@ public final class KubernetesPods implements AutoCloseable {
   private final CoalescedTask passes = new CoalescedTask("pods", this::pass, thread);
   private final CompletableFuture<Void> handedOver = new CompletableFuture<>();
   private volatile @Nullable Target target;
-  private volatile Phase phase = Phase.RUNNING;
-  private volatile boolean hasServed;
+  private volatile boolean stopping;
+  private volatile boolean nodeShutdown;
+  private volatile State state = State.atStartup(Set.of()); // written only by that thread
 
-  // Confined to that thread.
-  private Set<String> storedServices = Set.of();
-
-  /** Whether this agent has given up its own node's instances, until it serves the node again. */
-  private boolean released;
-
-  private KubernetesPods(PodsConfig config, PodTimes times, String bootId) throws IOException {
+  private KubernetesPods(PodsConfig config, PodTimes times, Kubelet kubelets, String bootId)
+      throws IOException {
     this.config = config;
     this.times = times;
+    this.kubelets = kubelets;
+    planner = new PodPlanner(config::allows, times.overlap());
     cluster = config.cluster();
     run = new RunRecord(config.dataDirectory(), bootId);
     previous = run.previous(Instant.now());
     server = new ApiServer(config, times);
     own = new FollowedNode(config.node(), server, times, passes::wake);
-    kubelet = new OwnKubelet(own::address, Kubelet::runsAt, times.retry());
+    kubelet = new OwnKubelet(own::address, kubelets::runsAt, times.retry());
     reports = new PodReports(server, times.retry());
   }
 
@@ -126,12 +121,12 @@ public final class KubernetesPods implements AutoCloseable {
    * run has just been stopped: in a rolling update, the peers would declare a slow member dead.
    */
   public static KubernetesPods connect(PodsConfig config) throws IOException {
-    return connect(config, PodTimes.DEFAULT, RunRecord.bootId());
+    return connect(config, PodTimes.DEFAULT, Kubelet.DEFAULT, RunRecord.bootId());
   }
 
-  static KubernetesPods connect(PodsConfig config, PodTimes times, String bootId)
+  static KubernetesPods connect(PodsConfig config, PodTimes times, Kubelet kubelets, String bootId)
       throws IOException {
-    KubernetesPods pods = new KubernetesPods(config, times, bootId);
+    KubernetesPods pods = new KubernetesPods(config, times, kubelets, bootId);
     pods.own.start();
     try {
       if (pods.previous != Previous.HANDED_OVER) {
@@ -155,7 +150,7 @@ public final class KubernetesPods implements AutoCloseable {
     CompletableFuture<Void> joined = member.catalog().ready();
     CompletableFuture.runAsync(
             () -> {
-              storedServices = services(reconciler.instances());
+              state = State.atStartup(services(reconciler.instances()));
               removeUntrusted(reconciler);
               run.running();
               target = new Target(member, reconciler, new PodTags(member), joined);
@@ -187,112 +182,93 @@ public final class KubernetesPods implements AutoCloseable {
     if (to == null) {
       return;
     }
-    NodeAgents agents = new NodeAgents(cluster, to.member().members());
-    assignStandIns(to.member(), agents);
-    boolean joined = to.joined().isDone();
-    boolean current = own.isCurrent();
-    boolean stopping = phase != Phase.RUNNING;
-    boolean serving = current && joined && !stopping;
-    boolean mayRelease = own.mayRelease(!serving && isTakenOver(own, to.member(), agents));
-    // An instance that the stand-in has refused must not leave all others frozen at this agent.
-    boolean lastChance = handedOver.isDone() && agents.isHandedOver(own.name, own.name);
-    released = !serving && (released || mayRelease || lastChance || phase == Phase.NODE_SHUTDOWN);
-
-    // Freshness is read before the pods, so that no service is called complete with an older list.
-    Set<String> served = new TreeSet<>(serving ? Set.of(own.name) : Set.of());
-    Set<String> incomplete = new TreeSet<>();
-    if (released || own.watch.hasList()) {
-      List<PodService> wanted = new ArrayList<>(released ? List.of() : own.services());
-      for (StandIn standIn : standIns.values()) {
-        if (standIn.isRunning()) {
-          if (standIn.node.isCurrent()) {
-            served.add(standIn.node.name);
-          } else {
-            incomplete.addAll(standIn.node.serviceNames(config));
-          }
-          wanted.addAll(standIn.node.services());
-        }
-      }
-      if (!joined) {
-        // A new instance waits for the catalog, from which it may inherit a maintenance.
-        wanted.removeIf(service -> to.member().registry().service(service.id()).isEmpty());
-      }
-      if (serving && !hasServed) {
-        // A stand-in's instance is newer than the stored one, and is inherited in its place.
-        to.reconciler().remove(stored -> hasCopy(to.member(), stored));
-      }
-      PodReconciler.Outcome outcome = to.reconciler().reconcile(wanted);
-      reports.set(outcome.problems(), outcome.openGates());
-      incomplete.addAll(outcome.incomplete());
-      storedServices = Set.of();
-    }
-    if (!current || handedOver.isDone()) {
-      incomplete.addAll(storedServices);
-      incomplete.addAll(services(to.reconciler().instances()));
-    }
-    if (released && !stopping && !agents.isHandedOver(own.name, own.name)) {
-      incomplete.addAll(own.serviceNames(config)); // the stand-in is gone
-    }
-    if (!thread.isShutdown()) {
-      to.tags().set(NodeAgents.tag(cluster, own.name, served), incomplete);
-    }
-
-    hasServed = hasServed || serving;
+    PodFacts facts = observe(to);
+    PodPlan plan = planner.plan(state, facts);
+    updateStandIns(plan, facts.agents(), to);
+    updateRegistry(plan, to);
+    state = plan.next();
     kubelet.probeIfDue();
-    if (stopping && (to.reconciler().instances().isEmpty() || !agents.hasPeerOf(own.name))) {
+    if (plan.exit() == Exit.NOW
+        || (plan.exit() == Exit.WHEN_EMPTY && to.reconciler().instances().isEmpty())) {
       handedOver.complete(null);
     }
   }
 
-  /** Begins to stand in for the nodes that are assigned to this agent, and ends it for others. */
-  private void assignStandIns(DefaultGossipNode member, NodeAgents agents) {
-    List<String> assigned = agents.assignedTo(own.name);
-    for (StandIn standIn : List.copyOf(standIns.values())) {
-      String node = standIn.node.name;
-      if (standIn.isDeleted()) {
-        for (String failed : agents.failedOn(node)) {
-          log.info("{} has left, because its node was deleted from Kubernetes", failed);
-          Futures.logFailure(member.forceLeave(failed, false));
-        }
-      }
-      boolean mayRelease = standIn.node.mayRelease(isTakenOver(standIn.node, member, agents));
-      boolean idle = !standIn.isRunning() && !assigned.contains(node);
-      if (mayRelease || idle || !agents.contains(node)) {
-        endStandIn(node);
+  private PodFacts observe(Target to) {
+    NodeAgents agents = new NodeAgents(cluster, to.member().members());
+    Node ownNode = observe(own, !nodeShutdown, /* deleted= */ false, agents, to);
+    List<Node> others =
+        standIns.values().stream()
+            .map(one -> observe(one.node, one.isRunning(), one.isDeleted(), agents, to))
+            .toList();
+    Set<String> registered =
+        Stream.concat(Stream.of(ownNode), others.stream())
+            .flatMap(node -> node.services().stream().map(PodService::id))
+            .filter(id -> to.member().registry().service(id).isPresent())
+            .collect(Collectors.toSet());
+    return new PodFacts(
+        System.nanoTime(), phase(), to.joined().isDone(), agents, ownNode, others, registered);
+  }
+
+  private Node observe(
+      FollowedNode node, boolean running, boolean deleted, NodeAgents agents, Target to) {
+    // Freshness is read before the pods, so that no service is called complete with an older list.
+    Listing listing = node.listing();
+    List<PodService> services = node.services();
+    Takeover takeover = Takeover.NONE;
+    if (agents.isHandedOver(node.name, own.name)) {
+      boolean copied =
+          services.stream()
+              .flatMap(service -> to.member().registry().service(service.id()).stream())
+              .allMatch(registered -> hasCopy(to.member(), registered.instance()));
+      takeover = copied ? Takeover.COPIED : Takeover.ANNOUNCED;
+    }
+    return new Node(node.name, running, deleted, listing, takeover, services);
+  }
+
+  private Phase phase() {
+    if (!stopping) {
+      return Phase.RUNNING;
+    }
+    return handedOver.isDone() ? Phase.EXITING : Phase.HANDING_OVER;
+  }
+
+  private void updateStandIns(PodPlan plan, NodeAgents agents, Target to) {
+    for (String failed : plan.forceLeave()) {
+      log.info("{} has left, because its node was deleted from Kubernetes", failed);
+      Futures.logFailure(to.member().forceLeave(failed, false));
+    }
+    for (String node : List.copyOf(standIns.keySet())) {
+      if (!plan.standIns().keep().contains(node)) {
+        log.info("no longer standing in for the agent of {}", node);
+        Objects.requireNonNull(standIns.remove(node)).close();
       }
     }
-    for (String node : assigned) {
-      if (!standIns.containsKey(node) && standIns.size() == STAND_INS_MAX) {
-        List<String> silent =
-            standIns.values().stream()
-                .filter(one -> !one.isRunning())
-                .map(one -> one.node.name)
-                .toList();
-        agents.displacedBy(node, silent).ifPresent(this::endStandIn);
-      }
-      if (!standIns.containsKey(node) && standIns.size() < STAND_INS_MAX && !thread.isShutdown()) {
+    for (String node : plan.standIns().start()) {
+      if (!thread.isShutdown()) {
         log.info("standing in for the agent of {}, which is away", node);
-        standIns.put(node, new StandIn(node, server, times, passes::wake));
+        standIns.put(node, new StandIn(node, server, kubelets, times, passes::wake));
       }
     }
-    standIns.forEach((node, standIn) -> standIn.copyOnce(agents.suspectOn(node), member.catalog()));
+    standIns.forEach((node, one) -> one.copyOnce(agents.suspectOn(node), to.member().catalog()));
   }
 
-  private void endStandIn(String node) {
-    log.info("no longer standing in for the agent of {}", node);
-    Objects.requireNonNull(standIns.remove(node)).close();
-  }
-
-  /**
-   * Returns whether another agent serves the node. Its instances may arrive after its tag, so they
-   * are compared too, unless this agent's own list is outdated.
-   */
-  private boolean isTakenOver(FollowedNode node, DefaultGossipNode member, NodeAgents agents) {
-    return agents.isHandedOver(node.name, own.name)
-        && (!node.isCurrent()
-            || node.services().stream()
-                .flatMap(service -> member.registry().service(service.id()).stream())
-                .allMatch(registered -> hasCopy(member, registered.instance())));
+  private void updateRegistry(PodPlan plan, Target to) {
+    Set<String> incomplete = new TreeSet<>(plan.incomplete());
+    if (plan.inherit()) {
+      to.reconciler().remove(stored -> hasCopy(to.member(), stored));
+    }
+    if (plan.wanted().isPresent()) {
+      PodReconciler.Outcome outcome = to.reconciler().reconcile(plan.wanted().get());
+      reports.set(outcome.problems(), outcome.openGates());
+      incomplete.addAll(outcome.incomplete());
+    }
+    if (plan.stale()) {
+      incomplete.addAll(services(to.reconciler().instances()));
+    }
+    if (!thread.isShutdown()) {
+      to.tags().set(NodeAgents.tag(cluster, own.name, plan.served()), incomplete);
+    }
   }
 
   private static boolean hasCopy(DefaultGossipNode member, ServiceInstance instance) {
@@ -310,7 +286,7 @@ public final class KubernetesPods implements AutoCloseable {
 
   /** Returns whether the agent has listed and registered the pods of its node since its start. */
   public boolean hasServed() {
-    return hasServed;
+    return state.hasServed();
   }
 
   /**
@@ -321,7 +297,7 @@ public final class KubernetesPods implements AutoCloseable {
    *     deregistered
    */
   public boolean handOver() {
-    phase = Phase.HANDING_OVER;
+    stopping = true;
     ScheduledFuture<?> faster =
         thread.scheduleWithFixedDelay(passes::wake, 0, PASS_MILLIS / 10, TimeUnit.MILLISECONDS);
     detectNodeShutdown();
@@ -329,12 +305,12 @@ public final class KubernetesPods implements AutoCloseable {
     faster.cancel(false);
     detectNodeShutdown();
     CompletableFuture.runAsync(this::pass, thread).join();
-    return phase == Phase.HANDING_OVER;
+    return !nodeShutdown;
   }
 
   private void detectNodeShutdown() {
-    if (phase == Phase.HANDING_OVER && kubelet.hasEnded()) {
-      phase = Phase.NODE_SHUTDOWN;
+    if (!nodeShutdown && kubelet.hasEnded()) {
+      nodeShutdown = true;
     }
   }
 

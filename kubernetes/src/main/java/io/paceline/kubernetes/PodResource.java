@@ -17,7 +17,7 @@ import tools.jackson.databind.annotation.JsonDeserialize;
 
 /**
  * The fields of a {@code v1.Pod} that a registration needs. The client's own {@code Pod} leads to
- * hundreds of classes, which the jar would have to hold and a starting agent to introspect.
+ * hundreds of classes, which a starting agent would have to introspect.
  */
 @Group("")
 @Version("v1")

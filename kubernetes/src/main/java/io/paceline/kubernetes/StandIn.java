@@ -23,6 +23,7 @@ final class StandIn implements AutoCloseable {
 
   final FollowedNode node;
   private final ApiServer server;
+  private final Kubelet kubelet;
   private final Runnable onChange;
   private final Thread thread;
   private final TokenBucket lookups = TokenBucket.onePer(LOOKUP_INTERVAL);
@@ -31,8 +32,9 @@ final class StandIn implements AutoCloseable {
   private boolean hasCopied; // confined to the caller of copyOnce
 
   /** Calls {@code onChange}, which must not block, after each change of the pods or the state. */
-  StandIn(String name, ApiServer server, PodTimes times, Runnable onChange) {
+  StandIn(String name, ApiServer server, Kubelet kubelet, PodTimes times, Runnable onChange) {
     this.server = server;
+    this.kubelet = kubelet;
     this.onChange = onChange;
     node = new FollowedNode(name, server, times, onChange);
     thread = OwnedThreads.daemon("paceline-pods-probe", this::probeUntilClosed);
@@ -69,7 +71,7 @@ final class StandIn implements AutoCloseable {
         boolean listed = node.watch.hasList();
         Optional<String> address = node.address();
         // If no pod shows the node's address, nothing speaks against the API server's list.
-        boolean responds = address.map(Kubelet::runsAt).orElse(listed);
+        boolean responds = address.map(kubelet::runsAt).orElse(listed);
         running = responds || responded; // one failed probe may be a restart of the kubelet
         responded = responds;
         if (!running && address.isPresent()) {

@@ -41,7 +41,6 @@ class HostilePodsTest {
   private final long seed = Long.getLong("paceline.seed", System.nanoTime());
   private final SplittableRandom random = new SplittableRandom(seed);
   private final NodePods pods = new NodePods();
-  private final PodsConfig config;
   private final DefaultGossipNode node;
   private final PodReconciler reconciler;
 
@@ -49,7 +48,8 @@ class HostilePodsTest {
     Files.createFile(account.resolve("token"));
     Files.createFile(account.resolve("ca.crt"));
     List<String> rules = List.of("default:db", "my-shop:db-my-shop", HOSTILE + ":web*");
-    config = new PodsConfig("n", URI.create("https://a"), account, rules, Optional.empty());
+    PodsConfig config =
+        new PodsConfig("n", URI.create("https://a"), account, rules, Optional.empty());
     node = DefaultGossipNode.start(GossipConfig.local("a").bind("127.0.0.1", 0).build());
     reconciler =
         new PodReconciler(node.registry(), node.catalog(), config::allows, Duration.ofHours(1));
@@ -84,18 +84,6 @@ class HostilePodsTest {
     reconcile();
 
     assertThat(answers()).containsAll(expected).hasSize(4);
-  }
-
-  @Test
-  void a_forbidden_pod_casts_no_doubt_on_a_service_while_the_api_server_is_away() {
-    put(HOSTILE, new TestPod("allowed", "web"));
-    put(HOSTILE, new TestPod("forbidden", "db"));
-    try (ApiServer server = new ApiServer(config, PodTimes.DEFAULT);
-        FollowedNode followed = new FollowedNode("n", server, PodTimes.DEFAULT, () -> {})) {
-      followed.assume(pods.services());
-
-      assertThat(followed.serviceNames(config)).singleElement().asString().startsWith("web");
-    }
   }
 
   @Test

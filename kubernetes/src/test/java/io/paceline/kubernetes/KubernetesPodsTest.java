@@ -2,9 +2,7 @@ package io.paceline.kubernetes;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
@@ -13,7 +11,7 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
-import io.paceline.testing.Extended;
+import io.paceline.testing.Ports;
 import io.paceline.testing.Promise;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -27,53 +25,48 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Against a real API server. Each test has a node of its own. */
-@Extended
-@Tag("kubernetes")
+/**
+ * Runs real members and the real Kubernetes client against {@link FakeControlPlane}. {@link
+ * RealApiServerTest} repeats these tests against kube-apiserver. Each test has its own node.
+ */
+@Execution(ExecutionMode.CONCURRENT) // the tests mostly wait for timers
 @SuppressWarnings("NullAway.Init") // each test starts the member itself
 class KubernetesPodsTest {
-  private static final Duration PATIENCE = ofSeconds(60);
-
-  @TempDir static Path shared;
-  private static ControlPlane api;
-  private static int nodes;
+  static final Duration PATIENCE = ofSeconds(60);
+  private static final AtomicInteger nodes = new AtomicInteger();
 
   @TempDir Path directory;
-  private final String node = "node-" + ++nodes;
+  final String node = "node-" + nodes.incrementAndGet();
+  private final Kubelet kubelets = new Kubelet(Ports.free());
   private Duration firstList = PATIENCE;
   private Duration handOver = PATIENCE;
-  private ApiServerPath network;
+  private ControlPlane api;
+  ApiServerPath network;
   private DefaultGossipNode member;
-  private KubernetesPods pods;
+  KubernetesPods pods;
   private final List<AutoCloseable> others = new ArrayList<>();
 
-  @BeforeAll
-  static void startControlPlane() throws Exception {
-    api = new ControlPlane(shared);
-    api.start();
-  }
-
-  @AfterAll
-  static void stopControlPlane() {
-    api.close();
+  ControlPlane controlPlane() throws IOException {
+    FakeControlPlane fake = new FakeControlPlane(Files.createDirectory(directory.resolve("api")));
+    others.add(fake);
+    return fake;
   }
 
   @BeforeEach
   void mountAccount() throws Exception {
-    Files.copy(api.ca.file(), directory.resolve("ca.crt"));
+    api = controlPlane();
+    Files.copy(api.caFile(), directory.resolve("ca.crt"));
     Files.writeString(directory.resolve("token"), api.token("agent"));
-    network = new ApiServerPath(api.port);
+    network = new ApiServerPath(api.port());
   }
 
   @AfterEach
@@ -89,19 +82,19 @@ class KubernetesPodsTest {
     Path data = directory.resolve("data");
     pods =
         KubernetesPods.connect(
-            config(Optional.of(data)), times(ofSeconds(10), ofSeconds(10)), bootId);
+            config(Optional.of(data)), times(ofSeconds(10), ofSeconds(10)), kubelets, bootId);
     member =
         DefaultGossipNode.bind(GossipConfig.local(node).bind("127.0.0.1", 0).dataDir(data).build());
     pods.registerIn(member);
     member.startGossip();
   }
 
-  private PodsConfig config(Optional<Path> data) {
+  PodsConfig config(Optional<Path> data) {
     URI server = URI.create("https://127.0.0.1:" + network.port() + "/");
     return new PodsConfig(node, server, directory, List.of("default:web"), data);
   }
 
-  private PodTimes times(Duration request, Duration list) {
+  PodTimes times(Duration request, Duration list) {
     return new PodTimes(
         ofSeconds(1),
         request,
@@ -115,7 +108,7 @@ class KubernetesPodsTest {
   }
 
   /** Starts, and waits for the first watch. */
-  private void start() throws IOException {
+  void start() throws IOException {
     start("boot-1");
     await(() -> pods.status().outOfContact().isZero());
   }
@@ -129,13 +122,13 @@ class KubernetesPodsTest {
     return new TestPod(node + "-" + name, "web").node(node);
   }
 
-  private TestPod create(String name) throws Exception {
+  TestPod create(String name) throws Exception {
     TestPod pod = pod(name);
     api.create(pod);
     return pod;
   }
 
-  private ServiceView web() {
+  ServiceView web() {
     return member.catalog().lookup("web");
   }
 
@@ -152,7 +145,7 @@ class KubernetesPodsTest {
         .equals(List.of(expected).stream().map(pod -> pod.name).sorted().toList());
   }
 
-  private static void await(Callable<Boolean> condition) {
+  static void await(Callable<Boolean> condition) {
     Awaitility.await().pollInterval(ofMillis(20)).until(condition);
   }
 
@@ -244,42 +237,6 @@ class KubernetesPodsTest {
   }
 
   @Test
-  void lists_again_when_the_history_of_its_watch_is_gone() throws Exception {
-    TestPod pod = create("a");
-    start();
-
-    network.silence();
-    api.delete(pod, 0);
-    api.compact();
-    network.repair();
-
-    await(() -> web().isAbsent());
-    assertThat(pods.status().failures()).isPositive();
-  }
-
-  @Test
-  void a_list_may_take_longer_than_other_requests() throws Exception {
-    create("a");
-    start();
-    try (ApiServer server =
-        new ApiServer(config(Optional.empty()), times(ofSeconds(1), PATIENCE))) {
-      FutureTask<String> list = new FutureTask<>(() -> server.list(node, pod -> {}));
-      // Leaves a connection open, so that the time limit of connecting plays no part.
-      Awaitility.await().ignoreExceptions().until(() -> !server.list(node, pod -> {}).isEmpty());
-
-      api.freezeStorage(true);
-      try {
-        new Thread(list).start();
-        assertThatExceptionOfType(TimeoutException.class).isThrownBy(() -> list.get(2, SECONDS));
-      } finally {
-        api.freezeStorage(false);
-      }
-
-      assertThat(list.get()).isNotEmpty();
-    }
-  }
-
-  @Test
   void uses_the_token_that_is_in_the_file_now() throws Exception {
     create("a");
     start();
@@ -363,10 +320,10 @@ class KubernetesPodsTest {
   /** Another node with one pod. A listening socket plays its kubelet. */
   private final class OtherNode implements AutoCloseable {
     final String name = node + "-other";
-    final String address = "127.0.54." + nodes;
+    final String address = "127.0.0.1";
     final ServerSocket kubelet =
-        new ServerSocket(Kubelet.PORT, 1000, InetAddress.getByName(address));
-    final ApiServerPath path = new ApiServerPath(api.port);
+        new ServerSocket(kubelets.port(), 1000, InetAddress.getByName(address));
+    final ApiServerPath path = new ApiServerPath(api.port());
     final TestPod first = create("first");
     final Optional<Path> data;
     DefaultGossipNode agent;
@@ -405,7 +362,8 @@ class KubernetesPodsTest {
     private void startAgent(List<String> seeds) throws IOException {
       URI server = URI.create("https://127.0.0.1:" + path.port() + "/");
       PodsConfig config = new PodsConfig(name, server, directory, List.of("default:*"), data);
-      agentPods = KubernetesPods.connect(config, times(ofSeconds(10), ofSeconds(10)), "boot-1");
+      agentPods =
+          KubernetesPods.connect(config, times(ofSeconds(10), ofSeconds(10)), kubelets, "boot-1");
       GossipConfig.Builder gossip =
           GossipConfig.local(name).bind("127.0.0.1", 0).join(seeds).agent(true);
       data.ifPresent(gossip::dataDir);

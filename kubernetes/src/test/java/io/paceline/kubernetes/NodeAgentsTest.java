@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class NodeAgentsTest {
-  private static Member.Builder agent(String cluster, String node, String... served) {
+  static Member.Builder agent(String cluster, String node, String... served) {
     return Member.builder(node, new InetSocketAddress(InetAddress.getLoopbackAddress(), 7946))
         .tags(Map.of(NodeAgents.TAG, NodeAgents.tag(cluster, node, List.of(served))));
   }

@@ -1,0 +1,65 @@
+package io.paceline.kubernetes;
+
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What an agent knows at the start of a pass. This is the input of {@link PodPlanner}.
+ *
+ * @param nowNanos a reading of {@link System#nanoTime}
+ * @param joined whether the member has received the catalog from its peers
+ * @param own the agent's own node
+ * @param standIns the other nodes that the agent follows
+ * @param registered the IDs of those nodes' services that are in the agent's registry
+ */
+record PodFacts(
+    long nowNanos,
+    Phase phase,
+    boolean joined,
+    NodeAgents agents,
+    Node own,
+    List<Node> standIns,
+    Set<String> registered) {
+
+  /** The agent's progress through a graceful shutdown. */
+  enum Phase {
+    RUNNING,
+    /** The agent is waiting for other agents to take over its pods. */
+    HANDING_OVER,
+    /** The wait is over. Instances that remain registered will no longer be updated. */
+    EXITING
+  }
+
+  /** The state of the agent's copy of a node's pod list. */
+  enum Listing {
+    /** The first list has not arrived yet. */
+    NONE,
+    /** The API server has been unreachable for longer than the grace period. */
+    STALE,
+    CURRENT
+  }
+
+  /** Another agent's progress in taking over a node. */
+  enum Takeover {
+    NONE,
+    /** Its tag says that it serves the node, but some of its instances have not arrived. */
+    ANNOUNCED,
+    /** It also has a copy of every instance that this agent has registered for the node. */
+    COPIED
+  }
+
+  /**
+   * A Kubernetes node whose pods the agent follows.
+   *
+   * @param running whether its kubelet is considered to be running
+   * @param deleted whether the API server has said that the node does not exist
+   * @param services the services of its last known pods
+   */
+  record Node(
+      String name,
+      boolean running,
+      boolean deleted,
+      Listing listing,
+      Takeover takeover,
+      List<PodService> services) {}
+}
