@@ -1,7 +1,7 @@
 # promtool test rules alerts-test.yaml
 #
 # Each test has series that must not fire the alert, beside those that must.
-rule_files: [alerts.yaml]
+rule_files: [../helm/paceline/files/alerts.yaml]
 tests:
   - name: a service fails its checks, and another loses its hosts, of which Prometheus still reaches one
     interval: 1m

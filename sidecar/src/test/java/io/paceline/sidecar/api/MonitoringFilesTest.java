@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
-/** The alert rules and the dashboard in {@code deploy/monitoring} fit the metrics and the guide. */
+/** The alert rules and the dashboard in {@code deploy} fit the metrics and the guide. */
 @Timeout(120)
 class MonitoringFilesTest {
   private static final Path FOLDER = Path.of("../deploy/monitoring");
@@ -146,7 +146,7 @@ class MonitoringFilesTest {
   }
 
   private static List<JsonObject> rules() throws IOException {
-    return objectsWith("alert", yaml("alerts.yaml"));
+    return objectsWith("alert", yaml("../helm/paceline/files/alerts.yaml"));
   }
 
   private static List<String> alertNames() throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.agent.PacelineJar;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,7 +31,11 @@ class DeploymentFilesTest {
   @ValueSource(strings = {"daemonset.yaml", "restricted.yaml", "sidecar.yaml"})
   @Interop
   void manifests_fit_the_schemas_and_name_options_that_exist(String file) throws Exception {
-    Path manifest = DEPLOY.resolve("kubernetes").resolve(file);
+    ProcessBuilder render =
+        new ProcessBuilder(DEPLOY.resolve("helm/render").toString(), directory.toString());
+    render.environment().put("HELM_BIN", RealProgram.HELM.path().toString());
+    PacelineJar.succeed(render);
+    Path manifest = directory.resolve(file);
     assertThat(OPTION.matcher(Files.readString(manifest)).results().map(MatchResult::group))
         .isNotEmpty()
         .isSubsetOf(Agents.allFlags());

@@ -218,8 +218,8 @@ final class ProductionHostsIT {
         .contains("web-3");
 
     server.copy(
-        Repository.ROOT.resolve("deploy/monitoring/alerts.yaml"),
-        "/srv/deploy/monitoring/alerts.yaml");
+        Repository.ROOT.resolve("deploy/helm/paceline/files/alerts.yaml"),
+        "/srv/deploy/helm/paceline/files/alerts.yaml");
     server.sh(commands("monitor", "Add the alerts").get(0));
     server.write(
         "/etc/prometheus/prometheus.yml",

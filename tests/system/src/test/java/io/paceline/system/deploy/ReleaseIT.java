@@ -71,13 +71,14 @@ class ReleaseIT {
   @Test
   void every_file_has_a_signed_checksum() throws IOException {
     run("cd $OUT; gpg --verify SHA256SUMS.asc SHA256SUMS");
-    assertThat(run("cd $OUT; sha256sum --check SHA256SUMS").lines()).hasSize(7);
+    assertThat(run("cd $OUT; sha256sum --check SHA256SUMS").lines()).hasSize(8);
   }
 
   @Test
   void no_pom_page_or_manifest_keeps_the_previous_version() throws IOException {
     shell.start("git -C $WORK/clone grep '[0-9]-SNAPSHOT' -- '*pom.xml' docs").awaitExit(1);
-    run("cd $WORK/clone; deploy/helm/render; git diff --exit-code");
+    assertThat(run("tar -xzOf $OUT/paceline-1.2.3-manifests.tar.gz manifests/daemonset.yaml"))
+        .contains("kind: DaemonSet", "app.kubernetes.io/version: \"1.2.3\"");
   }
 
   @Test

@@ -7,12 +7,10 @@ import io.paceline.testing.RealProgram;
 import io.paceline.testing.Repository;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,20 +22,6 @@ class HelmChartTest {
   private static final String CHART = DEPLOY.resolve("helm/paceline").toString();
 
   private record Outcome(int status, String output) {}
-
-  @Test
-  void plain_manifests_are_those_of_the_chart(@TempDir Path folder) throws Exception {
-    assertThat(run(DEPLOY.resolve("helm/render").toString(), folder.toString()).status()).isZero();
-    try (Stream<Path> files = Files.list(DEPLOY.resolve("kubernetes"))) {
-      assertThat(files)
-          .hasSize(3)
-          .allSatisfy(
-              file ->
-                  assertThat(file)
-                      .as("run deploy/helm/render")
-                      .hasSameTextualContentAs(folder.resolve(file.getFileName())));
-    }
-  }
 
   @Test
   void chart_passes_the_linter_with_its_optional_objects() throws Exception {
@@ -109,9 +93,6 @@ class HelmChartTest {
 
   @Test
   void the_prometheus_rule_has_the_alerts_of_the_project() throws Exception {
-    assertThat(Path.of(CHART, "files/alerts.yaml"))
-        .as("run deploy/helm/render")
-        .hasSameTextualContentAs(DEPLOY.resolve("monitoring/alerts.yaml"));
     assertThat(template("image=a,prometheusRule.enabled=true").output())
         .contains("kind: PrometheusRule", "alert: PacelineAgentDown");
   }
@@ -130,7 +111,6 @@ class HelmChartTest {
 
   private static Outcome run(String... words) throws IOException, InterruptedException {
     ProcessBuilder command = new ProcessBuilder(words).redirectErrorStream(true);
-    command.environment().put("HELM_BIN", RealProgram.HELM.path().toString());
     Process process = command.start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     return new Outcome(process.waitFor(), output);

@@ -113,6 +113,7 @@ class KubernetesIT {
 
     CompletableFuture<String> alone =
         CompletableFuture.supplyAsync(() -> run("Install only sidecars"));
+    run("Install without Helm"); // renders the manifests
     run("Install without Helm");
     alone.join();
     awaitAllAlive("-n paceline daemonset/paceline", 3);
