@@ -28,9 +28,11 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
+      <!-- Optional, so that it stays out of paceline.jar. See the "image" profile. -->
       <groupId>io.fabric8</groupId>
       <artifactId>kubernetes-client</artifactId>
       <version>${fabric8.version}</version>
+      <optional>true</optional>
       <exclusions>
         <exclusion>
           <groupId>io.fabric8</groupId>
@@ -47,6 +49,7 @@
       <groupId>io.fabric8</groupId>
       <artifactId>kubernetes-httpclient-jdk</artifactId>
       <version>${fabric8.version}</version>
+      <optional>true</optional>
       <exclusions>
         <exclusion>
           <!-- Comes with kubernetes-client, whose exclusions are to hold. -->
@@ -55,15 +58,64 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <dependency>
-      <!-- Named here, so that the older version of Testcontainers does not win in the agent. -->
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-annotations</artifactId>
-      <version>2.22</version>
-    </dependency>
   </dependencies>
 
   <profiles>
+    <profile>
+      <!-- Packages the whole client for the container image. With -DskipTests, it needs -Pimage. -->
+      <id>image</id>
+      <activation>
+        <property>
+          <name>!skipTests</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-shade-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>client-jar</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>shade</goal>
+                </goals>
+                <configuration>
+                  <outputFile>${project.build.directory}/kubernetes-client.jar</outputFile>
+                  <artifactSet>
+                    <!-- paceline.jar has these. -->
+                    <excludes>
+                      <exclude>io.paceline</exclude>
+                      <exclude>io.netty</exclude>
+                      <exclude>com.google.re2j</exclude>
+                      <exclude>org.jspecify</exclude>
+                      <exclude>org.slf4j</exclude>
+                    </excludes>
+                  </artifactSet>
+                  <filters>
+                    <filter>
+                      <!-- Metadata that would collide. The NOTICE in paceline.jar covers these libraries. -->
+                      <artifact>*:*</artifact>
+                      <excludes>
+                        <exclude>META-INF/DEPENDENCIES</exclude>
+                        <exclude>META-INF/LICENSE*</exclude>
+                        <exclude>META-INF/NOTICE*</exclude>
+                        <exclude>META-INF/MANIFEST.MF</exclude>
+                        <exclude>META-INF/jandex.idx</exclude>
+                        <exclude>**/module-info.class</exclude>
+                      </excludes>
+                    </filter>
+                  </filters>
+                  <transformers>
+                    <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer" />
+                  </transformers>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- Keeps the libraries of the tests out of a build with -DskipTests. -->
       <id>tests</id>

@@ -31,10 +31,8 @@
       <artifactId>paceline-consul-http</artifactId>
     </dependency>
     <dependency>
-      <!-- Optional, so that dependent modules do not get its client. paceline.jar contains it. -->
       <groupId>io.paceline</groupId>
       <artifactId>paceline-kubernetes</artifactId>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
@@ -181,9 +179,6 @@
                     <!-- Unused classes for newer JVMs, and metadata for other tools. -->
                     <exclude>META-INF/versions/**</exclude>
                     <exclude>META-INF/proguard/**</exclude>
-                    <exclude>META-INF/jandex.idx</exclude>
-                    <!-- Lists the Kubernetes models, most of which are left out below. -->
-                    <exclude>META-INF/services/*.KubernetesResource</exclude>
                     <!-- Do not register dnsjava as the JVM's resolver, or the BlockHound integration. -->
                     <exclude>META-INF/services/*Resolver*</exclude>
                     <exclude>META-INF/services/sun.net.*</exclude>
@@ -200,22 +195,6 @@
                   </excludes>
                 </filter>
                 <filter>
-                  <!-- The Kubernetes models that the client loads for the agent's three requests (ADR 108). -->
-                  <artifact>io.fabric8:kubernetes-model-*</artifact>
-                  <includes>
-                    <include>io/fabric8/kubernetes/api/*.class</include>
-                    <include>io/fabric8/kubernetes/api/builder/**</include>
-                    <include>io/fabric8/kubernetes/internal/**</include>
-                    <include>io/fabric8/kubernetes/model/**</include>
-                    <!-- Those that it reads or writes, with their builders. -->
-                    <include>%regex[io/fabric8/kubernetes/api/model/(FieldsV1|ListMeta|ListOptions|ManagedFieldsEntry|ObjectMeta|OwnerReference|ShardInfo|Status)[^/]*class]</include>
-                    <include>%regex[io/fabric8/kubernetes/api/model/WatchEvent(Builder|Fluent)?.class]</include>
-                    <!-- Those that its code only names. -->
-                    <include>%regex[io/fabric8/kubernetes/api/model/((Default|Generic)?KubernetesResource|DeletionPropagation|HasMetadata|LabelSelector|NamedContext|Namespaced|ObjectReference|PartialObjectMetadata|Pod|ReplicationController|Service|ServiceAccount|Table)(List)?.class]</include>
-                    <include>%regex[io/fabric8/kubernetes/api/model/.+/(CertificateSigningRequest|Deployment|DeploymentRollback|Job|ReplicaSet|Scale|StatefulSet)(List)?.class]</include>
-                  </includes>
-                </filter>
-                <filter>
                   <!-- The ASN.1 classes without the cryptography: 0.6 MB of 8.9 MB. -->
                   <artifact>org.bouncycastle:bcprov-jdk18on</artifact>
                   <includes>
@@ -230,6 +209,8 @@
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>io.paceline.sidecar.Main</mainClass>
                   <manifestEntries>
+                    <!-- Only the image has this file (ADR 108). The JVM ignores the entry elsewhere. -->
+                    <Class-Path>kubernetes-client.jar</Class-Path>
                     <!-- Netty loads its epoll library. JDK 24 and later warn about that unless native access is enabled. -->
                     <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                     <Implementation-Title>${project.artifactId}</Implementation-Title>

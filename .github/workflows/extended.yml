@@ -50,7 +50,7 @@ jobs:
           distribution: graalvm-community
           java-version: 21
           set-java-home: false
-      - run: mvn -B install -DskipTests
+      - run: mvn -B install -DskipTests -Pimage
       - run: mvn -B verify -Pnative -pl sidecar -Dtest=none
       - run: .ci/interop -Pnative -DskipNativeBuild -pl sidecar,tests/system -Dtest=none
 
@@ -68,5 +68,5 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
       - run: micromamba create -qy -p "$RUNNER_TEMP/osv" --override-channels -c conda-forge osv-scanner=2.2.2
       - run: mvn -B install -DskipTests -pl sidecar -am
-      - run: mvn -B cyclonedx:makeBom -Prelease -pl sidecar
-      - run: '"$RUNNER_TEMP/osv/bin/osv-scanner" scan source --lockfile sidecar/target/bom.json'
+      - run: mvn -B cyclonedx:makeBom -Prelease -pl sidecar,kubernetes
+      - run: '"$RUNNER_TEMP/osv/bin/osv-scanner" scan source --lockfile sidecar/target/bom.json --lockfile kubernetes/target/bom.json'

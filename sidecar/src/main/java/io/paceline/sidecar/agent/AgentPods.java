@@ -12,10 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Connects the agent to {@link KubernetesPods}, if it has {@code --kubernetes-node}. Other agents
- * must not load the classes of that module, so no lambda here may name one of them.
- */
+/** Connects the agent to {@link KubernetesPods}, if it has {@code --kubernetes-node}. */
 final class AgentPods implements AutoCloseable {
   private final @Nullable KubernetesPods pods;
 

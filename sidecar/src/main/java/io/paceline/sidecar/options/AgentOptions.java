@@ -340,11 +340,11 @@ public final class AgentOptions {
 
   /** The pods to register; absent without {@code --kubernetes-node}. */
   public Optional<PodsConfig> pods() {
-    // No lambda: picocli would inspect its method, and so load a class of the optional module.
     Optional<String> node = get(AgentSettings.KUBERNETES_NODE);
     if (node.isEmpty()) {
       return Optional.empty();
     }
+    requireKubernetesClient();
     return Optional.of(
         new PodsConfig(
             node.get(),
@@ -352,6 +352,17 @@ public final class AgentOptions {
             get(AgentSettings.KUBERNETES_ACCOUNT).orElse(Path.of(POD_ACCOUNT)),
             get(AgentSettings.KUBERNETES_ALLOW).orElse(List.of("*:*")),
             get(Settings.DATA_DIR)));
+  }
+
+  private static void requireKubernetesClient() {
+    try {
+      Class.forName("io.fabric8.kubernetes.client.KubernetesClient");
+    } catch (ClassNotFoundException e) {
+      throw new IllegalArgumentException(
+          "--kubernetes-node needs the Kubernetes client, which this installation does not"
+              + " include; run the agent from the container image",
+          e);
+    }
   }
 
   private URI apiServer() {

@@ -125,7 +125,7 @@ public final class AgentSettings {
           "Kubernetes",
           "kubernetes-node",
           NAME,
-          "register the annotated pods that run on this Kubernetes node");
+          "register the annotated pods that run on this Kubernetes node; needs the container image");
 
   static final Setting<List<String>> KUBERNETES_ALLOW =
       add(

@@ -9,8 +9,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Generates GraalVM's {@code reflect-config.json} for the types that Gson and Jackson bind. They
- * accept any object, so it lists all records of the packages that read or write JSON.
+ * Generates GraalVM's {@code reflect-config.json} for the types that Gson binds. It accepts any
+ * object, so it lists all records of the packages that read or write JSON.
  */
 final class JsonReflection {
   /** For each module, a pattern for the names of the classes that may be bound. */
@@ -20,12 +20,10 @@ final class JsonReflection {
           "io.paceline.consul.json.*",
           "consul-agentless/http",
           "io.paceline.http\\.(?!blocking|filter|local|registration|routing|server).*",
-          "kubernetes",
-          "io.paceline.kubernetes.\\w+Resource\\b.*",
           "sidecar",
           "io.paceline.sidecar.*");
 
-  private static final String BOUND_SUPERTYPE = ".*\\.(Record|TypeAdapter(Factory)?|HasMetadata)";
+  private static final String BOUND_SUPERTYPE = ".*\\.(Record|TypeAdapter(Factory)?)";
 
   private static final String ENTRY =
       "  {\"name\": \"%s\", \"allDeclaredConstructors\": true, \"allDeclaredFields\": true,"

@@ -42,6 +42,7 @@ import org.xbill.DNS.Type;
 class ContainersIT {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
   private static final Path ROOT = Repository.ROOT;
+  private static final String CLIENT = "kubernetes/target/kubernetes-client.jar";
 
   /** The agent must run within this limit without JVM options. */
   private static final long MEMORY_BYTES = 96 << 20;
@@ -55,6 +56,7 @@ class ContainersIT {
             .withFileFromPath("Dockerfile", ROOT.resolve("deploy/docker/Dockerfile"))
             .withFileFromPath("deploy/launcher", ROOT.resolve("deploy/launcher"))
             .withFileFromPath("sidecar/target/paceline.jar", PacelineJar.path())
+            .withFileFromPath(CLIENT, ROOT.resolve(CLIENT))
             .get();
     try (Network network = Network.newNetwork();
         PacelineContainer a = sidecar(image, network, "a");
@@ -65,6 +67,9 @@ class ContainersIT {
       b.waitingFor(Wait.forLogMessage(".* is up: .*", 1));
       List.of(b, a, c, serf).forEach(GenericContainer::start);
       assertUsesEpoll(a);
+      assertThat(a.execInContainer("paceline", "validate", "--kubernetes-node", "n").getStderr())
+          .as("the image has the Kubernetes client")
+          .contains("needs the API server");
       tool(b, "register", "--name", "web", "--port", "8001");
       tool(c, "register", "--name", "web", "--port", "8002", "--tag", "Zürich");
       await().atMost(PATIENCE).until(() -> ports(a), List.of("8001", "8002")::equals);

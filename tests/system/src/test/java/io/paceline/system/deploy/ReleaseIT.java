@@ -71,7 +71,7 @@ class ReleaseIT {
   @Test
   void every_file_has_a_signed_checksum() throws IOException {
     run("cd $OUT; gpg --verify SHA256SUMS.asc SHA256SUMS");
-    assertThat(run("cd $OUT; sha256sum --check SHA256SUMS").lines()).hasSize(8);
+    assertThat(run("cd $OUT; sha256sum --check SHA256SUMS").lines()).hasSize(9);
   }
 
   @Test
@@ -115,10 +115,12 @@ class ReleaseIT {
   void the_bill_of_materials_lists_the_libraries_of_the_agent() {
     assertThat(work.resolve("out/paceline-1.2.3.cdx.json"))
         .content()
-        .contains(
-            "pkg:maven/io.paceline/paceline-gossip-core@1.2.3",
-            "pkg:maven/io.netty/netty-transport@")
-        .doesNotContain("pkg:maven/org.junit", "pkg:maven/org.springframework");
+        .contains("pkg:maven/io.paceline/paceline-gossip-core@1.2.3", "pkg:maven/io.netty/netty-transport@")
+        .doesNotContain(
+            "pkg:maven/org.junit", "pkg:maven/org.springframework", "pkg:maven/io.fabric8");
+    assertThat(work.resolve("out/paceline-1.2.3-kubernetes.cdx.json"))
+        .content()
+        .contains("pkg:maven/io.fabric8/kubernetes-client@");
   }
 
   @Test
