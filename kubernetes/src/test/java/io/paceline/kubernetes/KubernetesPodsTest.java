@@ -31,14 +31,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Runs real members and the real Kubernetes client against {@link FakeControlPlane}. {@link
  * RealApiServerTest} repeats these tests against kube-apiserver. Each test has its own node.
  */
-@Execution(ExecutionMode.CONCURRENT) // the tests mostly wait for timers
 @SuppressWarnings("NullAway.Init") // each test starts the member itself
 class KubernetesPodsTest {
   static final Duration PATIENCE = ofSeconds(60);
@@ -322,7 +319,7 @@ class KubernetesPodsTest {
     final String name = node + "-other";
     final String address = "127.0.0.1";
     final ServerSocket kubelet =
-        new ServerSocket(kubelets.port(), 1000, InetAddress.getByName(address));
+        new ServerSocket(kubelets.port(), 1000, InetAddress.getLoopbackAddress());
     final ApiServerPath path = new ApiServerPath(api.port());
     final TestPod first = create("first");
     final Optional<Path> data;

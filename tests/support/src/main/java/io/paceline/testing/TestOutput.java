@@ -90,7 +90,7 @@ public final class TestOutput implements TestExecutionListener {
       System.setErr(output);
     }
 
-    void count(TestIdentifier test, TestExecutionResult result) {
+    synchronized void count(TestIdentifier test, TestExecutionResult result) {
       switch (result.getStatus()) {
         case SUCCESSFUL -> passed += test.isTest() ? 1 : 0;
         case FAILED -> failed++;

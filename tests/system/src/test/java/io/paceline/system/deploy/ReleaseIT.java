@@ -115,7 +115,9 @@ class ReleaseIT {
   void the_bill_of_materials_lists_the_libraries_of_the_agent() {
     assertThat(work.resolve("out/paceline-1.2.3.cdx.json"))
         .content()
-        .contains("pkg:maven/io.paceline/paceline-gossip-core@1.2.3", "pkg:maven/io.netty/netty-transport@")
+        .contains(
+            "pkg:maven/io.paceline/paceline-gossip-core@1.2.3",
+            "pkg:maven/io.netty/netty-transport@")
         .doesNotContain(
             "pkg:maven/org.junit", "pkg:maven/org.springframework", "pkg:maven/io.fabric8");
     assertThat(work.resolve("out/paceline-1.2.3-kubernetes.cdx.json"))
