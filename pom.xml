@@ -904,6 +904,8 @@
             </executions>
             <configuration>
               <outputFormat>json</outputFormat>
+              <!-- The agent is not deployed to Central, but the release includes its bill of materials. -->
+              <skipNotDeployed>false</skipNotDeployed>
             </configuration>
           </plugin>
           <plugin>
