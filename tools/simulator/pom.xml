@@ -61,7 +61,6 @@
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm-tree</artifactId>
       <version>9.11.1</version>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>

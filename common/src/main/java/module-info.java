@@ -10,6 +10,7 @@ module io.paceline.common {
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http,
+      io.paceline.simulator,
       io.paceline.wan;
   exports io.paceline.common.concurrent to
       io.paceline,

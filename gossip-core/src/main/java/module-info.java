@@ -61,6 +61,7 @@ module io.paceline.gossip {
   exports io.paceline.gossip.replication to
       io.paceline,
       io.paceline.sidecar,
+      io.paceline.simulator,
       io.paceline.wan;
   exports io.paceline.gossip.serf to
       io.paceline,

@@ -89,11 +89,6 @@ public final class SnapshotBuilder {
     }
   }
 
-  /** Replaces all nodes by those of another builder's snapshot, and shares their memory. */
-  public void replaceNodes(CatalogSnapshot built) {
-    nodes = ((PersistentSnapshot) built).nodes;
-  }
-
   /** Removes a node. The caller must remove the entries that refer to it. */
   public void removeNode(String name) {
     nodes = nodes.without(name);

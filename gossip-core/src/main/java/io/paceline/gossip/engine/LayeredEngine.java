@@ -67,7 +67,6 @@ public final class LayeredEngine implements GossipEngine {
   private final EngineConfig config;
   private final RandomGenerator random;
   private final Outbox out;
-  private final @Nullable PreloadedMembers preloaded;
 
   private final SwimProtocol swim;
   private final SerfProtocol serf;
@@ -101,18 +100,6 @@ public final class LayeredEngine implements GossipEngine {
       @Nullable KeyManager keys,
       Outbox out,
       HeapBudget heap) {
-    this(config, sizer, random, keys, out, heap, null);
-  }
-
-  LayeredEngine(
-      EngineConfig config,
-      MessageSizer sizer,
-      RandomGenerator random,
-      @Nullable KeyManager keys,
-      Outbox out,
-      HeapBudget heap,
-      @Nullable PreloadedMembers preloaded) {
-    this.preloaded = preloaded;
     this.config = config;
     this.random = random;
     this.out = out;
@@ -165,10 +152,15 @@ public final class LayeredEngine implements GossipEngine {
 
   @Override
   public void start(long nowNanos) {
+    startCatalog(nowNanos);
+    startMembership(nowNanos);
+  }
+
+  private void startCatalog(long nowNanos) {
     catalog.start(nowNanos, config.lastEpoch(), random.nextLong());
-    if (preloaded != null) {
-      preloaded.loadInto(nowNanos, swim, serf, catalog);
-    }
+  }
+
+  private void startMembership(long nowNanos) {
     serf.start(nowNanos, config.startTime());
     freshness.start(nowNanos);
     input(nowNanos, () -> swim.start(nowNanos, meta(config.tags())));

@@ -168,16 +168,6 @@ public final class CatalogProtocol {
     digests.start(nowNanos);
   }
 
-  /** Adds the members of a converged cluster. Call it directly after the start. */
-  public void preload(long nowNanos, PreloadedPeers members) {
-    PeerTable.Index others = members.index.without(localName);
-    peers.preload(others);
-    view.preload(members.nodes);
-    if (others.capable().size() > 0) {
-      publication.onPeerAvailable(nowNanos);
-    }
-  }
-
   /** Handles a member, possibly the local one, that became alive or suspect, or was updated. */
   public void onMemberUp(long nowNanos, CatalogPeer peer) {
     if (peer.name().equals(localName)) {

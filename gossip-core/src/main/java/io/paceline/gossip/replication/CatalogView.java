@@ -35,11 +35,6 @@ final class CatalogView {
     this.peers = peers;
   }
 
-  /** Shows the nodes of a snapshot in place of the present ones. */
-  void preload(CatalogSnapshot built) {
-    builder.replaceNodes(built);
-  }
-
   /** Adds or updates the local member and its services. */
   void showLocal(CatalogPeer peer, List<ServiceInstance> instances) {
     local = peer;

@@ -61,11 +61,6 @@ final class PeerTable {
     this.random = random;
   }
 
-  /** Replaces all peers. */
-  void preload(Index peers) {
-    index = peers;
-  }
-
   /** Adds or replaces a peer. */
   void put(CatalogPeer peer) {
     index = index.without(peer.name()).with(peer);

@@ -44,13 +44,6 @@ final class MemberDirectory {
     this.heap = heap;
   }
 
-  /** Fills the empty directory. */
-  void preload(PreloadedEntries entries) {
-    byName = entries.byName;
-    heapBytes = entries().stream().mapToLong(entry -> MemberSize.of(entry.swim())).sum();
-    changed();
-  }
-
   @Nullable MemberEntry get(String name) {
     return byName.get(name);
   }

@@ -141,11 +141,6 @@ public final class SerfProtocol implements SwimDelegate {
 
   // ---- commands ----
 
-  /** Adds members without reporting them. Call it before the start. */
-  public void preload(PreloadedEntries members) {
-    directory.preload(members);
-  }
-
   /**
    * Starts this layer, before or after the SWIM layer.
    *

@@ -107,8 +107,7 @@ final class CrashReports {
   }
 
   private boolean isCandidate(SwimMember member) {
-    return core.uses(Mechanism.CRASH_WATCHES)
-        && ring.get().contains(member.name())
+    return ring.get().contains(member.name())
         && !core.isLocal(member.name())
         && core.delegate.isWatched(member);
   }

@@ -56,10 +56,6 @@ final class CrashWatches {
     return ring;
   }
 
-  void preload(WatchRing members) {
-    ring = members;
-  }
-
   /**
    * Updates the ring. A crashed member leaves it at once, so that its successors get a new watcher.
    */
@@ -113,7 +109,7 @@ final class CrashWatches {
   }
 
   private Map<String, Target> wanted() {
-    boolean watching = core.uses(Mechanism.CRASH_WATCHES) && ring.contains(core.localName);
+    boolean watching = ring.contains(core.localName);
     Map<String, Target> wanted = new LinkedHashMap<>();
     for (String name : watching ? ring.successors(core.localName) : List.<String>of()) {
       SwimMember member = core.table.get(name);

@@ -47,7 +47,7 @@ final class Dissemination {
   }
 
   void start(long nowNanos) {
-    nextTickNanos = nowNanos + (hasTicker() ? core.random.nextLong(intervalNanos) : 0);
+    nextTickNanos = nowNanos;
   }
 
   /** Queues a broadcast about a member, replacing any older one about that member. */
@@ -127,30 +127,33 @@ final class Dissemination {
    */
   void arm(long nowNanos) {
     if (hasBroadcasts() && (tick == null || !tick.isPending()) && core.table.size() > 1) {
-      boolean silent = nextTickNanos - nowNanos <= 0;
-      long waitNanos = hasTicker() ? Math.floorMod(nextTickNanos - nowNanos, intervalNanos) : 0;
-      tick = core.timers.at(silent ? nowNanos + waitNanos : nextTickNanos, this::onTick);
+      tick = core.timers.at(dueNanos(nowNanos), this::onTick);
     }
   }
 
+  /** Returns the time of the next tick. After an idle interval, that is now (rule M7). */
+  private long dueNanos(long nowNanos) {
+    return nextTickNanos - nowNanos <= 0 ? nowNanos : nextTickNanos;
+  }
+
   private void onTick(long nowNanos) {
-    nextTickNanos = nowNanos + (hasTicker() ? intervalNanos : nextIntervalNanos());
-    if (core.uses(Mechanism.ADDRESS_REUSE_GUARD)) {
-      gossipRounds(nowNanos, this::isPeerUp);
-      // A member that was falsely declared dead can refute; later it finds out when it pings.
-      // It is an extra target, or alive members would get little gossip after a mass failure.
-      long recentNanos = INTERVALS_TO_THE_DEAD * intervalNanos;
-      SwimMember dead = core.table.randomDead(nowNanos - recentNanos);
-      if (dead != null && core.drawsContact()) {
-        gossip(nowNanos, dead);
-      }
-    } else {
-      gossipRounds(nowNanos, member -> isPeerUp(member) || isRecentlyDead(nowNanos, member));
-    }
+    nextTickNanos = nowNanos + nextIntervalNanos();
+    gossipToPeers(nowNanos);
     if (!hasBroadcasts()) {
       core.table.restartTurns(this::isPeerUp);
     }
     arm(nowNanos);
+  }
+
+  private void gossipToPeers(long nowNanos) {
+    gossipRounds(nowNanos, this::isPeerUp);
+    // A member that was falsely declared dead can refute; later it finds out when it pings.
+    // It is an extra target, or alive members would get little gossip after a mass failure.
+    long recentNanos = INTERVALS_TO_THE_DEAD * intervalNanos;
+    SwimMember dead = core.table.randomDead(nowNanos - recentNanos);
+    if (dead != null && core.drawsContact()) {
+      gossip(nowNanos, dead);
+    }
   }
 
   private void gossipRounds(long nowNanos, Predicate<SwimMember> filter) {
@@ -160,7 +163,7 @@ final class Dissemination {
             1 + (core.clusterSize() - 1) / SwimLimits.SMALL_CLUSTER_MAX);
     do {
       boolean full = false;
-      for (SwimMember member : targets(filter)) {
+      for (SwimMember member : core.table.inTurn(core.config.gossip().nodes(), filter)) {
         full |= isFull(gossip(nowNanos, member));
       }
       backlogged = full && hasBroadcasts();
@@ -169,13 +172,6 @@ final class Dissemination {
 
   private boolean hasBroadcasts() {
     return !queue.isEmpty() || core.delegate.hasBroadcasts();
-  }
-
-  private List<SwimMember> targets(Predicate<SwimMember> filter) {
-    int nodes = core.config.gossip().nodes();
-    return core.uses(Mechanism.JOIN_BURSTS)
-        ? core.table.inTurn(nodes, filter)
-        : core.table.random(nodes, filter);
   }
 
   /**
@@ -206,17 +202,8 @@ final class Dissemination {
     return intervalNanos / 2 + core.random.nextLong(intervalNanos);
   }
 
-  private boolean hasTicker() {
-    return !core.uses(Mechanism.IMMEDIATE_GOSSIP);
-  }
-
   private boolean getsBroadcasts(SwimMember member) {
-    return member.state() == SwimState.ALIVE || !core.uses(Mechanism.ADDRESS_REUSE_GUARD);
-  }
-
-  private boolean isRecentlyDead(long nowNanos, SwimMember member) {
-    return member.state() == SwimState.DEAD
-        && nowNanos - member.stateSinceNanos() <= core.config.gossip().toTheDead().toNanos();
+    return member.state() == SwimState.ALIVE;
   }
 
   private boolean isPeerUp(SwimMember member) {

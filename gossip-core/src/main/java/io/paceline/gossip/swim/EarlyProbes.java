@@ -29,8 +29,7 @@ final class EarlyProbes {
   void onSuspected(String member) {
     int n = core.clusterSize();
     int confirmations = SwimMath.confirmationsExpected(core.config.suspicion().multiplier(), n);
-    if (core.uses(Mechanism.EARLY_PROBES)
-        && core.random.nextInt(n) < PROBERS_PER_CONFIRMATION * confirmations) {
+    if (core.random.nextInt(n) < PROBERS_PER_CONFIRMATION * confirmations) {
       wanted = member; // replaces an older suspect: one slot is enough
       requested = false;
     }

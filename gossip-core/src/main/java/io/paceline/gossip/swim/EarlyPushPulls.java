@@ -61,8 +61,7 @@ final class EarlyPushPulls {
   void onJoined(long nowNanos) {
     joins = nowNanos - lastJoinNanos > burstNanos ? 1 : joins + 1;
     lastJoinNanos = nowNanos;
-    if (core.uses(Mechanism.JOIN_BURSTS)
-        && joins >= Math.max(2, core.clusterSize() / MEMBERS_PER_JOIN)) {
+    if (joins >= Math.max(2, core.clusterSize() / MEMBERS_PER_JOIN)) {
       pinger = null;
       if (!scheduled) { // jittered, because all members see the same burst
         schedule(nowNanos, burstNanos / 2 + core.random.nextLong(burstNanos));

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The members of a {@link MemberTable} by name and by address. Immutable, so that the engines of a
  * simulation can start from one copy (ADR 51).
  */
-public final class MemberIndex {
+final class MemberIndex {
   static final MemberIndex EMPTY =
       new MemberIndex(SortedTree.empty(), SortedTree.empty(), SortedTree.empty());
 
@@ -32,15 +32,6 @@ public final class MemberIndex {
     this.spellings = spellings;
     this.byName = byName;
     this.byAddress = byAddress;
-  }
-
-  /** Creates an index of alive members, whose names must differ. */
-  public static MemberIndex of(List<SwimMember> members) {
-    MemberIndex index = EMPTY;
-    for (SwimMember member : members) {
-      index = index.with(new Slot(index.byName.size(), member), null);
-    }
-    return index;
   }
 
   MemberIndex with(Slot slot, @Nullable Slot replaced) {

@@ -85,20 +85,6 @@ final class MemberTable {
     listener = value;
   }
 
-  /** Fills the empty table. */
-  void preload(MemberIndex members) {
-    index = members;
-    grow(size());
-    for (Slot slot : members.byName.values()) {
-      bySlot[slot.number()] = slot.member();
-      heapBytes += MemberSize.of(slot.member());
-    }
-    for (int slot = 0; slot < size(); slot++) {
-      ring.insertBefore(random.nextInt(SlotOrder.END, slot), slot);
-      contacts.insertBefore(random.nextInt(SlotOrder.END, slot), slot);
-    }
-  }
-
   @Nullable SwimMember get(String name) {
     return memberOf(index.byName.get(name));
   }

@@ -149,7 +149,7 @@ final class Membership {
       onNewMember(nowNanos, alive, trusted && !wasDead);
     } else if (!known.address().equals(alive.address())) {
       onAliveElsewhere(nowNanos, known, alive);
-    } else if (known.state().isDown() && core.uses(Mechanism.VERIFIED_RETURN)) {
+    } else if (known.state().isDown()) {
       unverified.verify(nowNanos, alive, this::onConfirmed);
     } else {
       accept(nowNanos, known, alive);
@@ -462,7 +462,7 @@ final class Membership {
     Suspicions.Timer running = suspicions.of(suspect.node());
     if (suspectOverrides(suspect.incarnation(), known)) {
       beginSuspicion(nowNanos, known, suspect);
-    } else if (running != null && core.uses(Mechanism.LHA_SUSPICION)) {
+    } else if (running != null) {
       confirm(nowNanos, known, running, suspect);
     } else {
       core.table.raiseIncarnation(known, suspect.incarnation());
@@ -527,7 +527,7 @@ final class Membership {
     SwimMember member = core.table.get(node);
     if (member != null && member.state() == SwimState.SUSPECT) {
       markDeadOrLeft(nowNanos, member, new Dead(member.incarnation(), node, core.localName));
-      if (core.health.seemsCutOff() && core.uses(Mechanism.REFUTABLE_DEATHS)) {
+      if (core.health.seemsCutOff()) {
         gossip.cancel(node);
       }
     }
@@ -573,7 +573,6 @@ final class Membership {
 
   private void sendEntry(long nowNanos, SwimMember peer, SwimMember known) {
     if (known.state() == SwimState.ALIVE
-        && core.uses(Mechanism.SUSPICION_REMINDERS)
         && !core.isLocal(peer.name())
         && staleReplies.tryTake(nowNanos)) {
       core.out.packet(peer.address(), List.of(known.aliveMessage()), false);
@@ -625,9 +624,6 @@ final class Membership {
    * still broadcasts that the members of the other are dead.
    */
   private boolean awaitsRefutation(long nowNanos, SwimMember known, Dead dead) {
-    if (!core.uses(Mechanism.REFUTABLE_DEATHS)) {
-      return false;
-    }
     if (suspectOverrides(dead.incarnation(), known)) {
       beginSuspicion(nowNanos, known, new Suspect(dead.incarnation(), dead.node(), dead.from()));
       if (known.state() == SwimState.ALIVE) {

@@ -74,7 +74,7 @@ final class PeerPaths {
 
   /** Checks whether UDP or TCP is blocked. Does nothing if the peer was checked a moment ago. */
   void check(long nowNanos, PeerAddress peer) {
-    if (!known.contains(peer) && running < CHECKS_AT_ONCE_MAX && core.uses(Mechanism.PATH_CHECKS)) {
+    if (!known.contains(peer) && running < CHECKS_AT_ONCE_MAX) {
       begin(nowNanos, peer);
     }
   }

@@ -61,15 +61,12 @@ final class PingResponder {
     boolean isItself = to.equals(from);
     // A ping with a target is not a probe, and may go to all members. If it counted as contact, no
     // member would probe its sender.
-    boolean postponesProbe =
-        isItself && ping.target() == null && core.uses(Mechanism.LONGEST_SILENT_FIRST);
+    boolean postponesProbe = isItself && ping.target() == null;
     SwimMember member = postponesProbe ? core.table.recordContact(to) : core.table.at(to);
     Bytes payload = member == null ? Bytes.EMPTY : core.delegate.ackPayload();
     Ack ack =
         new Ack(ping.seqNo(), payload, seenElsewhere(from, ping), uptimeMillis(nowNanos, ping));
-    if (member != null
-        && isItself
-        && (isSentBy(member, ping) || !core.uses(Mechanism.ADDRESS_REUSE_GUARD))) {
+    if (member != null && isItself && isSentBy(member, ping)) {
       gossip.sendWithBroadcasts(nowNanos, member, ack);
     } else {
       core.out.packet(to, List.of(ack), false);
@@ -95,10 +92,7 @@ final class PingResponder {
    */
   private void onUnknownPinger(long nowNanos, PeerAddress from, Ping ping) {
     String name = ping.sourceNode();
-    if (ping.node().isEmpty()
-        || name.isEmpty()
-        || core.table.isUp(name)
-        || !core.uses(Mechanism.UNKNOWN_PINGERS)) {
+    if (ping.node().isEmpty() || name.isEmpty() || core.table.isUp(name)) {
       return;
     }
     SwimMember former = core.table.get(name);

@@ -111,8 +111,7 @@ final class ProbeCycle {
   // ---- the three stages of a round ----
 
   private void begin(long nowNanos, SwimMember target) {
-    long lengthNanos =
-        core.uses(Mechanism.LHA_PROBE) ? core.health.scale(intervalNanos) : intervalNanos;
+    long lengthNanos = roundNanos();
     Round begun =
         new Round(
             pings.add(target.name(), target.address()), target, nowNanos, nowNanos + lengthNanos);
@@ -120,11 +119,20 @@ final class ProbeCycle {
     begun.ping.whenAcked((now, from, ack) -> onAck(now, begun, from, ack));
     begun.ping.timeoutAt(nowNanos + timeoutNanos, now -> goIndirect(now, begun));
     Ping ping = begun.ping.message();
-    if (target.state() == SwimState.ALIVE || !core.uses(Mechanism.BUDDY_SYSTEM)) {
+    if (isAlive(target)) {
       gossip.sendWithBroadcasts(nowNanos, target, ping);
     } else {
       sendWithSuspect(target, ping);
     }
+  }
+
+  private static boolean isAlive(SwimMember target) {
+    return target.state() == SwimState.ALIVE;
+  }
+
+  /** Returns the length of a round, which grows while the local health is degraded. */
+  private long roundNanos() {
+    return core.health.scale(intervalNanos);
   }
 
   /**
@@ -142,8 +150,7 @@ final class ProbeCycle {
     of.indirect = true;
     of.ping.timeoutAt(of.deadlineNanos, now -> onRoundOver(now, of));
     for (SwimMember helper : helpers(nowNanos, of.target)) {
-      boolean nack =
-          helper.versions().protocolMax() >= Versions.NACK && core.uses(Mechanism.LHA_PROBE);
+      boolean nack = sendsNacks(helper);
       of.nacksExpected += nack ? 1 : 0;
       of.helpers.add(helper.name());
       gossip.sendWithBroadcasts(nowNanos, helper, of.ping.indirect(nack));
@@ -162,6 +169,10 @@ final class ProbeCycle {
             m.state() == SwimState.ALIVE
                 && isProbed(nowNanos, m)
                 && !m.name().equals(target.name()));
+  }
+
+  private static boolean sendsNacks(SwimMember helper) {
+    return helper.versions().protocolMax() >= Versions.NACK;
   }
 
   private void onRoundOver(long nowNanos, Round of) {

@@ -83,10 +83,7 @@ final class Suspicions {
       this.raised = raised;
       this.lagged = lagged;
       startNanos = nowNanos;
-      confirmationsExpected =
-          core.uses(Mechanism.LHA_SUSPICION)
-              ? SwimMath.confirmationsExpected(config.multiplier(), n)
-              : 0;
+      confirmationsExpected = SwimMath.confirmationsExpected(config.multiplier(), n);
       minNanos =
           SwimMath.suspicionMinNanos(
               config.multiplier(), n, core.config.probe().interval().toNanos());
@@ -97,6 +94,11 @@ final class Suspicions {
           core.timers.at(deadlineNanos() - REMINDERS * reminderIntervalNanos, this::onReminderDue);
     }
 
+    /** Returns the least time that a suspect gets to refute. */
+    private long refutationNanos() {
+      return REMINDERS_MIN * reminderIntervalNanos;
+    }
+
     /** Counts a confirmation; false if it is a duplicate or no more are needed. */
     boolean confirm(long nowNanos, String accuser) {
       if (confirmations() >= confirmationsExpected || accusers.contains(accuser)) {
@@ -104,9 +106,7 @@ final class Suspicions {
       }
       accusers.add(accuser);
       if (!declaredDead) {
-        boolean reminds = core.uses(Mechanism.SUSPICION_REMINDERS);
-        long leastNanos = reminds ? REMINDERS_MIN * reminderIntervalNanos : 0;
-        expireIn(nowNanos, Math.max(leastNanos, deadlineNanos() - nowNanos));
+        expireIn(nowNanos, Math.max(refutationNanos(), deadlineNanos() - nowNanos));
       }
       return true;
     }
@@ -118,7 +118,7 @@ final class Suspicions {
      * @return whether the verdict has to wait
      */
     boolean deferVerdict(long nowNanos) {
-      long leftNanos = startNanos + REMINDERS_MIN * reminderIntervalNanos - nowNanos;
+      long leftNanos = startNanos + refutationNanos() - nowNanos;
       if (leftNanos > 0 && !declaredDead) {
         declaredDead = true;
         expireIn(nowNanos, leftNanos);
@@ -157,7 +157,7 @@ final class Suspicions {
      */
     private void onTimeout(long nowNanos) {
       boolean unconfirmed = !confirmedOnce && !declaredDead;
-      if (lagged.getAsBoolean() && unconfirmed && core.uses(Mechanism.LAG_AWARE_SUSPICION)) {
+      if (lagged.getAsBoolean() && unconfirmed) {
         drop(raised.node());
         running.put(raised.node(), new Timer(nowNanos, raised, core.health.watchForLag(false)));
       } else {
@@ -167,9 +167,7 @@ final class Suspicions {
 
     private void onReminderDue(long nowNanos) {
       SwimMember member = core.table.get(raised.node());
-      if (member != null
-          && member.state() == SwimState.SUSPECT
-          && core.uses(Mechanism.SUSPICION_REMINDERS)) {
+      if (member != null && member.state() == SwimState.SUSPECT) {
         remind(member);
       }
       reminder = core.timers.at(nowNanos + reminderIntervalNanos, this::onReminderDue);

@@ -3,9 +3,6 @@ package io.paceline.gossip.swim;
 import io.paceline.common.validation.Arguments;
 import io.paceline.common.validation.DisplayText;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.EnumSet;
-import java.util.Set;
 
 /**
  * Settings for failure detection and gossip, grouped by concern. The presets are memberlist's, so
@@ -16,21 +13,9 @@ import java.util.Set;
  * @param gossip how broadcasts are spread
  * @param pushPull how full state is exchanged
  * @param admission the limit on members
- * @param mechanisms all of them, except in the simulator's experiments
  */
 public record SwimConfig(
-    Probe probe,
-    Suspicion suspicion,
-    Gossip gossip,
-    PushPull pushPull,
-    Admission admission,
-    Set<Mechanism> mechanisms) {
-
-  public SwimConfig {
-    Set<Mechanism> copy = EnumSet.noneOf(Mechanism.class);
-    copy.addAll(mechanisms);
-    mechanisms = Collections.unmodifiableSet(copy);
-  }
+    Probe probe, Suspicion suspicion, Gossip gossip, PushPull pushPull, Admission admission) {
 
   /**
    * SWIM section 3.1: one member per protocol period, usually the one that has been silent for
@@ -136,8 +121,7 @@ public record SwimConfig(
         new Suspicion(4, 6),
         new Gossip(Duration.ofMillis(200), 3, Duration.ofSeconds(30), 4),
         new PushPull(Duration.ofSeconds(30), Duration.ofSeconds(10)),
-        Admission.DEFAULT,
-        EnumSet.allOf(Mechanism.class));
+        Admission.DEFAULT);
   }
 
   /**
@@ -149,8 +133,7 @@ public record SwimConfig(
         new Suspicion(6, 6),
         new Gossip(Duration.ofMillis(500), 4, Duration.ofSeconds(60), 4),
         new PushPull(Duration.ofSeconds(60), Duration.ofSeconds(30)),
-        Admission.DEFAULT,
-        EnumSet.allOf(Mechanism.class));
+        Admission.DEFAULT);
   }
 
   /** Returns the preset for a single host, with shorter timeouts and fewer indirect probes. */
@@ -160,38 +143,32 @@ public record SwimConfig(
         new Suspicion(3, 6),
         new Gossip(Duration.ofMillis(100), 3, Duration.ofSeconds(15), 2),
         new PushPull(Duration.ofSeconds(15), Duration.ofSeconds(1)),
-        Admission.DEFAULT,
-        EnumSet.allOf(Mechanism.class));
+        Admission.DEFAULT);
   }
 
   /** Returns a copy with the given probe settings. */
   public SwimConfig withProbe(Probe value) {
-    return new SwimConfig(value, suspicion, gossip, pushPull, admission, mechanisms);
+    return new SwimConfig(value, suspicion, gossip, pushPull, admission);
   }
 
   /** Returns a copy with the given suspicion settings. */
   public SwimConfig withSuspicion(Suspicion value) {
-    return new SwimConfig(probe, value, gossip, pushPull, admission, mechanisms);
+    return new SwimConfig(probe, value, gossip, pushPull, admission);
   }
 
   /** Returns a copy with the given gossip settings. */
   public SwimConfig withGossip(Gossip value) {
-    return new SwimConfig(probe, suspicion, value, pushPull, admission, mechanisms);
+    return new SwimConfig(probe, suspicion, value, pushPull, admission);
   }
 
   /** Returns a copy with the given push/pull settings. */
   public SwimConfig withPushPull(PushPull value) {
-    return new SwimConfig(probe, suspicion, gossip, value, admission, mechanisms);
+    return new SwimConfig(probe, suspicion, gossip, value, admission);
   }
 
   /** Returns a copy with the given admission settings. */
   public SwimConfig withAdmission(Admission value) {
-    return new SwimConfig(probe, suspicion, gossip, pushPull, value, mechanisms);
-  }
-
-  /** Returns a copy that uses only the given additions to SWIM. */
-  public SwimConfig withMechanisms(Set<Mechanism> value) {
-    return new SwimConfig(probe, suspicion, gossip, pushPull, admission, value);
+    return new SwimConfig(probe, suspicion, gossip, pushPull, value);
   }
 
   private static void requireAtLeast(String what, int value, int least) {

@@ -54,10 +54,6 @@ final class SwimCore {
     this.suspicionHistory = new SuspicionHistory(table::isUp);
   }
 
-  boolean uses(Mechanism mechanism) {
-    return config.mechanisms().contains(mechanism);
-  }
-
   /** Logs that a limit was reached, at most every ten seconds. */
   void warn(long nowNanos, String message) {
     if (warnings.tryTake(nowNanos)) {

@@ -136,12 +136,6 @@ public final class SwimProtocol implements SwimView {
     pushPulls.start(nowNanos);
   }
 
-  /** Adds members without verifying, broadcasting or reporting them. Call it before the start. */
-  public void preload(MemberIndex members, WatchRing ring) {
-    core.table.preload(members);
-    watches.preload(ring);
-  }
-
   /** Handles one message of a packet; {@code from} is the datagram's source. */
   public void onMessage(long nowNanos, PeerAddress from, Message message) {
     core.health.onMessage();

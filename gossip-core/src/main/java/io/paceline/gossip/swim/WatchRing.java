@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
  * {@value #WATCHERS} successors. The hash separates members with similar names, which tend to share
  * a host and to restart together. Immutable, so that simulated engines can share it (ADR 51).
  */
-public final class WatchRing {
+final class WatchRing {
   /**
    * The number of watchers of each member. Two reports are needed, so one watcher may crash
    * together with the member.
@@ -24,15 +24,6 @@ public final class WatchRing {
 
   private WatchRing(SortedTree<Long, String> names) {
     this.names = names;
-  }
-
-  /** Creates a ring of the given members. */
-  public static WatchRing of(List<String> members) {
-    WatchRing ring = EMPTY;
-    for (String name : members) {
-      ring = ring.with(name);
-    }
-    return ring;
   }
 
   WatchRing with(String name) {

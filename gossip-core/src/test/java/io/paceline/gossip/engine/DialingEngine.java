@@ -2,6 +2,7 @@ package io.paceline.gossip.engine;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.Freshness;
+import io.paceline.common.memory.HeapBudget;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.Message.Ack;
 import io.paceline.gossip.message.Message.Ping;
@@ -14,7 +15,6 @@ import io.paceline.gossip.swim.CloseReason;
 import io.paceline.gossip.swim.MessageSizer;
 import io.paceline.gossip.swim.StreamId;
 import io.paceline.gossip.swim.SwimConfig;
-import io.paceline.gossip.swim.SwimMember;
 import io.paceline.gossip.wire.MessageCodec;
 import io.paceline.testing.VirtualTime;
 import java.net.InetAddress;
@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.stream.IntStream;
 
 /**
  * One engine with virtual time that records which addresses it dials to join. A dial hangs until
@@ -63,23 +62,14 @@ final class DialingEngine implements Outbox {
   private int incomingStreams;
 
   DialingEngine(long seed) {
-    this(seed, 0);
-  }
-
-  /** An engine that knows so many members, which are up, from the start. */
-  DialingEngine(long seed, int members) {
-    List<SwimMember> known =
-        IntStream.range(0, members)
-            .mapToObj(i -> new SwimMember(node("m" + i, address(1, i)), 0))
-            .toList();
-    known.forEach(member -> up.put(member.address(), member.name()));
     engine =
-        new PreloadedMembers(known)
-            .newEngine(
-                EngineConfig.builder("a", address(1), Map.of(), SwimConfig.lan()).build(),
-                new Sizer(),
-                new SplittableRandom(seed),
-                this);
+        new LayeredEngine(
+            EngineConfig.builder("a", address(1), Map.of(), SwimConfig.lan()).build(),
+            new Sizer(),
+            new SplittableRandom(seed),
+            null,
+            this,
+            new HeapBudget());
     time = new VirtualTime(0, engine::nextDeadline, this::onDeadline);
     engine.start(time.now());
   }
@@ -118,6 +108,15 @@ final class DialingEngine implements Outbox {
       nodes.add(node(other, address(9, nodes.size())));
     }
     shown.put(address, nodes);
+  }
+
+  /** Lets that many members join the engine, one after the other. */
+  void isJoinedBy(int members) {
+    for (int i = 0; i < members; i++) {
+      appears("m" + i, address(1, i));
+      pushesFrom(address(1, i));
+      pass(Duration.ofMillis(100));
+    }
   }
 
   /** A NAT or a load balancer leads from this address back to the engine's own process. */

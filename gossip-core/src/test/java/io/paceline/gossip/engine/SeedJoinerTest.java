@@ -182,7 +182,8 @@ class SeedJoinerTest {
 
   @Test
   void in_a_large_cluster_names_are_resolved_less_often() {
-    DialingEngine a = new DialingEngine(1, 250);
+    DialingEngine a = new DialingEngine(1);
+    a.isJoinedBy(250);
     a.dns.put("seed", List.of(address(1)));
     a.command(new Command.Join(List.of("seed")));
     a.pass(Duration.ofMinutes(10));

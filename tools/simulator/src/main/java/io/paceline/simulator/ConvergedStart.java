@@ -5,9 +5,9 @@ import io.paceline.gossip.engine.EngineConfig;
 import io.paceline.gossip.engine.GossipEngine;
 import io.paceline.gossip.engine.LayeredEngine;
 import io.paceline.gossip.engine.Outbox;
-import io.paceline.gossip.engine.PreloadedMembers;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
+import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.gossip.swim.SwimMember;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  * through n queues before the first measurement. All engines share one record of each member.
  */
 public final class ConvergedStart implements Engines {
-  private static final Bytes META = LayeredEngine.meta(Map.of());
+  private static final Map<String, String> TAGS =
+      Map.of(CatalogProtocol.TAG, Integer.toString(CatalogProtocol.VERSION));
+  private static final Bytes META = LayeredEngine.meta(TAGS);
 
   /** Null after the start: a node that starts later has to join. */
   private @Nullable PreloadedMembers members;
@@ -55,7 +57,8 @@ public final class ConvergedStart implements Engines {
   private void run(Simulation simulation, List<String> names) {
     names.forEach(simulation::addNode);
     members =
-        new PreloadedMembers(simulation.nodes().stream().map(ConvergedStart::member).toList());
+        new PreloadedMembers(
+            simulation.nodes().stream().map(ConvergedStart::member).toList(), TAGS);
     simulation.nodes().forEach(node -> node.start(List.of()));
     members = null;
   }
@@ -70,9 +73,15 @@ public final class ConvergedStart implements Engines {
       Simulation simulation, VirtualNode node, long lastEpoch, SeededRandom random, Outbox outbox) {
     EngineConfig config =
         Engines.config(simulation, node, lastEpoch).authenticated(authenticated).build();
+    return Engines.layered(simulation, config, random, outbox);
+  }
+
+  @Override
+  public void start(GossipEngine engine, long nowNanos) {
     if (members == null) {
-      return Engines.layered(simulation, config, random, outbox);
+      engine.start(nowNanos);
+    } else {
+      members.start(engine, nowNanos);
     }
-    return members.newEngine(config, new Sizer(simulation.network().wire()), random, outbox);
   }
 }

@@ -21,6 +21,11 @@ interface Engines {
   GossipEngine create(
       Simulation simulation, VirtualNode node, long lastEpoch, SeededRandom random, Outbox outbox);
 
+  /** Starts an engine that this object has created. */
+  default void start(GossipEngine engine, long nowNanos) {
+    engine.start(nowNanos);
+  }
+
   /** The engine that runs in production, unchanged. */
   static GossipEngine production(
       Simulation simulation, VirtualNode node, long lastEpoch, SeededRandom random, Outbox outbox) {

@@ -1,61 +1,101 @@
-package io.paceline.gossip.engine;
+package io.paceline.simulator;
 
-import io.paceline.common.memory.HeapBudget;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.common.collect.SortedTree;
+import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.engine.GossipEngine;
+import io.paceline.gossip.engine.LayeredEngine;
 import io.paceline.gossip.replication.CatalogPeer;
-import io.paceline.gossip.replication.CatalogProtocol;
-import io.paceline.gossip.replication.PreloadedPeers;
-import io.paceline.gossip.serf.PreloadedEntries;
-import io.paceline.gossip.serf.SerfProtocol;
-import io.paceline.gossip.swim.MemberIndex;
-import io.paceline.gossip.swim.MessageSizer;
+import io.paceline.gossip.swim.MemberSize;
 import io.paceline.gossip.swim.SwimMember;
-import io.paceline.gossip.swim.SwimProtocol;
-import io.paceline.gossip.swim.WatchRing;
+import io.paceline.simulator.mutation.Internals;
+import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * Creates engines that know the members of a converged cluster from their start, without verifying,
- * broadcasting or reporting them. A large simulated cluster starts this way, because individual
- * joins would spread n² updates. Production code does not use it.
- *
- * <p>This class is the only entry point to the {@code preload} methods of the layers. It holds the
- * members in the form that each layer needs. It is immutable, so all engines share one copy, and
+ * Starts engines that know the members of a converged cluster, without verifying, broadcasting or
+ * reporting them. It holds the immutable index of each layer, so all engines share one copy, and
  * each pays only for its later changes (ADR 51).
+ *
+ * <p>The production engine has no such start, so this class writes to its private fields.
  */
-public final class PreloadedMembers {
-  private final MemberIndex index;
-  private final WatchRing ring;
-  private final PreloadedEntries entries;
-  private final PreloadedPeers peers;
+final class PreloadedMembers {
+  /** The position after the last slot in an order of the member table. */
+  private static final int END = -1;
+
+  private final SwimMember[] bySlot;
+  private final long heapBytes;
+  private final SnapshotBuilder nodes = new SnapshotBuilder();
+  private Internals index = Internals.ofClass("swim.MemberIndex").get("EMPTY");
+  private Internals watchRing = Internals.ofClass("swim.WatchRing").get("EMPTY");
+  private Internals peers = Internals.ofClass("replication.PeerTable$Index").get("EMPTY");
+  private SortedTree<String, Object> entries = SortedTree.empty();
 
   /**
-   * Creates the shared state from alive members with distinct names. The list may include the
-   * engines' own members.
+   * Creates the shared state.
+   *
+   * @param members alive Paceline members with distinct names, including the engines' own
+   * @param tags the decoded metadata, which is the same for all members
    */
-  public PreloadedMembers(List<SwimMember> members) {
-    index = MemberIndex.of(members);
-    entries = new PreloadedEntries(members);
-    List<CatalogPeer> all =
-        members.stream()
-            .map(member -> CatalogPeer.of(member, entries.tags(member.name())))
-            .toList();
-    ring =
-        WatchRing.of(
-            all.stream().filter(peer -> peer.protocol() > 0).map(CatalogPeer::name).toList());
-    peers = new PreloadedPeers(all);
+  PreloadedMembers(List<SwimMember> members, Map<String, String> tags) {
+    bySlot = members.toArray(SwimMember[]::new);
+    heapBytes = members.stream().mapToLong(MemberSize::of).sum();
+    Internals slots = Internals.ofClass("swim.MemberIndex$Slot");
+    Internals serfEntries = Internals.ofClass("serf.MemberEntry");
+    for (int slot = 0; slot < bySlot.length; slot++) {
+      SwimMember member = bySlot[slot];
+      index = index.call("with", slots.create(slot, member), null);
+      watchRing = watchRing.call("with", member.name());
+      Internals entry = serfEntries.call("of", member, tags, MemberStatus.ALIVE, 0L);
+      entries = entries.with(member.name(), entry.value());
+      CatalogPeer peer = CatalogPeer.of(member, tags);
+      peers = peers.call("with", peer);
+      nodes.putNode(peer.node());
+    }
   }
 
-  /** Returns an engine without a keyring that has these members once it is started. */
-  public LayeredEngine newEngine(
-      EngineConfig config, MessageSizer sizer, RandomGenerator random, Outbox out) {
-    return new LayeredEngine(config, sizer, random, null, out, new HeapBudget(), this);
+  /** Starts a {@link LayeredEngine}, and adds the members between the two steps of its start. */
+  void start(GossipEngine layered, long nowNanos) {
+    Internals engine = new Internals(layered);
+    engine.call("startCatalog", nowNanos);
+    loadSwim(engine.get("swim"));
+    loadSerf(engine.get("serf").get("directory"));
+    loadCatalog(engine.get("catalog"), nowNanos);
+    engine.call("startMembership", nowNanos);
   }
 
-  /** Must be called after the start of the catalog, and before that of the other layers. */
-  void loadInto(long nowNanos, SwimProtocol swim, SerfProtocol serf, CatalogProtocol catalog) {
-    swim.preload(index, ring);
-    serf.preload(entries);
-    catalog.preload(nowNanos, peers);
+  private void loadSwim(Internals swim) {
+    swim.get("watches").set("ring", watchRing);
+    Internals table = swim.get("core").get("table");
+    table.set("index", index);
+    table.set("heapBytes", heapBytes);
+    table.call("grow", bySlot.length);
+    System.arraycopy(bySlot, 0, table.get("bySlot").value(), 0, bySlot.length);
+
+    // Each engine probes the members in its own random order.
+    RandomGenerator random = (RandomGenerator) table.get("random").value();
+    Internals ring = table.get("ring");
+    Internals contacts = table.get("contacts");
+    Method insertBefore = ring.method("insertBefore");
+    for (int slot = 0; slot < bySlot.length; slot++) {
+      ring.call(insertBefore, random.nextInt(END, slot), slot);
+      contacts.call(insertBefore, random.nextInt(END, slot), slot);
+    }
+  }
+
+  private void loadSerf(Internals directory) {
+    directory.set("byName", entries);
+    directory.set("heapBytes", heapBytes);
+    directory.call("changed");
+  }
+
+  private void loadCatalog(Internals catalog, long nowNanos) {
+    catalog.get("peers").set("index", peers.call("without", catalog.get("localName")));
+    catalog.get("view").get("builder").set("nodes", new Internals(nodes).get("nodes"));
+    if (bySlot.length > 1) {
+      catalog.get("publication").call("onPeerAvailable", nowNanos);
+    }
   }
 }

@@ -59,7 +59,7 @@ final class VirtualProcess implements Outbox {
 
   void start() {
     simulation.started(node);
-    engine.start(begin());
+    simulation.engines().start(engine, begin());
     settle();
   }
 

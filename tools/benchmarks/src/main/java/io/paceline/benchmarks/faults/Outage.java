@@ -1,7 +1,6 @@
 package io.paceline.benchmarks.faults;
 
 import io.paceline.gossip.cluster.MembershipEvent;
-import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.ConvergedStart;
 import io.paceline.simulator.Simulation;
@@ -88,9 +87,8 @@ record Outage(String name, boolean pauses, double loss) {
     }
   }
 
-  Detections simulate(SwimConfig swim, int members, long seed) {
-    SimulationOptions options =
-        SimulationOptions.lan().withSwim(swim).withChecks(SimulationOptions.Checks.NONE);
+  Detections simulate(int members, long seed) {
+    SimulationOptions options = SimulationOptions.lan().withChecks(SimulationOptions.Checks.NONE);
     Simulation simulation = ConvergedStart.cluster(seed, options, members);
     int survivors = members - victims(members);
     Detections detections = new Detections(survivors);

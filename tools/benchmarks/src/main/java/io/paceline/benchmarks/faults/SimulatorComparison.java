@@ -2,8 +2,8 @@ package io.paceline.benchmarks.faults;
 
 import static io.paceline.simulator.report.MarkdownTable.number;
 
-import io.paceline.gossip.swim.Mechanism;
-import io.paceline.gossip.swim.SwimConfig;
+import io.paceline.simulator.mutation.Mechanism;
+import io.paceline.simulator.mutation.MutantLoader;
 import io.paceline.simulator.report.MarkdownTable;
 import io.paceline.simulator.report.Samples;
 import java.io.IOException;
@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 /**
@@ -28,10 +29,22 @@ final class SimulatorComparison {
 
   private static final int SIMULATIONS = 30;
   private static final Duration QUIET = Duration.ofSeconds(3);
-  private static final SwimConfig MEMBERLIST =
-      SwimConfig.lan()
-          .withMechanisms(
-              Set.of(Mechanism.LHA_PROBE, Mechanism.LHA_SUSPICION, Mechanism.BUDDY_SYSTEM));
+  private static final Set<Mechanism> NOT_IN_MEMBERLIST =
+      Mechanism.allBut(Mechanism.LHA_PROBE, Mechanism.LHA_SUSPICION, Mechanism.BUDDY_SYSTEM);
+
+  private record Simulated(double medianSeconds, String falseFailures) {}
+
+  private record Simulations(Outage outage, int members, long firstSeed)
+      implements Supplier<Simulated> {
+    @Override
+    public Simulated get() {
+      List<Detections> trials =
+          LongStream.range(0, SIMULATIONS)
+              .mapToObj(i -> outage.simulate(members, firstSeed + i))
+              .toList();
+      return new Simulated(seconds(trials).median(), falseFailures(trials));
+    }
+  }
 
   private final Options options;
   private final MarkdownTable table =
@@ -85,15 +98,13 @@ final class SimulatorComparison {
         trials.stream().filter(t -> t.processorWait() <= WAIT_MAX).toList();
     List<Outage.Measured> shown = valid.isEmpty() ? trials : valid;
     List<Detections> real = shown.stream().map(Outage.Measured::detections).toList();
-    SwimConfig swim = kind.serf() ? MEMBERLIST : SwimConfig.lan();
-    List<Detections> simulated =
-        LongStream.range(0, SIMULATIONS)
-            .mapToObj(i -> outage.simulate(swim, members, options.seed + i))
-            .toList();
+    Simulations task = new Simulations(outage, members, options.seed);
+    Simulated simulated =
+        kind.serf() ? MutantLoader.without(NOT_IN_MEMBERLIST).run(task) : task.get();
     Samples measured = seconds(real);
     double lower = measured.quantile(0.25);
     double upper = measured.quantile(0.75);
-    double median = seconds(simulated).median();
+    double median = simulated.medianSeconds();
     String within = lower <= median && median <= upper ? "yes" : "NO";
     table.row(
         members + " " + kind.label(),
@@ -102,7 +113,7 @@ final class SimulatorComparison {
         number(lower, 2) + " / " + number(measured.median(), 2) + " / " + number(upper, 2),
         number(median, 2),
         valid.isEmpty() ? "does not count: waited for the processor" : within,
-        falseFailures(real) + " / " + falseFailures(simulated),
+        falseFailures(real) + " / " + simulated.falseFailures(),
         number(
             100 * shown.stream().mapToDouble(Outage.Measured::processorWait).max().orElseThrow(),
             1));

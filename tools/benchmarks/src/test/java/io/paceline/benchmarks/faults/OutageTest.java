@@ -2,7 +2,6 @@ package io.paceline.benchmarks.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.testing.ProcessorWait;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +14,7 @@ class OutageTest {
   @Test
   void each_simulated_survivor_detects_each_victim_after_a_suspicion() {
     for (Outage outage : Outage.ALL) {
-      assertThat(outage.simulate(SwimConfig.lan(), 10, 1).seconds())
+      assertThat(outage.simulate(10, 1).seconds())
           .hasSize(8 * 2)
           .allMatch(seconds -> seconds > 4 && seconds < 30);
     }

@@ -1,18 +1,18 @@
 package io.paceline.simulator.lifeguard;
 
-import static io.paceline.gossip.swim.Mechanism.BUDDY_SYSTEM;
-import static io.paceline.gossip.swim.Mechanism.LHA_PROBE;
-import static io.paceline.gossip.swim.Mechanism.LHA_SUSPICION;
+import static io.paceline.simulator.mutation.Mechanism.BUDDY_SYSTEM;
+import static io.paceline.simulator.mutation.Mechanism.LHA_PROBE;
+import static io.paceline.simulator.mutation.Mechanism.LHA_SUSPICION;
 
-import io.paceline.gossip.swim.Mechanism;
 import io.paceline.gossip.swim.SwimConfig;
+import io.paceline.simulator.mutation.Mechanism;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
 /** A named configuration of the engine that an experiment compares with others. */
-record Arm(String name, SwimConfig swim) {
+record Arm(String name, SwimConfig swim, Set<Mechanism> removed) {
   /** α = 5, β = 6, K = α - 2 = 3, and S = 8, which stretches a probe by up to 9. */
   private static final SwimConfig PAPER =
       SwimConfig.lan()
@@ -25,8 +25,8 @@ record Arm(String name, SwimConfig swim) {
   static final Arm WITH_SUSPICION = of("+ LHA-Suspicion", LHA_SUSPICION);
   static final Arm WITH_BUDDY = of("+ Buddy System", BUDDY_SYSTEM);
   static final Arm LIFEGUARD = of("Lifeguard", LHA_PROBE, LHA_SUSPICION, BUDDY_SYSTEM);
-  static final Arm PACELINE = new Arm("Paceline, paper's timing", PAPER);
-  static final Arm SHIPPED = new Arm("Paceline as shipped", SwimConfig.lan());
+  static final Arm PACELINE = new Arm("Paceline, paper's timing", PAPER, Set.of());
+  static final Arm SHIPPED = new Arm("Paceline as shipped", SwimConfig.lan(), Set.of());
 
   static final List<Arm> REPRODUCTION =
       List.of(SWIM, WITH_PROBE, WITH_SUSPICION, WITH_BUDDY, LIFEGUARD, PACELINE, SHIPPED);
@@ -44,12 +44,12 @@ record Arm(String name, SwimConfig swim) {
           PACELINE.without("lag awareness (rule M5)", Mechanism.LAG_AWARE_SUSPICION));
 
   private static Arm of(String name, Mechanism... mechanisms) {
-    return new Arm(name, PAPER.withMechanisms(Set.of(mechanisms)));
+    return new Arm(name, PAPER, Mechanism.allBut(mechanisms));
   }
 
   Arm without(String what, Mechanism mechanism) {
-    Set<Mechanism> rest = EnumSet.copyOf(swim.mechanisms());
-    rest.remove(mechanism);
-    return new Arm("without " + what, swim.withMechanisms(rest));
+    Set<Mechanism> more = EnumSet.of(mechanism);
+    more.addAll(removed);
+    return new Arm("without " + what, swim, more);
   }
 }

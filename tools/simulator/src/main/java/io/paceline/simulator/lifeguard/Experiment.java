@@ -1,12 +1,17 @@
 package io.paceline.simulator.lifeguard;
 
+import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.simulator.Anomaly;
+import io.paceline.simulator.mutation.Mechanism;
+import io.paceline.simulator.mutation.MutantLoader;
 import io.paceline.simulator.report.Samples;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.LongStream;
 
@@ -17,9 +22,26 @@ import java.util.stream.LongStream;
 final class Experiment {
   private record Key(Arm arm, Anomaly anomaly) {}
 
+  private record Interval(SwimConfig swim, Anomaly anomaly, Grid.Cell cell)
+      implements Supplier<Trial.Counts> {
+    @Override
+    public Trial.Counts get() {
+      return new Trial(swim, anomaly, cell).interval();
+    }
+  }
+
+  private record Threshold(SwimConfig swim, Grid.Cell cell)
+      implements Supplier<List<Trial.Detection>> {
+    @Override
+    public List<Trial.Detection> get() {
+      return new Trial(swim, Anomaly.BLOCKED, cell).threshold();
+    }
+  }
+
   private final Grid grid;
   private final long firstSeed;
   private final long lastSeed;
+  private final Map<Set<Mechanism>, MutantLoader> engines = new HashMap<>();
   private final Map<Key, List<Trial.Counts>> counts = new HashMap<>();
   private final Map<Arm, List<List<Trial.Detection>>> detections = new HashMap<>();
 
@@ -33,7 +55,7 @@ final class Experiment {
   List<Trial.Counts> counts(Arm arm, Anomaly anomaly) {
     return counts.computeIfAbsent(
         new Key(arm, anomaly),
-        key -> run(grid::intervalCells, cell -> new Trial(arm, anomaly, cell).interval()));
+        key -> run(arm, grid::intervalCells, cell -> new Interval(arm.swim(), anomaly, cell)));
   }
 
   double total(Arm arm, Anomaly anomaly, ToDoubleFunction<Trial.Counts> metric) {
@@ -49,11 +71,7 @@ final class Experiment {
   Samples seconds(Arm arm, ToDoubleFunction<Trial.Detection> metric) {
     List<List<Trial.Detection>> trials =
         detections.computeIfAbsent(
-            arm,
-            key ->
-                run(
-                    grid::thresholdCells,
-                    cell -> new Trial(arm, Anomaly.BLOCKED, cell).threshold()));
+            arm, key -> run(arm, grid::thresholdCells, cell -> new Threshold(arm.swim(), cell)));
     return Samples.of(trials.stream().flatMap(List::stream).mapToDouble(metric));
   }
 
@@ -63,9 +81,11 @@ final class Experiment {
         .formatted(firstSeed, lastSeed, grid.intervalCells(firstSeed).size());
   }
 
-  private <T> List<T> run(LongFunction<List<Grid.Cell>> round, Function<Grid.Cell, T> trial) {
+  private <T> List<T> run(
+      Arm arm, LongFunction<List<Grid.Cell>> round, Function<Grid.Cell, Supplier<T>> trial) {
     List<Grid.Cell> cells =
         LongStream.rangeClosed(firstSeed, lastSeed).mapToObj(round).flatMap(List::stream).toList();
-    return cells.parallelStream().map(trial).toList();
+    MutantLoader engine = engines.computeIfAbsent(arm.removed(), MutantLoader::without);
+    return cells.parallelStream().map(trial).map(engine::run).toList();
   }
 }

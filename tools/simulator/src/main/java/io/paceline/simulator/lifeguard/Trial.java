@@ -1,6 +1,7 @@
 package io.paceline.simulator.lifeguard;
 
 import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.simulator.Anomaly;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.ConvergedStart;
@@ -51,12 +52,12 @@ final class Trial implements Checker {
   private int falsePositives;
   private int atHealthy;
 
-  Trial(Arm arm, Anomaly anomaly, Grid.Cell cell) {
+  Trial(SwimConfig swim, Anomaly anomaly, Grid.Cell cell) {
     this.anomaly = anomaly;
     this.cell = cell;
     SimulationOptions options =
         SimulationOptions.lan()
-            .withSwim(arm.swim())
+            .withSwim(swim)
             .withNetwork(LOOPBACK)
             .withChecks(SimulationOptions.Checks.NONE);
     simulation = ConvergedStart.cluster(cell.seed(), options, cell.members());

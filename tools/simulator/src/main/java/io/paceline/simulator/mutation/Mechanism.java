@@ -1,8 +1,20 @@
-package io.paceline.gossip.swim;
+package io.paceline.simulator.mutation;
+
+import static io.paceline.simulator.mutation.Mutation.delegatesTo;
+import static io.paceline.simulator.mutation.Mutation.doesNothing;
+import static io.paceline.simulator.mutation.Mutation.getsZeroFrom;
+import static io.paceline.simulator.mutation.Mutation.redirects;
+import static io.paceline.simulator.mutation.Mutation.returns;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.objectweb.asm.tree.MethodNode;
 
 /**
- * An addition to SWIM that the simulator can switch off, to measure its effect. A real node uses
- * all of them. With only the first three, the engine follows memberlist's rules.
+ * An addition to SWIM that an experiment can remove from the engine, to measure its effect. A real
+ * node uses all of them. With only the first three, the engine follows memberlist's rules.
  */
 public enum Mechanism {
   /** Lifeguard section IV-A: nacks, and probes that last longer while local health is degraded. */
@@ -34,5 +46,66 @@ public enum Mechanism {
   /** Rule S1: members watch each other through idle connections, and report crashes. */
   CRASH_WATCHES,
   /** Rule M6: a death without warning waits for a refutation; an isolated member announces none. */
-  REFUTABLE_DEATHS
+  REFUTABLE_DEATHS;
+
+  /** Returns all mechanisms except the given ones. */
+  public static Set<Mechanism> allBut(Mechanism... kept) {
+    Set<Mechanism> others = EnumSet.allOf(Mechanism.class);
+    others.removeAll(List.of(kept));
+    return others;
+  }
+
+  /** Returns the mutations that remove this mechanism. */
+  List<Mutation> removal() {
+    return switch (this) {
+      case LHA_PROBE ->
+          List.of(
+              in("ProbeCycle", "roundNanos", delegatesTo(PlainSwim.class)),
+              in("ProbeCycle", "sendsNacks", doesNothing()));
+      case LHA_SUSPICION ->
+          List.of(
+              in("Membership", "applySuspect", getsZeroFrom("of")),
+              in("Suspicions$Timer", "<init>", getsZeroFrom("confirmationsExpected")));
+      case BUDDY_SYSTEM -> List.of(in("ProbeCycle", "isAlive", returns(1)));
+      case SUSPICION_REMINDERS ->
+          List.of(
+              in("Membership", "sendEntry", doesNothing()),
+              in("Suspicions$Timer", "remind", doesNothing()),
+              in("Suspicions$Timer", "confirm", getsZeroFrom("refutationNanos")));
+      case EARLY_PROBES -> List.of(in("EarlyProbes", "onSuspected", doesNothing()));
+      case UNKNOWN_PINGERS -> List.of(in("PingResponder", "onUnknownPinger", doesNothing()));
+      case IMMEDIATE_GOSSIP ->
+          List.of(
+              in("Dissemination", "start", delegatesTo(PlainSwim.class)),
+              in("Dissemination", "dueNanos", delegatesTo(PlainSwim.class)),
+              in("Dissemination", "nextIntervalNanos", delegatesTo(PlainSwim.class)));
+      case JOIN_BURSTS ->
+          List.of(
+              in("EarlyPushPulls", "onJoined", doesNothing()),
+              in("Dissemination", "gossipRounds", redirects("inTurn", "random")));
+      case LONGEST_SILENT_FIRST ->
+          List.of(in("PingResponder", "onPing", redirects("recordContact", "at")));
+      case PATH_CHECKS -> List.of(in("PeerPaths", "check", doesNothing()));
+      case ADDRESS_REUSE_GUARD ->
+          List.of(
+              in("Dissemination", "gossipToPeers", delegatesTo(PlainSwim.class)),
+              in("Dissemination", "getsBroadcasts", returns(1)),
+              in("PingResponder", "isSentBy", returns(1)));
+      case VERIFIED_RETURN -> List.of(in("Membership", "onAdmitted", getsZeroFrom("isDown")));
+      case LAG_AWARE_SUSPICION ->
+          List.of(in("Suspicions$Timer", "onTimeout", getsZeroFrom("getAsBoolean")));
+      case CRASH_WATCHES ->
+          List.of(
+              in("CrashReports", "isCandidate", doesNothing()),
+              in("CrashWatches", "wanted", getsZeroFrom("contains")));
+      case REFUTABLE_DEATHS ->
+          List.of(
+              in("Membership", "awaitsRefutation", doesNothing()),
+              in("Membership", "onSuspicionExpired", getsZeroFrom("seemsCutOff")));
+    };
+  }
+
+  private Mutation in(String className, String method, Consumer<MethodNode> change) {
+    return new Mutation("without " + this, "io.paceline.gossip.swim." + className, method, change);
+  }
 }

@@ -3,28 +3,72 @@ package io.paceline.simulator.mutation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.lang.reflect.InvocationTargetException;
-import java.time.Duration;
-import org.jspecify.annotations.Nullable;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /**
- * Loads Paceline's own classes once more, one of them with a bug in it. All other classes are the
- * tests' own.
+ * Loads Paceline's own classes once more, with mutations, and runs simulations on that copy.
+ * Thread-safe.
  */
-final class MutantLoader extends ClassLoader {
+public final class MutantLoader extends ClassLoader {
   private static final String OWN = "io.paceline.";
 
-  private final @Nullable Mutation mutation;
+  private final List<Mutation> mutations;
+
+  MutantLoader(List<Mutation> mutations) {
+    super(MutantLoader.class.getClassLoader());
+    this.mutations = mutations;
+    mutations.forEach(this::requireFits);
+  }
+
+  /** Returns a loader whose engine lacks the given mechanisms. */
+  public static MutantLoader without(Set<Mechanism> mechanisms) {
+    return new MutantLoader(mechanisms.stream().flatMap(each -> each.removal().stream()).toList());
+  }
 
   /**
-   * @param mutation null for none
+   * Runs a task on the mutated classes. The task and its result are copied between the class
+   * loaders, so they must consist of records, enums, lists and values of the JDK, without nulls.
    */
-  MutantLoader(@Nullable Mutation mutation) {
-    super(MutantLoader.class.getClassLoader());
-    this.mutation = mutation;
-    if (mutation != null) {
-      requireFits(mutation);
+  @SuppressWarnings("unchecked") // the copy of the result has the caller's classes again
+  public <T> T run(Supplier<T> task) {
+    try {
+      return (T) copy(((Supplier<?>) copy(task, this)).get(), getParent());
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalArgumentException("could not copy " + task + " or its result", e);
     }
+  }
+
+  private static Object copy(Object value, ClassLoader target) throws ReflectiveOperationException {
+    if (value instanceof List<?> list) {
+      List<Object> copies = new ArrayList<>();
+      for (Object element : list) {
+        copies.add(copy(element, target));
+      }
+      return copies;
+    }
+    if (value instanceof Enum<?> constant) {
+      Class<?> type = target.loadClass(constant.getDeclaringClass().getName());
+      return new Internals(type).get(constant.name()).value();
+    }
+    Class<?> type = target.loadClass(value.getClass().getName()); // fails for a lambda
+    if (type.isInstance(value)) {
+      return value;
+    }
+    if (!type.isRecord()) {
+      throw new InstantiationException(type.getName() + " is not a record");
+    }
+    List<Class<?>> types = new ArrayList<>();
+    List<Object> values = new ArrayList<>();
+    for (RecordComponent component : type.getRecordComponents()) {
+      types.add(component.getType());
+      values.add(copy(new Internals(value).get(component.getName()).value(), target));
+    }
+    return Internals.open(type.getDeclaredConstructor(types.toArray(Class<?>[]::new)))
+        .newInstance(values.toArray());
   }
 
   /** At once, since what is thrown in the middle of a run would pass for a bug that was found. */
@@ -49,8 +93,10 @@ final class MutantLoader extends ClassLoader {
 
   private Class<?> define(String name) throws ClassNotFoundException {
     byte[] classFile = classFile(name);
-    if (mutation != null && name.equals(mutation.className())) {
-      classFile = mutation.apply(classFile);
+    for (Mutation mutation : mutations) {
+      if (name.equals(mutation.className())) {
+        classFile = mutation.apply(classFile);
+      }
     }
     return defineClass(name, classFile, 0, classFile.length);
   }
@@ -63,32 +109,6 @@ final class MutantLoader extends ClassLoader {
       return in.readAllBytes();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    }
-  }
-
-  /** Runs a seed of the swarm; the text of its failure, empty if it passed. */
-  String run(long seed, int nodes, Duration duration) {
-    return runSwarm("swarm.Swarm", seed, nodes, duration, null);
-  }
-
-  /** The same with several pools. */
-  String runPools(long seed, int datacenters, int nodes, Duration duration) {
-    return runSwarm("wan.WanSwarm", seed, datacenters, nodes, duration, null);
-  }
-
-  private String runSwarm(String name, @Nullable Object... arguments) {
-    try {
-      Class<?> swarm = loadClass("io.paceline.simulator." + name);
-      Object report =
-          swarm.getMethod("run").invoke(swarm.getConstructors()[0].newInstance(arguments));
-      Class<?> type = report.getClass();
-      return (boolean) type.getMethod("passed").invoke(report)
-          ? ""
-          : (String) type.getMethod("text").invoke(report);
-    } catch (InvocationTargetException e) {
-      throw new IllegalStateException("seed " + arguments[0], e.getCause());
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException(e);
     }
   }
 }

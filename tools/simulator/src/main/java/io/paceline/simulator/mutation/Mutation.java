@@ -1,6 +1,8 @@
 package io.paceline.simulator.mutation;
 
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
@@ -16,29 +18,24 @@ import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.VarInsnNode;
 
 /**
- * One bug, put into the byte code of one method of the production engine. The sources stay as they
- * are; a method that is not there any more is an error, so that no mutation dies unnoticed.
+ * A change to the bytecode of one method of the production engine. The sources stay as they are; a
+ * method that is not there any more is an error, so that no mutation dies unnoticed.
  *
- * @param bug what it makes the engine do
+ * @param effect what it makes the engine do
  * @param className the class, for instance {@code io.paceline.gossip.swim.Membership}
  * @param method the method, which must not be overloaded
  * @param change what is done to its code
  */
-record Mutation(String bug, String className, String method, Consumer<MethodNode> change) {
+record Mutation(String effect, String className, String method, Consumer<MethodNode> change) {
 
   /** The method does nothing and returns zero, false or null. */
   static Consumer<MethodNode> doesNothing() {
-    return method -> replaceBody(method, zero(method));
+    return method -> replaceBody(method, code(zero(Type.getReturnType(method.desc))));
   }
 
   /** The method does nothing and returns this. */
   static Consumer<MethodNode> returns(int value) {
-    return method -> {
-      InsnList body = new InsnList();
-      body.add(new LdcInsnNode(value));
-      body.add(new InsnNode(Opcodes.IRETURN));
-      replaceBody(method, body);
-    };
+    return method -> replaceBody(method, code(new LdcInsnNode(value)));
   }
 
   /** The method finds this in an int parameter, whatever it is called with. */
@@ -65,14 +62,54 @@ record Mutation(String bug, String className, String method, Consumer<MethodNode
 
   /** What the method gets from calls of a method that returns a long is divided. */
   static Consumer<MethodNode> dividesResultOf(String called, long by) {
+    return atCallsOf(
+        called,
+        (code, call) -> code.insert(call, code(new LdcInsnNode(by), new InsnNode(Opcodes.LDIV))));
+  }
+
+  /** The method gets zero, false or null from its calls of another method. */
+  static Consumer<MethodNode> getsZeroFrom(String called) {
+    return atCallsOf(
+        called,
+        (code, call) -> {
+          Type result = Type.getReturnType(call.desc);
+          InsnNode pop = new InsnNode(result.getSize() == 2 ? Opcodes.POP2 : Opcodes.POP);
+          code.insert(call, code(pop, zero(result)));
+        });
+  }
+
+  /** The method calls another method of the same class and signature in place of one. */
+  static Consumer<MethodNode> redirects(String called, String replacement) {
+    return atCallsOf(called, (code, call) -> call.name = replacement);
+  }
+
+  /**
+   * An instance method is replaced by a public static method with the same name, whose additional
+   * first parameter is the instance as an {@code Object}.
+   */
+  static Consumer<MethodNode> delegatesTo(Class<?> substitute) {
+    return method -> {
+      InsnList body = code(new VarInsnNode(Opcodes.ALOAD, 0));
+      int slot = 1;
+      for (Type parameter : Type.getArgumentTypes(method.desc)) {
+        body.add(new VarInsnNode(parameter.getOpcode(Opcodes.ILOAD), slot));
+        slot += parameter.getSize();
+      }
+      String descriptor = "(Ljava/lang/Object;" + method.desc.substring(1);
+      body.add(
+          new MethodInsnNode(
+              Opcodes.INVOKESTATIC, Type.getInternalName(substitute), method.name, descriptor));
+      replaceBody(method, body);
+    };
+  }
+
+  private static Consumer<MethodNode> atCallsOf(
+      String called, BiConsumer<InsnList, MethodInsnNode> change) {
     return method -> {
       int changed = 0;
       for (AbstractInsnNode insn : method.instructions.toArray()) {
         if (insn instanceof MethodInsnNode call && call.name.equals(called)) {
-          InsnList division = new InsnList();
-          division.add(new LdcInsnNode(by));
-          division.add(new InsnNode(Opcodes.LDIV));
-          method.instructions.insert(call, division);
+          change.accept(method.instructions, call);
           changed++;
         }
       }
@@ -80,7 +117,7 @@ record Mutation(String bug, String className, String method, Consumer<MethodNode
     };
   }
 
-  /** The class file with the bug in it. */
+  /** The class file with the change in it. */
   byte[] apply(byte[] classFile) {
     ClassNode node = new ClassNode();
     new ClassReader(classFile).accept(node, 0);
@@ -93,25 +130,31 @@ record Mutation(String bug, String className, String method, Consumer<MethodNode
     return writer.toByteArray();
   }
 
+  /** Makes the method return what the given code leaves on the stack. */
   private static void replaceBody(MethodNode method, InsnList body) {
     method.instructions.clear();
     method.tryCatchBlocks.clear();
     method.localVariables = null;
     method.visibleLocalVariableAnnotations = null;
     method.instructions.add(body);
+    method.instructions.add(
+        new InsnNode(Type.getReturnType(method.desc).getOpcode(Opcodes.IRETURN)));
   }
 
-  private static InsnList zero(MethodNode method) {
-    Type type = Type.getReturnType(method.desc);
-    InsnList body = new InsnList();
-    switch (type.getSort()) {
-      case Type.VOID -> {}
-      case Type.LONG -> body.add(new InsnNode(Opcodes.LCONST_0));
-      case Type.OBJECT, Type.ARRAY -> body.add(new InsnNode(Opcodes.ACONST_NULL));
-      default -> body.add(new InsnNode(Opcodes.ICONST_0));
-    }
-    body.add(new InsnNode(type.getOpcode(Opcodes.IRETURN)));
-    return body;
+  private static InsnNode zero(Type type) {
+    return new InsnNode(
+        switch (type.getSort()) {
+          case Type.VOID -> Opcodes.NOP;
+          case Type.LONG -> Opcodes.LCONST_0;
+          case Type.OBJECT, Type.ARRAY -> Opcodes.ACONST_NULL;
+          default -> Opcodes.ICONST_0;
+        });
+  }
+
+  private static InsnList code(AbstractInsnNode... instructions) {
+    InsnList code = new InsnList();
+    Arrays.stream(instructions).forEach(code::add);
+    return code;
   }
 
   private static void require(boolean condition, String what) {
@@ -122,6 +165,6 @@ record Mutation(String bug, String className, String method, Consumer<MethodNode
 
   @Override
   public String toString() {
-    return bug;
+    return effect;
   }
 }

@@ -5,8 +5,6 @@ import static io.paceline.simulator.report.MarkdownTable.number;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.engine.Command;
-import io.paceline.gossip.swim.Mechanism;
-import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.ConvergedStart;
 import io.paceline.simulator.InvariantViolation;
@@ -14,14 +12,16 @@ import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.Traffic;
 import io.paceline.simulator.VirtualNode;
+import io.paceline.simulator.mutation.Mechanism;
+import io.paceline.simulator.mutation.MutantLoader;
 import io.paceline.simulator.report.MarkdownTable;
 import java.io.PrintStream;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The command {@code crash}: how long the instance of a killed process stays in any catalog, and
@@ -58,26 +58,33 @@ public final class CrashRun implements Checker {
   /** What an idle member sends. */
   record Idle(double packetsPerSecond, double bytesPerSecond) {}
 
+  private record KillTask(long seed, int members) implements Supplier<Hidden> {
+    @Override
+    public Hidden get() {
+      return new CrashRun(seed, members).measureKills();
+    }
+  }
+
+  private record IdleTask(long seed, int members) implements Supplier<Idle> {
+    @Override
+    public Idle get() {
+      return new CrashRun(seed, members).measureIdle();
+    }
+  }
+
   private final Simulation simulation;
   private final Set<String> showing = new HashSet<>();
   private String service = "";
 
-  CrashRun(long seed, int members, boolean watches) {
-    Set<Mechanism> mechanisms = EnumSet.allOf(Mechanism.class);
-    if (!watches) {
-      mechanisms.remove(Mechanism.CRASH_WATCHES);
-    }
-    SimulationOptions options =
-        SimulationOptions.lan()
-            .withSwim(SwimConfig.lan().withMechanisms(mechanisms))
-            .withChecks(SimulationOptions.Checks.NONE);
+  private CrashRun(long seed, int members) {
+    SimulationOptions options = SimulationOptions.lan().withChecks(SimulationOptions.Checks.NONE);
     simulation = ConvergedStart.cluster(seed, options, members);
     simulation.watch(this);
   }
 
   /** Measures both and prints them. */
   public static void run(long seed, int members, PrintStream out) {
-    Hidden hidden = new CrashRun(seed, members, true).kills();
+    Hidden hidden = kills(seed, members, true);
     out.printf(
         "seed %d, %d members: hidden everywhere after %d ms, or %d ms if the address vanishes"
             + " too%n",
@@ -85,7 +92,7 @@ public final class CrashRun implements Checker {
     int idle = Math.min(members, IDLE_MEMBERS_MAX);
     MarkdownTable table = new MarkdownTable("members", "watches", "idle packets/s", "idle bytes/s");
     for (boolean watches : List.of(true, false)) {
-      Idle sent = new CrashRun(seed, idle, watches).idle();
+      Idle sent = idle(seed, idle, watches);
       table.row(
           number(idle, 0),
           watches ? "with" : "without",
@@ -95,7 +102,19 @@ public final class CrashRun implements Checker {
     out.println(table);
   }
 
-  Hidden kills() {
+  static Hidden kills(long seed, int members, boolean watches) {
+    return measure(new KillTask(seed, members), watches);
+  }
+
+  static Idle idle(long seed, int members, boolean watches) {
+    return measure(new IdleTask(seed, members), watches);
+  }
+
+  private static <T> T measure(Supplier<T> task, boolean watches) {
+    return watches ? task.get() : MutantLoader.without(Set.of(Mechanism.CRASH_WATCHES)).run(task);
+  }
+
+  private Hidden measureKills() {
     VirtualNode first = register(simulation.nodes().get(0));
     VirtualNode second = register(simulation.nodes().get(1));
     simulation.run(SPREAD);
@@ -103,7 +122,7 @@ public final class CrashRun implements Checker {
         kill(first, node -> node.crash(true)), kill(second, VirtualNode::crashWithAddress));
   }
 
-  Idle idle() {
+  private Idle measureIdle() {
     simulation.run(SETTLE);
     Traffic traffic = Traffic.of(simulation);
     simulation.run(IDLE);

@@ -3,10 +3,10 @@ package io.paceline.simulator.lifeguard;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.swim.Mechanism;
 import io.paceline.simulator.Anomaly;
 import io.paceline.simulator.lifeguard.Trial.Counts;
 import io.paceline.simulator.lifeguard.Trial.Detection;
+import io.paceline.simulator.mutation.Mechanism;
 import io.paceline.simulator.report.Samples;
 import io.paceline.testing.Extended;
 import io.paceline.testing.RealProgram;

@@ -2,9 +2,11 @@ package io.paceline.simulator.mutation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.simulator.swarm.Swarm;
 import io.paceline.testing.Extended;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -26,6 +28,15 @@ class MutationTest {
     return seed % 5 == 0 ? 8 : 5;
   }
 
+  /** Runs a swarm, and returns the text of its failure, which is empty if it passed. */
+  private record Failure(long seed) implements Supplier<String> {
+    @Override
+    public String get() {
+      var report = new Swarm(seed, nodes(seed), DURATION, null).run();
+      return report.passed() ? "" : report.text();
+    }
+  }
+
   static List<Mutation> mutations() {
     return Mutations.all();
   }
@@ -33,9 +44,9 @@ class MutationTest {
   @ParameterizedTest
   @MethodSource("mutations")
   void a_bug_is_found(Mutation mutation) {
-    MutantLoader mutant = new MutantLoader(mutation);
+    MutantLoader mutant = new MutantLoader(List.of(mutation));
     for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
-      String failure = mutant.run(seed, nodes(seed), DURATION);
+      String failure = mutant.run(new Failure(seed));
       if (!failure.isEmpty()) {
         System.out.println(mutation + ": found by " + failure.lines().findFirst().orElse(""));
         return;
@@ -46,9 +57,9 @@ class MutationTest {
 
   @Test
   void the_engine_without_a_bug_passes_the_same_seeds() {
-    MutantLoader sound = new MutantLoader(null);
+    MutantLoader sound = new MutantLoader(List.of());
     for (long seed = FIRST_SEED; seed < FIRST_SEED + SOUND_SEEDS; seed++) {
-      assertThat(sound.run(seed, nodes(seed), DURATION)).isEmpty();
+      assertThat(sound.run(new Failure(seed))).isEmpty();
     }
   }
 }

@@ -2,10 +2,13 @@ package io.paceline.simulator.mutation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.simulator.wan.WanSwarm;
 import io.paceline.testing.Extended;
 import io.paceline.testing.Promise;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -71,11 +74,20 @@ final class WanMutationTest {
             "no name is listed", WAN + "ImportedCatalog", "onListed", Mutation.doesNothing()));
   }
 
+  /** Runs a swarm, and returns the text of its failure, which is empty if it passed. */
+  private record Failure(long seed) implements Supplier<String> {
+    @Override
+    public String get() {
+      var report = new WanSwarm(seed, 3, 4, Duration.ofMinutes(1), null).run();
+      return report.passed() ? "" : report.text();
+    }
+  }
+
   private static void find(String violation, Mutation mutation) {
-    MutantLoader mutant = new MutantLoader(mutation);
+    MutantLoader mutant = new MutantLoader(List.of(mutation));
     Optional<String> found =
         LongStream.rangeClosed(1, SEEDS)
-            .mapToObj(seed -> mutant.runPools(seed, 3, 4, Duration.ofMinutes(1)))
+            .mapToObj(seed -> mutant.run(new Failure(seed)))
             .filter(failure -> failure.contains(violation))
             .findFirst();
 

@@ -1,0 +1,57 @@
+package io.paceline.simulator.mutation;
+
+import io.paceline.gossip.message.SwimState;
+import io.paceline.gossip.swim.SwimConfig;
+import io.paceline.gossip.swim.SwimMember;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+
+/**
+ * The behavior of memberlist before Lifeguard, where a {@link Mechanism} has replaced it. Only
+ * mutated engines call these methods, in place of their own methods with the same names.
+ */
+public final class PlainSwim {
+  private PlainSwim() {}
+
+  /** A round of probing lasts one interval, regardless of the local health. */
+  public static long roundNanos(Object probeCycle) {
+    return intervalNanos(probeCycle);
+  }
+
+  /** Gossip follows a ticker with a random phase. */
+  public static void start(Object dissemination, long nowNanos) {
+    Internals gossip = new Internals(dissemination);
+    RandomGenerator random = (RandomGenerator) gossip.get("core").get("random").value();
+    gossip.set("nextTickNanos", nowNanos + random.nextLong(intervalNanos(dissemination)));
+  }
+
+  /** The ticker has no jitter. */
+  public static long nextIntervalNanos(Object dissemination) {
+    return intervalNanos(dissemination);
+  }
+
+  /** A broadcast waits for the ticker, even after an idle interval. */
+  public static long dueNanos(Object dissemination, long nowNanos) {
+    long waitNanos = (long) new Internals(dissemination).get("nextTickNanos").value() - nowNanos;
+    return nowNanos
+        + (waitNanos > 0 ? waitNanos : Math.floorMod(waitNanos, intervalNanos(dissemination)));
+  }
+
+  /** Members that have died recently are targets of gossip like any other. */
+  public static void gossipToPeers(Object dissemination, long nowNanos) {
+    Internals gossip = new Internals(dissemination);
+    Internals core = gossip.get("core");
+    String localName = (String) core.get("localName").value();
+    long recentNanos = ((SwimConfig) core.get("config").value()).gossip().toTheDead().toNanos();
+    Predicate<SwimMember> isTarget =
+        member ->
+            member.state() == SwimState.DEAD
+                ? nowNanos - member.stateSinceNanos() <= recentNanos
+                : member.state().isUp() && !member.name().equals(localName);
+    gossip.call("gossipRounds", nowNanos, isTarget);
+  }
+
+  private static long intervalNanos(Object owner) {
+    return (long) new Internals(owner).get("intervalNanos").value();
+  }
+}
