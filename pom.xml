@@ -811,7 +811,7 @@
     </profile>
 
     <profile>
-      <!-- Compares the libraries' exported packages with the release that -Dpaceline.latestRelease names (docs/reference/api-stability.md). -->
+      <!-- Compares the packages of the API with the release that -Dpaceline.latestRelease names (docs/reference/api-stability.md). -->
       <id>api-compatibility</id>
       <activation>
         <property>
@@ -834,7 +834,7 @@
               </oldVersion>
               <parameter>
                 <includeModules>
-                  <includeModule>catalog|gossip-core|dnssd-bridge|consul-agentless|paceline</includeModule>
+                  <includeModule>paceline(-(catalog|gossip-core|dnssd-bridge|consul-agentless|jdk-http|okhttp|grpc|spring|quarkus|consul-agentless-ecwid|testkit|testkit-spring))?</includeModule>
                 </includeModules>
                 <!-- Without their subpackages. ArchitectureTest compares this list with the module descriptors. -->
                 <includeExclusively>true</includeExclusively>
@@ -850,6 +850,14 @@
                   <include>io.paceline.consul</include>
                   <include>io.paceline.consul.config</include>
                   <include>io.paceline.consul.status</include>
+                  <include>io.paceline.httpclient</include>
+                  <include>io.paceline.okhttp</include>
+                  <include>io.paceline.grpc</include>
+                  <include>io.paceline.spring</include>
+                  <include>io.paceline.quarkus</include>
+                  <include>io.paceline.consul.ecwid</include>
+                  <include>io.paceline.testkit</include>
+                  <include>io.paceline.testkit.spring</include>
                 </includes>
                 <onlyModified>true</onlyModified>
                 <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>

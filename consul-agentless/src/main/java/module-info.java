@@ -34,6 +34,7 @@ module io.paceline.consul {
       io.paceline;
   exports io.paceline.consul.embedded to
       io.paceline,
+      io.paceline.consul.ecwid,
       io.paceline.http,
       io.paceline.sidecar;
   exports io.paceline.consul.gossip to
@@ -54,6 +55,7 @@ module io.paceline.consul {
       io.paceline;
   exports io.paceline.consul.settings to
       io.paceline,
+      io.paceline.consul.ecwid,
       io.paceline.http,
       io.paceline.sidecar;
   exports io.paceline.consul.sync to

@@ -26,6 +26,7 @@ module io.paceline.gossip {
   // Not API.
   exports io.paceline.gossip.embedded to
       io.paceline,
+      io.paceline.consul,
       io.paceline.http,
       io.paceline.kubernetes,
       io.paceline.sidecar,

@@ -1,6 +1,5 @@
 package io.paceline.catalog.registry;
 
-
 import io.paceline.catalog.ServiceInstance;
 import java.time.Duration;
 import java.util.List;
