@@ -28,7 +28,7 @@ class DnsConfigTest {
     rejects(DnsConfig.builder().dc("a.b")::build, "must be one DNS label");
     rejects(DnsConfig.builder().node("")::build, "must not be empty");
 
-    rejects(DnsConfig.builder().nodeTtl(MINUTE.negated())::build, "node TTL (PT-1M)");
+    rejects(DnsConfig.builder().nodeTtl(MINUTE.negated())::build, "node TTL (-1 min)");
     rejects(DnsConfig.builder().recordLimit(-1)::build, "(-1) must not be negative");
   }
 

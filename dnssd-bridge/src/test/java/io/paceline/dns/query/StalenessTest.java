@@ -181,7 +181,7 @@ class StalenessTest {
   @Test
   void negative_limit_is_rejected() {
     assertThatThrownBy(DnsConfig.builder().maxStale(Duration.ofSeconds(-1))::build)
-        .hasMessage("maximum staleness (PT-1S) must not be negative");
+        .hasMessage("maximum staleness (-1 s) must not be negative");
   }
 
   @Test

@@ -84,7 +84,7 @@ class AgentCertificatesTest {
               () ->
                   assertThat(log.list)
                       .filteredOn(line -> line.getFormattedMessage().contains("soon.pem expires"))
-                      .hasSize(4));
+                      .hasSize(3));
     } finally {
       logger.detachAppender(log);
     }

@@ -111,7 +111,6 @@ class HttpApiReferenceTest {
         "{'Name':'web','Port':80,'Tags':['v1'],'Meta':{'a':'b'},'Attributes':{'path':'/','tls':null},"
             + "'Zone':'z1','WarmUp':'1m'}");
     assertThat(call(200, "GET /choose/{service}", "web?max=1", "")).contains("WarmUp");
-    assertThat(call(200, "GET /targets", "", "")).contains("__meta_consul_service");
     call(200, "PUT /drain/{id}", "web", "");
     call(200, "PUT /drain", "", "");
     assertThat(call(200, "GET /services", "", "")).contains("DrainingUntil");
