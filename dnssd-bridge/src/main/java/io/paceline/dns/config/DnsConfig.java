@@ -10,6 +10,7 @@ import io.paceline.common.concurrent.Unloading;
 import io.paceline.common.memory.HeapShare;
 import io.paceline.common.validation.Arguments;
 import io.paceline.common.validation.Names;
+import io.paceline.common.validation.RequiredLibraries;
 import io.paceline.dns.records.Labels;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -300,6 +301,7 @@ public abstract class DnsConfig {
      * @throws IllegalArgumentException if a setting is invalid, or a zone is configured twice
      */
     public DnsConfig build() {
+      RequiredLibraries.of("the DNS server").require("dnsjava", "dnsjava", "org.xbill.DNS.Name");
       DnsConfig given = autoBuild();
       Map<String, Duration> ttls = new LinkedHashMap<>();
       given.serviceTtls().forEach((name, ttl) -> ttls.put(pattern(name), ttl));

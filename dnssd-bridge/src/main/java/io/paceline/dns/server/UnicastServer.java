@@ -77,10 +77,7 @@ public final class UnicastServer implements AutoCloseable {
   }
 
   private static NettyTransport bestTransport() {
-    RequiredLibraries.of("the DNS server")
-        .requireNetty()
-        .requireEpoll()
-        .require("dnsjava", "dnsjava", "org.xbill.DNS.Name");
+    RequiredLibraries.of("the DNS server").requireNetty().requireEpoll();
     RequiredLibraries.requireHostResolver();
     return NettyTransport.best();
   }

@@ -55,8 +55,7 @@ final class ReverseZone implements Zone {
     }
     return switch (Names.lowerCase(labels.get(0))) {
       case "b", "lb" -> new PointerRecords(domains(lookup.name(), browsingDomains), null);
-      case "db" ->
-          new PointerRecords(domains(lookup.name(), browsingDomains.subList(0, 1)), null);
+      case "db" -> new PointerRecords(domains(lookup.name(), browsingDomains.subList(0, 1)), null);
       default -> null;
     };
   }
