@@ -10,7 +10,6 @@ import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.Repository;
-import io.paceline.testing.TestCa;
 import io.paceline.testing.agent.CheckedApplication;
 import io.paceline.testing.agent.Dig;
 import io.paceline.testing.agent.JvmOnly;
