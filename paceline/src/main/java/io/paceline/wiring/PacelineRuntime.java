@@ -1,6 +1,5 @@
 package io.paceline.wiring;
 
-import io.paceline.Paceline;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.front.CatalogFront;
@@ -35,12 +34,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The running parts behind a {@link Paceline}, which it connects, starts and closes in order. The
+ * The running parts behind a {@code Paceline}, which it connects, starts and closes in order. The
  * agent uses it directly. A method that {@code Paceline} has too is documented there. Thread-safe.
  */
 public final class PacelineRuntime implements AutoCloseable {
 
-  private static final Logger log = LoggerFactory.getLogger(Paceline.class);
+  private static final Logger log = LoggerFactory.getLogger("io.paceline.Paceline");
 
   /** DNS and multicast DNS. They read the node, so they are closed before it. */
   private final Parts servers = new Parts();

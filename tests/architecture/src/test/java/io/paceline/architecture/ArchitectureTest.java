@@ -1,5 +1,8 @@
 package io.paceline.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static java.util.Comparator.comparing;
@@ -102,9 +105,22 @@ class ArchitectureTest {
     }
   }
 
+  /** Three entry points and their unexported implementations must know each other (ADR 60). */
   @Test
   void packages_have_no_cycle() {
-    slices().assignedFrom(new EachPackage()).should().beFreeOfCycles().check(classes);
+    slices()
+        .assignedFrom(new EachPackage())
+        .should()
+        .beFreeOfCycles()
+        .ignoreDependency(type("GossipNode"), resideInAPackage("io.paceline.gossip.embedded"))
+        .ignoreDependency(type("ServiceChooser"), resideInAPackage("..balancer.engine"))
+        .ignoreDependency(type("PacelineInternals"), type("Paceline"))
+        .check(classes);
+  }
+
+  /** Matches the class with this simple name, and its nested classes. */
+  private static DescribedPredicate<JavaClass> type(String name) {
+    return belongTo(simpleName(name));
   }
 
   /** The probe sends no data. It is in the catalog because a chooser's call needs it (ADR 129). */
