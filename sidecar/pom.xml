@@ -330,11 +330,6 @@
       <dependencies>
         <dependency>
           <groupId>io.paceline</groupId>
-          <artifactId>paceline-testkit</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>io.paceline</groupId>
           <artifactId>paceline-test-support</artifactId>
           <scope>test</scope>
         </dependency>
