@@ -4,11 +4,13 @@ import io.paceline.testing.ChildProcess;
 import io.paceline.testing.Repository;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** The packaged jar, run as a process of its own: what a user runs. */
@@ -22,6 +24,12 @@ public final class PacelineJar {
 
   /** Whether the tests start the native agent in place of the jar. */
   public static final boolean IS_NATIVE = System.getProperty(NATIVE_PROPERTY) != null;
+
+  /** The option with which JaCoCo measures this JVM, if it does. The jar then gets it too. */
+  static final Optional<String> COVERAGE_OPTION =
+      ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+          .filter(option -> option.startsWith("-javaagent:") && option.contains("jacoco"))
+          .findFirst();
 
   /** Building the launcher takes minutes if other tests share the processors. */
   private static final long COMMAND_SECONDS_MAX = 600;
@@ -62,7 +70,7 @@ public final class PacelineJar {
   public static List<String> program() {
     return IS_NATIVE
         ? List.of(System.getProperty(NATIVE_PROPERTY))
-        : byJava(path(), ClassArchive.OPTION);
+        : byJava(path(), COVERAGE_OPTION.orElseGet(() -> ClassArchive.OPTION));
   }
 
   /** The same with options that both a JVM and a native image accept. */

@@ -6,6 +6,7 @@ import io.paceline.testing.agent.PacelineJar.Result;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -171,6 +172,10 @@ public final class RunningAgent implements AutoCloseable {
   /** Waits for the end, because Windows cannot delete the files of a running process. */
   @Override
   public void close() {
+    if (PacelineJar.COVERAGE_OPTION.isPresent()) {
+      terminate(); // JaCoCo writes its data in a shutdown hook.
+      process.endsWithin(Duration.ofMinutes(1));
+    }
     kill();
   }
 }
