@@ -1,0 +1,172 @@
+package io.paceline.consul.ecwid;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.ecwid.consul.transport.TransportException;
+import com.ecwid.consul.v1.ConsistencyMode;
+import com.ecwid.consul.v1.OperationException;
+import com.ecwid.consul.v1.QueryParams;
+import com.ecwid.consul.v1.agent.model.NewService;
+import com.ecwid.consul.v1.agent.model.Self;
+import com.ecwid.consul.v1.health.HealthServicesRequest;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.testing.Ports;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * Tests which calls leave the process, and in what form, with a server that records its requests.
+ * {@link AgentlessConsulInteropTest} tests their effects on a real Consul.
+ */
+@Timeout(120)
+final class AgentlessConsulTest {
+  private static final String HEALTH = "/v1/health/service/web";
+  private static final String LOCK = "/v1/kv/lock";
+
+  /** The server denies every other request. */
+  private static final Map<String, String> RESPONSES =
+      Map.ofEntries(
+          Map.entry("GET " + HEALTH, "[]"),
+          Map.entry("GET " + LOCK, "[]"),
+          Map.entry("PUT " + LOCK, "true"),
+          Map.entry(
+              "GET /v1/agent/self",
+              """
+          {"Config": {"Datacenter": "paris", "Version": "1.14.11", "NodeName": "server-1"}}"""));
+
+  private record Received(URI uri, @Nullable String token, String body) {}
+
+  private final List<Received> received = new CopyOnWriteArrayList<>();
+  private HttpServer server;
+  private AgentlessConsul client;
+
+  @BeforeEach
+  void start() throws IOException {
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext("/", this::respond);
+    server.start();
+    ConsulConfig config =
+        ConsulConfig.builder("127.0.0.1:" + server.getAddress().getPort())
+            .token("configured")
+            .build();
+    client = AgentlessConsul.client(config, "shop", "10.0.0.5");
+  }
+
+  @AfterEach
+  void stop() {
+    client.close();
+    server.stop(0);
+  }
+
+  @Test
+  void discovery_reads_are_stale_unless_they_ask_for_consistency() {
+    var request = HealthServicesRequest.newBuilder();
+    assertThat(client.getHealthServices("web", request.build()).getConsulIndex()).isEqualTo(42);
+    assertThat(last(HEALTH).uri().getQuery()).contains("stale");
+
+    request.setQueryParams(new QueryParams(ConsistencyMode.CONSISTENT));
+    client.getHealthServices("web", request.build());
+    assertThat(last(HEALTH).uri().getQuery()).contains("consistent").doesNotContain("stale");
+  }
+
+  @Test
+  void keys_are_forwarded_and_never_read_stale() {
+    assertThat(client.setKVValue("lock", "holder").getValue()).isTrue();
+    assertThat(last(LOCK).body()).isEqualTo("holder");
+
+    client.getKVValue("lock");
+    assertThat(last(LOCK).uri()).hasNoParameter("stale");
+  }
+
+  @Test
+  void the_token_of_a_call_replaces_the_configured_one_and_stays_out_of_the_url() {
+    client.getKVValue("lock");
+    assertThat(last(LOCK).token()).isEqualTo("configured");
+
+    client.getKVValue("lock", "own");
+    assertThat(last(LOCK).token()).isEqualTo("own");
+    assertThat(last(LOCK).uri()).hasNoParameter("token");
+  }
+
+  @Test
+  void services_are_not_registered_at_the_agent_of_a_server() {
+    NewService web = new NewService();
+    web.setName("web");
+    web.setPort(8080);
+
+    client.agentServiceRegister(web);
+    assertThat(client.getAgentServices().getValue()).containsOnlyKeys("web");
+    client.agentServiceDeregister("web");
+    assertThat(client.getAgentServices().getValue()).isEmpty();
+
+    assertThat(received)
+        .noneMatch(request -> request.uri().getPath().startsWith("/v1/agent/service"));
+  }
+
+  @Test
+  void self_describes_this_node_in_the_datacenter_of_the_server() {
+    Self self = client.getAgentSelf().getValue();
+
+    assertThat(self.getConfig().getDatacenter()).isEqualTo("paris");
+    assertThat(self.getConfig().getNodeName()).isEqualTo("paceline-shop");
+    assertThat(self.getMember().getAddress()).isEqualTo("10.0.0.5");
+  }
+
+  @Test
+  void a_call_that_needs_an_agent_is_rejected_and_does_not_reach_a_server() {
+    assertThatThrownBy(client::agentReload)
+        .isInstanceOfSatisfying(
+            OperationException.class, e -> assertThat(e.getStatusCode()).isEqualTo(501));
+    assertThat(received).noneMatch(request -> request.uri().getPath().equals("/v1/agent/reload"));
+  }
+
+  @Test
+  void an_error_status_is_an_operation_exception() {
+    assertThatThrownBy(client::getAgentMembers)
+        .isInstanceOfSatisfying(
+            OperationException.class, e -> assertThat(e.getStatusCode()).isEqualTo(403));
+  }
+
+  @Test
+  void an_unreachable_server_is_a_transport_exception() {
+    try (AgentlessConsul lost = AgentlessConsul.client("127.0.0.1:" + Ports.free())) {
+      assertThatThrownBy(lost::getStatusLeader).isInstanceOf(TransportException.class);
+    }
+  }
+
+  private Received last(String path) {
+    return received.stream()
+        .filter(request -> request.uri().getPath().equals(path))
+        .reduce((earlier, later) -> later)
+        .orElseThrow();
+  }
+
+  private void respond(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      URI uri = exchange.getRequestURI();
+      String token = exchange.getRequestHeaders().getFirst("X-Consul-Token");
+      received.add(
+          new Received(uri, token, new String(exchange.getRequestBody().readAllBytes(), UTF_8)));
+
+      String line = exchange.getRequestMethod() + " " + uri.getPath();
+      byte[] body = RESPONSES.getOrDefault(line, "Permission denied").getBytes(UTF_8);
+      exchange.getResponseHeaders().set("X-Consul-Index", "42");
+      exchange.sendResponseHeaders(RESPONSES.containsKey(line) ? 200 : 403, body.length);
+      exchange.getResponseBody().write(body);
+    }
+  }
+}
