@@ -26,6 +26,7 @@ final class NodeMeters implements SmartLifecycle {
   public void start() {
     Paceline paceline = lifecycle.paceline();
     paceline.gossip().ifPresent(node -> registries.ifUnique(new GossipMeters(node)::bindTo));
+    boundNode = paceline.name();
   }
 
   @Override
