@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.balancer.Routing;
-import io.paceline.testing.Extended;
 import io.paceline.testing.fakes.ScriptedHttpServer;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -40,7 +39,6 @@ import org.springframework.web.servlet.function.ServerResponse;
 import org.springframework.web.util.UriComponentsBuilder;
 
 /** Spring Cloud Gateway on servlets keeps the contract for the calls that it forwards. */
-@Extended
 class ServletGatewayContractTest extends ForwardingContract {
   private static final HttpClient JDK =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(tls()).build();
