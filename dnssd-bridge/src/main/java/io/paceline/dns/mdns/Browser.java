@@ -8,7 +8,7 @@ import static javax.jmdns.impl.constants.DNSRecordType.TYPE_TXT;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.TxtAttributes;
-import io.paceline.dns.mdns.BrowserCache.Key;
+import io.paceline.dns.mdns.BrowserCache.RecordKey;
 import io.paceline.dns.records.InstanceName;
 import io.paceline.dns.records.Labels;
 import io.paceline.dns.records.TxtRecords;
@@ -78,7 +78,7 @@ final class Browser {
   private final MdnsOutbox outbox;
   private final LongSupplier wallClock;
   private final BrowserCache cache;
-  private final QuerySchedule<Key> schedule = new QuerySchedule<>();
+  private final QuerySchedule<RecordKey> schedule = new QuerySchedule<>();
 
   /** The interface's latest addresses. They are kept while the interface is down. */
   private List<LinkAddress> subnets = List.of();
@@ -137,8 +137,8 @@ final class Browser {
 
     long wallMillis = wallClock.getAsLong();
     cache.expire(wallMillis);
-    Set<Key> open = new LinkedHashSet<>();
-    types.forEach(type -> open.add(new Key(type, TYPE_PTR)));
+    Set<RecordKey> open = new LinkedHashSet<>();
+    types.forEach(type -> open.add(new RecordKey(type, TYPE_PTR)));
     List<DiscoveredInstance> beyondLimit = accept(resolveAll(open));
     if (cache.isFull()) {
       evictUnused();
@@ -175,10 +175,10 @@ final class Browser {
    * Returns the instances by their lower-case ID, and adds the questions for missing records to
    * {@code open}.
    */
-  private Map<String, Resolved> resolveAll(Set<Key> open) {
+  private Map<String, Resolved> resolveAll(Set<RecordKey> open) {
     Map<String, Resolved> all = new LinkedHashMap<>();
     for (String type : types) {
-      for (DNSRecord pointer : cache.get(new Key(type, TYPE_PTR))) {
+      for (DNSRecord pointer : cache.get(new RecordKey(type, TYPE_PTR))) {
         Resolved one = resolve(type, pointer, open);
         if (one != null) {
           all.putIfAbsent(one.instance.id().toLowerCase(Locale.ROOT), one);
@@ -188,19 +188,19 @@ final class Browser {
     return all;
   }
 
-  private @Nullable Resolved resolve(String type, DNSRecord pointer, Set<Key> open) {
+  private @Nullable Resolved resolve(String type, DNSRecord pointer, Set<RecordKey> open) {
     String label = label(type, ((DNSRecord.Pointer) pointer).getAlias());
     if (label == null) {
       return null;
     }
     String name = label.toLowerCase(Locale.ROOT) + "." + type;
-    DNSRecord service = latest(cache.get(new Key(name, TYPE_SRV)));
-    DNSRecord text = latest(cache.get(new Key(name, TYPE_TXT)));
+    DNSRecord service = latest(cache.get(new RecordKey(name, TYPE_SRV)));
+    DNSRecord text = latest(cache.get(new RecordKey(name, TYPE_TXT)));
     if (text == null) {
-      open.add(new Key(fullName(label, type), TYPE_TXT));
+      open.add(new RecordKey(fullName(label, type), TYPE_TXT));
     }
     if (!(service instanceof DNSRecord.Service srv)) {
-      open.add(new Key(fullName(label, type), TYPE_SRV));
+      open.add(new RecordKey(fullName(label, type), TYPE_SRV));
       return null;
     }
 
@@ -208,9 +208,10 @@ final class Browser {
     if (srv.getPort() == 0 || !host.endsWith(".local.")) {
       return null;
     }
-    List<Key> addressKeys = List.of(new Key(host, TYPE_A), new Key(host, TYPE_AAAA));
+    List<RecordKey> addressKeys =
+        List.of(new RecordKey(host, TYPE_A), new RecordKey(host, TYPE_AAAA));
     Map<InetAddress, DNSRecord> addresses = new HashMap<>();
-    for (Key key : addressKeys) {
+    for (RecordKey key : addressKeys) {
       for (DNSRecord record : cache.get(key)) {
         for (InetAddress address : record.getServiceInfo().getInetAddresses()) {
           addresses.put(address, record);
@@ -274,7 +275,7 @@ final class Browser {
           if (current != null) {
             accepted.put(id, current);
           } else { // after a cut, the next regular query may be an hour away
-            schedule.restart(new Key(before.instance.type(), TYPE_PTR));
+            schedule.restart(new RecordKey(before.instance.type(), TYPE_PTR));
           }
         });
     List<DiscoveredInstance> beyondLimit = new ArrayList<>();
@@ -300,8 +301,8 @@ final class Browser {
    * Asks the questions, and those for records that have reached 80, 85, 90 or 95 % of their TTL. A
    * refresh also asks for the type, because JmDNS garbles some names and then cannot query them.
    */
-  private void query(long now, long wallMillis, List<Key> due) {
-    Set<Key> questions = new LinkedHashSet<>(due);
+  private void query(long now, long wallMillis, List<RecordKey> due) {
+    Set<RecordKey> questions = new LinkedHashSet<>(due);
     Set<DNSRecord> expiring = Collections.newSetFromMap(new IdentityHashMap<>());
     List<Resolved> known = new ArrayList<>();
     for (Resolved one : resolved.values()) {
@@ -326,16 +327,16 @@ final class Browser {
     }
   }
 
-  private static Key question(DiscoveredInstance instance, DNSRecordType type) {
+  private static RecordKey question(DiscoveredInstance instance, DNSRecordType type) {
     return switch (type) {
-      case TYPE_PTR -> new Key(instance.type(), type);
-      case TYPE_SRV, TYPE_TXT -> new Key(fullName(instance.label(), instance.type()), type);
-      default -> new Key(instance.host(), type);
+      case TYPE_PTR -> new RecordKey(instance.type(), type);
+      case TYPE_SRV, TYPE_TXT -> new RecordKey(fullName(instance.label(), instance.type()), type);
+      default -> new RecordKey(instance.host(), type);
     };
   }
 
   /** The questions for types come last, so that their known answers follow them (section 7.2). */
-  private void send(Set<Key> questions, List<Resolved> known) {
+  private void send(Set<RecordKey> questions, List<Resolved> known) {
     QueryWriter writer = new QueryWriter(outbox);
     questions.stream()
         .sorted(Comparator.comparing(key -> key.type() == TYPE_PTR))
@@ -343,7 +344,7 @@ final class Browser {
         .forEach(writer::addQuestion);
     for (Resolved one : known) {
       String type = one.instance.type();
-      if (questions.contains(new Key(type, TYPE_PTR))) {
+      if (questions.contains(new RecordKey(type, TYPE_PTR))) {
         DNSRecord pointer = one.records.get(0);
         int ageSeconds = (int) ((wallClock.getAsLong() - pointer.getCreated()) / 1_000);
         String name = fullName(one.instance.label(), type);

@@ -29,16 +29,16 @@ final class BrowserCache {
   private static final long GRACE_MILLIS = 1_000;
 
   /** The name and type of an RRset or a question. */
-  record Key(String name, DNSRecordType type) {
-    static Key of(DNSRecord record) {
-      return new Key(record.getName().toLowerCase(Locale.ROOT), record.getRecordType());
+  record RecordKey(String name, DNSRecordType type) {
+    static RecordKey of(DNSRecord record) {
+      return new RecordKey(record.getName().toLowerCase(Locale.ROOT), record.getRecordType());
     }
   }
 
   private final List<String> types;
 
   /** The records of each RRset, by their data. */
-  private final Map<Key, Map<String, DNSRecord>> sets = new HashMap<>();
+  private final Map<RecordKey, Map<String, DNSRecord>> sets = new HashMap<>();
 
   /** When a goodbye or a cache flush withdrew a record. */
   private final IdentityHashMap<DNSRecord, Long> withdrawnAt = new IdentityHashMap<>();
@@ -58,11 +58,11 @@ final class BrowserCache {
   }
 
   /** Returns the records of an RRset, whose name must be in lower case. */
-  List<DNSRecord> get(Key key) {
+  List<DNSRecord> get(RecordKey key) {
     return List.copyOf(set(key).values());
   }
 
-  private Map<String, DNSRecord> set(Key key) {
+  private Map<String, DNSRecord> set(RecordKey key) {
     return sets.getOrDefault(key, Map.of());
   }
 
@@ -71,9 +71,9 @@ final class BrowserCache {
     // Addresses come last, because they are wanted only for the targets of SRV records.
     List<DNSRecord> ordered = new ArrayList<>(response);
     ordered.sort(Comparator.comparing(DNSRecord.Address.class::isInstance));
-    Set<Key> flushed = new HashSet<>();
+    Set<RecordKey> flushed = new HashSet<>();
     for (DNSRecord record : ordered) {
-      Key key = Key.of(record);
+      RecordKey key = RecordKey.of(record);
       if (!isWanted(key)) {
         continue;
       }
@@ -88,7 +88,7 @@ final class BrowserCache {
     }
   }
 
-  private boolean isWanted(Key key) {
+  private boolean isWanted(RecordKey key) {
     return switch (key.type) {
       case TYPE_PTR -> types.contains(key.name);
       case TYPE_SRV, TYPE_TXT -> types.stream().anyMatch(type -> key.name.endsWith("." + type));
@@ -97,14 +97,14 @@ final class BrowserCache {
     };
   }
 
-  private void withdraw(Key key, DNSRecord goodbye) {
+  private void withdraw(RecordKey key, DNSRecord goodbye) {
     DNSRecord cached = set(key).get(dataOf(goodbye));
     if (cached != null) {
       withdrawnAt.putIfAbsent(cached, goodbye.getCreated());
     }
   }
 
-  private void flush(Key key, long now) {
+  private void flush(RecordKey key, long now) {
     for (DNSRecord cached : set(key).values()) {
       if (now - cached.getCreated() > GRACE_MILLIS) {
         withdrawnAt.putIfAbsent(cached, now);
@@ -112,7 +112,7 @@ final class BrowserCache {
     }
   }
 
-  private void put(Key key, DNSRecord record) {
+  private void put(RecordKey key, DNSRecord record) {
     String data = dataOf(record);
     if (isFull() && !set(key).containsKey(data)) {
       rejected++;

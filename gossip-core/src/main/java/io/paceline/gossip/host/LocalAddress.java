@@ -59,6 +59,7 @@ public final class LocalAddress {
   }
 
   /** Returns this port of 127.0.0.1, whichever address family the JVM prefers. */
+  @SuppressWarnings("AddressSelection")
   public static InetSocketAddress loopback(int port) {
     return new InetSocketAddress("127.0.0.1", port);
   }

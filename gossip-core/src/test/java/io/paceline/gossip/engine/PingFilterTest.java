@@ -52,7 +52,7 @@ class PingFilterTest {
   @Test
   void a_peer_on_this_host_may_send_from_loopback() throws UnknownHostException {
     a.receive(
-        new PeerAddress(InetAddress.getByName("127.0.0.1"), b.port()),
+        new PeerAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), b.port()),
         new Ping(1, "a", "b", DialingEngine.address(2)));
 
     assertThat(a.faults).isEmpty();

@@ -303,7 +303,8 @@ class SeedJoinerTest {
   @ValueSource(strings = {"127.0.0.1", "10.0.0.1"})
   void a_seed_on_loopback_that_restarts_under_another_name_is_joined_within_a_second(String ip)
       throws UnknownHostException {
-    PeerAddress loopback = new PeerAddress(InetAddress.getByName("127.0.0.1"), 7000);
+    PeerAddress loopback =
+        new PeerAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 7000);
     PeerAddress advertised = new PeerAddress(InetAddress.getByName(ip), 7000);
     DialingEngine a = joining(1, loopback);
     a.refuses(loopback);

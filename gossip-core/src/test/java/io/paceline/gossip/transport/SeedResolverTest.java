@@ -118,6 +118,7 @@ class SeedResolverTest {
   }
 
   @Test
+  @SuppressWarnings("AddressSelection") // the test is about both families
   void a_member_on_loopback_ignores_the_other_address_family_of_localhost() throws Exception {
     InetAddress ipv4 = InetAddress.getByName("127.0.0.1");
     InetAddress ipv6 = InetAddress.getByName("::1");
