@@ -25,6 +25,9 @@ final class BrowserCache {
   /** The limit on records, which allows eight for each instance. */
   static final int RECORDS_MAX = 8 * Browser.INSTANCES_MAX;
 
+  /** The limit on the data of all records, which allows a full packet for each instance. */
+  private static final int DATA_BYTES_MAX = MdnsMessage.BYTES_MAX * Browser.INSTANCES_MAX;
+
   /** How long a withdrawn record stays, and a new one is safe from a flush (10.1 and 10.2). */
   private static final long GRACE_MILLIS = 1_000;
 
@@ -45,6 +48,7 @@ final class BrowserCache {
 
   private final Set<String> hosts = new HashSet<>();
   private int records;
+  private int dataBytes;
   private long rejected;
 
   /** Creates a cache for the given types, such as {@code _ipp._tcp.local.} */
@@ -121,7 +125,7 @@ final class BrowserCache {
     DNSRecord replaced =
         sets.computeIfAbsent(key, first -> new LinkedHashMap<>()).put(data, record);
     if (replaced == null) {
-      count(record);
+      count(data, record);
     } else {
       withdrawnAt.remove(replaced);
     }
@@ -140,8 +144,9 @@ final class BrowserCache {
     };
   }
 
-  private void count(DNSRecord record) {
+  private void count(String data, DNSRecord record) {
     records++;
+    dataBytes += data.length();
     if (record instanceof DNSRecord.Service) {
       hosts.add(hostOf(record));
     }
@@ -153,7 +158,7 @@ final class BrowserCache {
   }
 
   boolean isFull() {
-    return records >= RECORDS_MAX;
+    return records >= RECORDS_MAX || dataBytes >= DATA_BYTES_MAX;
   }
 
   /** Returns how many records were rejected because the cache was full. */
@@ -176,8 +181,9 @@ final class BrowserCache {
       withdrawnAt.keySet().removeIf(unwanted);
       sets.values().removeIf(Map::isEmpty);
       records = 0;
+      dataBytes = 0;
       hosts.clear();
-      sets.values().forEach(set -> set.values().forEach(this::count));
+      sets.values().forEach(set -> set.forEach(this::count));
     }
   }
 }

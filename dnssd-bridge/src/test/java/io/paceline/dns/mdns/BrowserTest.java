@@ -305,4 +305,18 @@ class BrowserTest implements MdnsOutbox {
     announceMany(0, 1);
     assertThat(instancesAt(0)).hasSize(2);
   }
+
+  @Test
+  void large_txt_records_fill_the_cache_before_the_limit_on_records() throws IOException {
+    announce(POINTER, SERVICE, TEXT, ADDRESS);
+    String large = (" " + "x".repeat(255)).repeat(32);
+    for (int i = 0; i < BrowserCache.RECORDS_MAX / 4; i++) {
+      announce(i + "._ipp._tcp.local. TXT 4500" + large);
+    }
+
+    assertThat(browser.overflows()).isPositive();
+    assertThat(instancesAt(0)).hasSize(1);
+    announceMany(0, 1);
+    assertThat(instancesAt(0)).hasSize(2);
+  }
 }
