@@ -273,9 +273,10 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Sets the address that peers and callers connect to, written as for {@link #bind}. Default:
-     * the bound address, or a private address of this host if all are bound. Without gossip, the
-     * default is the address from which this host reaches Consul or the agents.
+     * Sets the address that peers and callers connect to: {@code ADDRESS[:PORT]}, where an
+     * interface or a CIDR block may stand for the address. Default: the bound address, or a private
+     * address of this host if all are bound. Without gossip, the default is the address from which
+     * this host reaches Consul or the agents.
      */
     public Builder advertise(String address) {
       return set(Settings.ADVERTISE, address);
@@ -370,8 +371,8 @@ public final class Paceline implements AutoCloseable {
     // ---- DNS ----
 
     /**
-     * Adds a DNS server at an address, written as for {@link #bind}. The default port is 8600. All
-     * other DNS settings require this one.
+     * Adds a DNS server at an address, written as for {@link #bind}. A bare port is on 127.0.0.1,
+     * even with a key. The default port is 8600. All other DNS settings require this one.
      */
     public Builder dns(String address) {
       return set(Settings.DNS, address);
