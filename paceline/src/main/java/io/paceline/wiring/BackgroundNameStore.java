@@ -9,14 +9,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the latest names on a shared thread, so that no caller waits for a disk. Thread-safe. */
-public final class BackgroundNameStore implements ServiceNameStore, AutoCloseable {
+final class BackgroundNameStore implements ServiceNameStore, AutoCloseable {
   private final ServiceNameStore file;
   private final AtomicReference<@Nullable Set<String>> unwritten = new AtomicReference<>();
   private final CoalescedTask writer =
       new CoalescedTask("the names of Consul's services", this::flush, SharedThreads.EXECUTOR);
   private boolean closed; // guarded by this
 
-  public BackgroundNameStore(ServiceNameStore file) {
+  BackgroundNameStore(ServiceNameStore file) {
     this.file = file;
   }
 

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * The services and health checks of a process without gossip. To the parts that write to Consul, it
  * is a cluster of one, so they work in the same way with and without gossip. Thread-safe.
  */
-public final class LocalServices implements Cluster, AutoCloseable {
+final class LocalServices implements Cluster, AutoCloseable {
   private record Self(String name, Map<String, String> tags, Status status)
       implements ClusterMember {}
 
@@ -38,7 +38,7 @@ public final class LocalServices implements Cluster, AutoCloseable {
    * @param aliased the catalog in which alias checks find their instances
    * @param validator rejects an instance that the servers or agents would not take
    */
-  public LocalServices(
+  LocalServices(
       NodeEntry node, Supplier<ServiceCatalog> aliased, Consumer<ServiceInstance> validator) {
     Map<String, String> tags = Map.of(ClusterMember.ACCESS_TAG, node.datacenter());
     self = new Self(node.name(), tags, ClusterMember.Status.ALIVE);

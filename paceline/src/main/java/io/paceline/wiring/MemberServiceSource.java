@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * address. They are derived from the membership, not registered or replicated. A change of the
  * gossip catalog is visible here at once. Thread-safe.
  */
-public final class MemberServiceSource implements CatalogSource {
+final class MemberServiceSource implements CatalogSource {
   private static final String SERVICE = MemberNode.SERVICE;
 
   private final DefaultGossipNode node;
@@ -44,7 +44,7 @@ public final class MemberServiceSource implements CatalogSource {
   private final Instances instances = new Instances();
   private final AtomicReference<Snapshot> latest;
 
-  public MemberServiceSource(DefaultGossipNode node) {
+  MemberServiceSource(DefaultGossipNode node) {
     this.node = node;
     this.gossip = node.catalog().source();
     this.latest = new AtomicReference<>(new Snapshot(1));

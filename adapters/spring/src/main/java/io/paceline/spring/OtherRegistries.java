@@ -23,16 +23,15 @@ final class OtherRegistries {
 
   /** Returns the node's catalog with their instances added. It is closed with the node. */
   CatalogFront addTo(Paceline paceline) {
+    CatalogFront own = PacelineInternals.runtime(paceline).catalog();
     if (stopped) {
-      return PacelineInternals.runtime(paceline)
-          .catalog(); // a closing context may have destroyed the clients
+      return own; // a closing context may have destroyed the clients
     }
     List<DiscoveryClient> others =
         clients.orderedStream().filter(OtherRegistries::isOtherRegistry).toList();
     if (others.isEmpty()) {
-      return PacelineInternals.runtime(paceline).catalog();
+      return own;
     }
-    CatalogFront own = PacelineInternals.runtime(paceline).catalog();
     UnionSource source =
         new UnionSource(own.source(), others, paceline.datacenter(), UnionSource.POLL_INTERVAL);
     union = source;

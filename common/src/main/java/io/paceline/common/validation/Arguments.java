@@ -22,12 +22,6 @@ public final class Arguments {
     }
   }
 
-  /** Requires a number above 0. */
-  public static int positive(String what, int value) {
-    require(value > 0, what, value, "be positive");
-    return value;
-  }
-
   /** Requires a duration above 0. */
   public static Duration positive(String what, Duration value) {
     require(!value.isNegative() && !value.isZero(), what, value, "be positive");

@@ -40,7 +40,7 @@ public final class DnsCounters {
   }
 
   /** Counts an internal error, and returns whether to log it. */
-  public synchronized boolean countFailure(long nowNanos) {
+  synchronized boolean countFailure(long nowNanos) {
     failures.increment();
     return failureLogs.tryTake(nowNanos);
   }

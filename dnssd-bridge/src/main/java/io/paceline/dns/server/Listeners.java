@@ -28,7 +28,7 @@ import java.util.List;
  * where the transport can share a port. It opens either all of them or none. Thread-safe, but it
  * must not be called on an event loop, because it waits for them.
  */
-public final class Listeners {
+final class Listeners {
   /** How many free TCP ports are tried, in case the same port is taken for UDP. */
   private static final int FREE_PORT_ATTEMPTS = 32;
 
@@ -65,7 +65,7 @@ public final class Listeners {
   }
 
   /** Listens for UDP and TCP. */
-  public static Listeners open(
+  static Listeners open(
       DnsConfig config,
       NettyTransport transport,
       List<ServerLoop> loops,
@@ -79,12 +79,12 @@ public final class Listeners {
   }
 
   /** The bound address. */
-  public InetSocketAddress address() {
+  InetSocketAddress address() {
     return addressOf(sockets.get(0));
   }
 
   /** Listens at another IP address, on the same port. A failure changes nothing. */
-  public void rebind(InetAddress ip) throws IOException {
+  void rebind(InetAddress ip) throws IOException {
     listenAt(new InetSocketAddress(ip, address().getPort()));
   }
 

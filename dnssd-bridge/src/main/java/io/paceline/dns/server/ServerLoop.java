@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * An event loop and its resources. Its sockets pass each message to {@link #respond}, and each
  * deferred query to {@link #complete}.
  */
-public final class ServerLoop {
+final class ServerLoop {
   private final EventLoop executor;
   private final QueryProcessor processor;
   private final Recursor recursor;
@@ -44,7 +44,7 @@ public final class ServerLoop {
   /** Receives the next message. */
   private DnsQuery next = new DnsQuery();
 
-  public ServerLoop(
+  ServerLoop(
       DnsConfig config, ThreadFactory threads, NettyTransport transport, QueryProcessor processor) {
     this.executor = transport.loop().apply(threads);
     this.processor = processor;
@@ -129,7 +129,7 @@ public final class ServerLoop {
    * Begins to close the sockets and to end the thread, after the tasks that are queued: a loop that
    * is shutting down would reject the sockets that they register. Idempotent.
    */
-  public void shutdown(Duration timeout) {
+  void shutdown(Duration timeout) {
     try {
       executor.execute(
           () -> executor.shutdownGracefully(0, timeout.toMillis(), TimeUnit.MILLISECONDS));

@@ -1,6 +1,6 @@
 /**
  * The event loops and the UDP and TCP sockets. Start with {@link
- * io.paceline.dns.server.ServerLoop}.
+ * io.paceline.dns.server.UnicastServer}.
  */
 @NullMarked
 package io.paceline.dns.server;

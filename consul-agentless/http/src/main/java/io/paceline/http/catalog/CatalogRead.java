@@ -364,7 +364,7 @@ public final class CatalogRead {
   }
 
   /** Fails the read with the reason, and with the status of a Consul agent without servers. */
-  public static void requireCurrent(Freshness freshness) {
+  static void requireCurrent(Freshness freshness) {
     if (!freshness.isCurrent()) {
       throw new HttpProblem(500, "The catalog is " + freshness);
     }
