@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The futures and the blocking methods around the engine. */
-final class AgentlessRegistrationTest {
+final class NodeRegistrationTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String NODE = "paceline-web-1";
 
