@@ -97,4 +97,9 @@ public final class ServiceRegistration implements AutoCloseable {
   public void close() {
     owner.close(this);
   }
+
+  @Override
+  public String toString() {
+    return "ServiceRegistration[" + id() + " at port " + instance.port() + "]";
+  }
 }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.inmemory.InMemoryCatalog;
 import io.paceline.catalog.registry.Acknowledgements;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,6 +24,23 @@ class ServiceRegistrationTest {
   private final Paceline paceline = member().start();
 
   ServiceRegistrationTest() throws IOException {}
+
+  @Test
+  void an_in_memory_catalog_assigns_the_same_ids() {
+    try (InMemoryCatalog catalog = InMemoryCatalog.create()) {
+      for (String service : List.of("web-2", "web", "WEB")) {
+        for (int port : List.of(81, 82, 82, 81)) {
+          assertThat(catalog.register(service, port))
+              .isEqualTo(paceline.register(service, port).id());
+        }
+      }
+    }
+  }
+
+  @Test
+  void to_string_names_the_id_and_the_port() {
+    assertThat(paceline.register("web", 80)).hasToString("ServiceRegistration[web at port 80]");
+  }
 
   @Test
   void each_port_of_a_service_is_an_instance() {

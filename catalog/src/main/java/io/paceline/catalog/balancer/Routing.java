@@ -105,4 +105,11 @@ public final class Routing {
     }
     return one.and(other);
   }
+
+  /** Says which parts are set. It omits the key, which may be a session ID. */
+  @Override
+  public String toString() {
+    return "Routing[key=%s, only=%s, prefer=%s]"
+        .formatted(hasKey(), required != null, preferred != null);
+  }
 }

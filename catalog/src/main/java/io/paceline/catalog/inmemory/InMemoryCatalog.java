@@ -47,13 +47,13 @@ public interface InMemoryCatalog extends ServiceCatalog, AutoCloseable {
   NodeEntry node();
 
   /**
-   * Registers an instance at the node's address, and returns its ID, which is {@code SERVICE-PORT}.
+   * Registers an instance at the node's address, and returns its ID. As in a cluster member, the ID
+   * is the service's name, and each further port of the service is another instance, with the ID
+   * {@code NAME-2}, {@code NAME-3} and so on.
    *
    * @throws IllegalArgumentException if the name or the port is invalid
    */
-  default String register(String service, int port) {
-    return register(ServiceInstance.builder(service).id(service + "-" + port).port(port).build());
-  }
+  String register(String service, int port);
 
   /**
    * Registers an instance, or replaces the one with the same ID, and returns the ID.

@@ -12,7 +12,9 @@ import io.paceline.catalog.registry.local.Prober;
 import io.paceline.catalog.source.MemorySource;
 import io.paceline.common.validation.Arguments;
 import io.paceline.common.validation.Names;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -23,6 +25,9 @@ final class SingleNodeCatalog extends CatalogFront implements InMemoryCatalog {
 
   private final NodeEntry node;
   private final LocalRegistry registry;
+
+  /** The instances by ID, without the fields that the registry adds. Guarded by itself. */
+  private final Map<String, ServiceInstance> requested = new HashMap<>();
 
   private SingleNodeCatalog(NodeEntry node, MemorySource source) {
     super(source);
@@ -54,9 +59,40 @@ final class SingleNodeCatalog extends CatalogFront implements InMemoryCatalog {
   }
 
   @Override
+  public String register(String service, int port) {
+    Arguments.require(port != 0, "port", port, "be the one that the server has bound");
+    ServiceInstance.Builder instance = ServiceInstance.builder(service).port(port);
+    synchronized (requested) {
+      forgetDeregistered();
+      for (ServiceInstance other : requested.values()) {
+        if (other.equals(instance.id(other.id()).build())) {
+          return register(other);
+        }
+      }
+      String id = service;
+      for (int number = 2; isTaken(id); number++) {
+        id = service + "-" + number;
+      }
+      return register(instance.id(id).build());
+    }
+  }
+
+  @Override
   public String register(ServiceInstance instance, HealthCheck... checks) {
-    join(registry.register(instance, List.of(checks)));
+    synchronized (requested) {
+      forgetDeregistered();
+      join(registry.register(instance, List.of(checks)));
+      requested.put(instance.id(), instance);
+    }
     return instance.id();
+  }
+
+  private boolean isTaken(String id) {
+    return registry.registrations().stream().anyMatch(other -> Names.equal(other.id(), id));
+  }
+
+  private void forgetDeregistered() {
+    requested.keySet().removeIf(id -> registry.service(id).isEmpty());
   }
 
   @Override
@@ -81,5 +117,10 @@ final class SingleNodeCatalog extends CatalogFront implements InMemoryCatalog {
   public void close() {
     registry.close();
     super.close();
+  }
+
+  @Override
+  public String toString() {
+    return "InMemoryCatalog[" + node.name() + " at " + node.address() + "]";
   }
 }

@@ -29,13 +29,18 @@ class InMemoryCatalogTest {
   }
 
   @Test
+  void to_string_names_the_node() {
+    assertThat(catalog).hasToString("InMemoryCatalog[localhost at 127.0.0.1]");
+  }
+
+  @Test
   void lookups_show_each_change_when_the_call_returns() {
     catalog.ready().join();
     assertThat(catalog.lookup("web").isAbsent()).isTrue();
 
     String first = catalog.register("web", 81);
     catalog.register("web", 82);
-    catalog.register(WEB.toBuilder().address("192.0.2.1").build());
+    catalog.register(WEB.toBuilder().id("far").address("192.0.2.1").build());
     assertThat(catalog.deregister(first)).isTrue();
     assertThat(catalog.deregister(first)).isFalse();
 

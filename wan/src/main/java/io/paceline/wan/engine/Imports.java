@@ -39,6 +39,11 @@ final class Imports {
     public boolean mayHave(String service) {
       return catalog.mayHave(service);
     }
+
+    @Override
+    public String toString() {
+      return "datacenter " + name + " (" + freshness() + ")";
+    }
   }
 
   private final WanState state;
