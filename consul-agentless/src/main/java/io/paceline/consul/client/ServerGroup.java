@@ -461,12 +461,11 @@ public final class ServerGroup implements AutoCloseable {
     breaker.onFailure(now);
     if (wasInUse) {
       long seconds = Duration.ofNanos(breaker.remaining(now)).toSeconds();
-      log.warn(
-          "{} {} failed; not using it for {} s: {}",
-          kind.server(),
-          server,
-          seconds,
-          e.getMessage());
+      // The exception names the server too, because callers see it without this message.
+      String reason =
+          String.valueOf(e.getMessage())
+              .replaceFirst("^" + Pattern.quote(server.toString()) + ":? ", "");
+      log.warn("{} {} failed; not using it for {} s: {}", kind.server(), server, seconds, reason);
     }
   }
 

@@ -271,7 +271,10 @@ public final class NodeRegistration implements AutoCloseable {
       Throwable cause = Futures.unwrap(e);
       String reason =
           cause instanceof TimeoutException ? "no server responded in time" : cause.getMessage();
-      log.warn("could not deregister node {}; it stays in the catalog: {}", node(), reason);
+      log.warn(
+          "could not deregister node {}; if Consul has it, it is left to failure detection: {}",
+          node(),
+          reason);
       servers.driver().execute(engine::close);
       return false;
     }

@@ -69,7 +69,9 @@ final class ClusterSearch {
    */
   String diagnosis() {
     return seeds.failures().stream().map(failure -> "; " + failure).collect(Collectors.joining())
-        + (seeds.isAnyRejecting() ? "" : "; if no other member runs, use `paceline bootstrap`");
+        + (seeds.isAnyRejecting()
+            ? ""
+            : "; if no other member runs, use `paceline bootstrap` or GossipNode.bootstrap()");
   }
 
   void end() {

@@ -68,13 +68,18 @@ public final class KeyringFile {
       key = Base64.getDecoder().decode(base64);
     } catch (IllegalArgumentException e) {
       // without the cause, which quotes a character of the key
-      throw new IllegalArgumentException("key " + number + " is not base64");
+      throw invalidKey(number, "cannot be decoded");
     }
     if (!GossipKey.isSize(key.length)) {
-      throw new IllegalArgumentException(
-          "key " + number + " has " + key.length + " bytes: a key has 16, 24 or 32");
+      throw invalidKey(number, "has " + key.length + " bytes");
     }
     return Bytes.wrap(key);
+  }
+
+  private static IllegalArgumentException invalidKey(int number, String problem) {
+    return new IllegalArgumentException(
+        "key %s %s: a key is 16, 24 or 32 random bytes in Base64".formatted(number, problem)
+            + " (create one with `paceline keygen` or `openssl rand -base64 32`)");
   }
 
   private String string() {

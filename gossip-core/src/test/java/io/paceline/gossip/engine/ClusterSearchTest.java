@@ -107,7 +107,7 @@ class ClusterSearchTest {
     a.refuses(formerPeers(2).get(0).address());
     a.pass(Duration.ofMinutes(10));
     assertThat(a.freshness().isUnknown()).isTrue();
-    assertThat(a.freshness().reason()).contains("paceline bootstrap");
+    assertThat(a.freshness().reason()).contains("paceline bootstrap", "GossipNode.bootstrap()");
 
     a.command(new Command.Bootstrap());
     assertThat(a.freshness().isCurrent()).isTrue();
@@ -145,7 +145,7 @@ class ClusterSearchTest {
     assertThat(a.freshness().reason()).isEqualTo("joining the cluster");
 
     a.pass(Rejoiner.INTERVAL_ALONE);
-    assertThat(a.freshness().reason()).contains("paceline bootstrap");
+    assertThat(a.freshness().reason()).contains("paceline bootstrap", "GossipNode.bootstrap()");
   }
 
   private static List<Peer> formerPeers(int count) {

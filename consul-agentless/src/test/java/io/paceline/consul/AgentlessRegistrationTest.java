@@ -1,0 +1,128 @@
+package io.paceline.consul;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.consul.client.ScriptedServer;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.model.ConsulModel;
+import io.paceline.consul.model.ModelRequest;
+import io.paceline.consul.model.ModelResponse;
+import io.paceline.consul.status.ConsulException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Uses only the public API, over HTTP, against the model of a Consul server. */
+final class AgentlessRegistrationTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final String NODE = "paceline-app";
+  private static final ServiceInstance WEB = ServiceInstance.builder("web").port(80).build();
+
+  private final ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 1, 1);
+  private final ScriptedServer server;
+  private final ConsulServers servers;
+
+  AgentlessRegistrationTest() throws IOException {
+    server = new ScriptedServer(this::answer);
+    servers = ConsulServers.of(ConsulConfig.of(server.address().toString()));
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    servers.close();
+    server.close();
+  }
+
+  @Test
+  void registers_and_deregisters_on_its_own_node_and_removes_the_node_when_closed() {
+    AgentlessRegistration registration = start();
+    try (registration) {
+      assertThat(registration.register(WEB)).succeedsWithin(PATIENCE);
+      assertThat(read(() -> consul.services(NODE))).containsExactly("web");
+      assertThat(read(() -> consul.address(NODE))).isEqualTo("192.0.2.1");
+
+      assertThat(registration.deregister("web")).succeedsWithin(PATIENCE).isEqualTo(true);
+      assertThat(registration.deregister("web")).succeedsWithin(PATIENCE).isEqualTo(false);
+      assertThat(read(() -> consul.services(NODE))).isEmpty();
+    }
+    assertThat(read(() -> consul.hasNode(NODE))).isFalse();
+    assertThat(registration.register(WEB))
+        .failsWithin(PATIENCE)
+        .withThrowableThat()
+        .withMessageContaining("closed");
+  }
+
+  @Test
+  void a_denied_registration_fails_with_the_reason() {
+    server.script(ScriptedServer.always(403, "Permission denied"));
+    try (AgentlessRegistration registration = start()) {
+      assertThat(registration.register(WEB))
+          .failsWithin(PATIENCE)
+          .withThrowableThat()
+          .withCauseInstanceOf(ConsulException.class)
+          .withMessageContaining("Permission denied");
+    }
+  }
+
+  @Test
+  void an_empty_name_or_a_wildcard_address_is_rejected() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> AgentlessRegistration.start(servers, "", "192.0.2.1"));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> AgentlessRegistration.start(servers, "app", "0.0.0.0"));
+  }
+
+  @Test
+  void warnings_name_a_failed_server_once_and_do_not_claim_that_it_has_the_node() {
+    server.script((request, out) -> false);
+    ByteArrayOutputStream log = new ByteArrayOutputStream();
+    PrintStream console = System.err;
+    System.setErr(new PrintStream(log, true, UTF_8));
+    try (AgentlessRegistration registration = start()) {
+      assertThat(registration.register(WEB)).isNotDone();
+    } finally {
+      System.setErr(console);
+    }
+    String url = server.address().toString();
+    assertThat(log.toString(UTF_8)).contains(NODE + "; if Consul has it");
+    assertThat(log.toString(UTF_8).lines().filter(line -> line.contains(url + " failed")))
+        .isNotEmpty()
+        .allSatisfy(line -> assertThat(line).containsOnlyOnce(url));
+  }
+
+  private AgentlessRegistration start() {
+    return AgentlessRegistration.start(servers, "app", "192.0.2.1");
+  }
+
+  private synchronized <T> T read(Supplier<T> query) {
+    return query.get();
+  }
+
+  /** Passes a request to the model. A query that blocks stays unanswered. */
+  private synchronized boolean answer(ScriptedServer.Received received, OutputStream out)
+      throws IOException {
+    String method = received.line().substring(0, received.line().indexOf(' '));
+    var request = new ModelRequest(method, received.path(), "", received.body());
+    List<ModelResponse> responses = new ArrayList<>();
+    consul.servers().get(0).receive(request, response -> response.ifPresent(responses::add));
+    consul.time().runFor(Duration.ofMillis(100));
+    for (ModelResponse response : responses) {
+      String[] headers =
+          response.headers().entrySet().stream()
+              .map(header -> header.getKey() + ": " + header.getValue())
+              .toArray(String[]::new);
+      ScriptedServer.write(out, response.status(), response.body(), headers);
+    }
+    return true;
+  }
+}
