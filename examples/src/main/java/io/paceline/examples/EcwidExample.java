@@ -23,6 +23,7 @@ public final class EcwidExample {
     consul.agentServiceRegister(billing); // written to the catalog in the background
 
     // A stale read: any server answers it, even while Consul has no leader.
+    // The result is empty until the write above has arrived.
     var request = HealthServicesRequest.newBuilder().setPassing(true);
     var response = consul.getHealthServices("billing", request.build());
     // endregion

@@ -14,19 +14,19 @@ import java.time.Duration;
 public final class StaleReadExample {
   private StaleReadExample() {}
 
-  /** Prints six lookups, two seconds apart. */
+  /** Prints 15 lookups, two seconds apart. */
   public static void main(String[] args) throws Exception {
     LocalConsul.require();
-    System.out.println("Stop Consul while this runs: the lookups go on, and are marked stale.");
+    System.out.println("Stop Consul after the first lookup: the rest go on, and soon turn stale.");
     // region alone
     String server = System.getenv().getOrDefault("CONSUL_HTTP_ADDR", "localhost:8500");
-    var config = ConsulConfig.builder(server).maxStale(Duration.ofSeconds(3)).build();
+    var config = ConsulConfig.builder(server).maxStale(Duration.ofSeconds(15)).build();
     try (var consul = ConsulServers.of(config);
         var node = AgentlessRegistration.start(consul, "app", "127.0.0.1")) {
       node.register(ServiceInstance.builder("orders").port(8080).build());
       var catalog = consul.catalog();
       var orders = ServiceChooser.builder(catalog, "orders").build();
-      for (int i = 0; i < 6; i++) {
+      for (int i = 0; i < 15; i++) {
         var instance = orders.await(Duration.ofSeconds(30)); // from memory, even if Consul is down
         System.out.println(instance.uri("http") + " " + catalog.lookup("orders").freshness());
         Thread.sleep(2_000);
