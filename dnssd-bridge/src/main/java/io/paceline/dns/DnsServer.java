@@ -2,6 +2,7 @@ package io.paceline.dns;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.common.validation.DisplayText;
@@ -74,11 +75,19 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /**
-     * Sets the address to listen on. A host name is resolved immediately. Port 0 selects a port
-     * that is free for both UDP and TCP. Default: port 8600 on loopback.
+     * Sets the address to listen on: {@code HOST[:PORT]}, {@code PORT} for 127.0.0.1, or {@code
+     * :PORT} for all addresses. A host name is resolved immediately. Port 0 selects a port that is
+     * free for both UDP and TCP. Default: port 8600 on loopback.
+     *
+     * @throws IllegalArgumentException if the address is malformed
      */
-    public Builder bind(String host, int port) {
-      config.bind(host, port);
+    public Builder bind(String address) {
+      String text = address.matches("\\d+") ? "127.0.0.1:" + address : address;
+      HostAndPort local = HostAndPort.parseLocal(text, DnsConfig.DEFAULT_PORT);
+      config.bind(
+          local.host().isEmpty()
+              ? new InetSocketAddress(local.port())
+              : new InetSocketAddress(local.host(), local.port()));
       return this;
     }
 

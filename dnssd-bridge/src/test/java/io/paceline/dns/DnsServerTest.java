@@ -227,10 +227,18 @@ class DnsServerTest {
   }
 
   @Test
+  void a_bare_port_is_bound_on_loopback() throws IOException {
+    try (DnsServer server =
+        DnsServer.builder(ConsulVectorCatalog.load().front()).bind("0").start()) {
+      assertThat(server.address().getAddress().isLoopbackAddress()).isTrue();
+    }
+  }
+
+  @Test
   void settings_of_the_builder_shape_the_responses() throws IOException {
     try (DnsServer server =
         DnsServer.builder(ConsulVectorCatalog.load().front())
-            .bind("127.0.0.1", 0)
+            .bind("127.0.0.1:0")
             .domain("corp", "consul")
             .browsingDomain("svc.example")
             .reverseZone("10.in-addr.arpa")

@@ -17,7 +17,7 @@ public final class DnsExample {
   public static void main(String[] args) throws IOException {
     // region alone
     try (InMemoryCatalog catalog = InMemoryCatalog.create();
-        DnsServer server = DnsServer.builder(catalog).bind("127.0.0.1", 0).start()) {
+        DnsServer server = DnsServer.builder(catalog).bind("127.0.0.1:0").start()) {
       catalog.register(
           ServiceInstance.builder("web").port(8080).attributes(Map.of("path", "/cart")).build());
 

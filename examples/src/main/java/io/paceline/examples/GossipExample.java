@@ -13,8 +13,8 @@ public final class GossipExample {
 
   public static void main(String[] args) throws Exception {
     // region alone
-    try (GossipNode a = GossipNode.builder("a").bind("127.0.0.1", 0).start();
-        GossipNode b = GossipNode.builder("b").bind("127.0.0.1", 0).start()) {
+    try (GossipNode a = GossipNode.builder("a").bind("127.0.0.1:0").start();
+        GossipNode b = GossipNode.builder("b").bind("127.0.0.1:0").start()) {
       b.join(List.of("127.0.0.1:" + a.address().getPort())).get();
       b.members().forEach(member -> System.out.println(member.name() + " is " + member.status()));
 

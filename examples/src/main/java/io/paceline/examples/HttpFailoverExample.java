@@ -32,7 +32,7 @@ public final class HttpFailoverExample {
   @SuppressWarnings("try") // the second server is never referenced
   public static void main(String[] args) throws Exception {
     try (GossipNode node =
-        GossipNode.builder("client").profile(GossipProfile.LOCAL).bind("127.0.0.1", 0).start()) {
+        GossipNode.builder("client").profile(GossipProfile.LOCAL).bind("127.0.0.1:0").start()) {
       String seed = "127.0.0.1:" + node.address().getPort();
       try (HttpServerProcess first = HttpServerProcess.start("orders-1", seed);
           HttpServerProcess second = HttpServerProcess.start("orders-2", seed)) {

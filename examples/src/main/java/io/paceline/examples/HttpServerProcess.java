@@ -37,7 +37,7 @@ final class HttpServerProcess implements AutoCloseable {
     GossipNode node =
         GossipNode.builder(name)
             .profile(GossipProfile.LOCAL)
-            .bind("127.0.0.1", 0)
+            .bind("127.0.0.1:0")
             .join(args[1])
             .start();
     int port = server.getAddress().getPort();

@@ -17,6 +17,7 @@ import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.cluster.SeedProvider;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
+import io.paceline.gossip.host.LocalAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A member of a gossip cluster that runs in this process. It discovers peers, detects their
@@ -254,32 +256,36 @@ public interface GossipNode extends AutoCloseable {
    *
    * <pre>{@code
    * GossipNode node =
-   *     GossipNode.builder("web-1").bind("10.0.0.5", 7946).join("10.0.0.1").key(key).start();
+   *     GossipNode.builder("web-1").bind("10.0.0.5:7946").join("10.0.0.1").key(key).start();
    * }</pre>
    */
   final class Builder {
     private final GossipConfig.Builder config;
     private final List<SeedProvider> seedProviders = new ArrayList<>();
+    private @Nullable String bind;
+    private @Nullable String advertise;
 
     private Builder(String node) {
       config = GossipConfig.lan(node);
     }
 
     /**
-     * Sets the host name or IP address to listen on, for UDP and TCP. The name is resolved
-     * immediately. Port 0 selects a free port. Default: port 7946 on loopback.
+     * Sets the address to listen on, for UDP and TCP: {@code ADDRESS[:PORT]}, {@code PORT} for
+     * 127.0.0.1, or {@code :PORT} for all addresses. A host name, an interface or a CIDR block may
+     * stand for the address; port 0 selects a free port. Default: port 7946 on loopback.
      */
-    public Builder bind(String host, int port) {
-      config.bind(host, port);
+    public Builder bind(String address) {
+      bind = Objects.requireNonNull(address, "address");
       return this;
     }
 
     /**
-     * Sets the address that peers connect to, for example behind a NAT. Default: the bound address,
-     * or a private address of this host if the node is bound to a wildcard.
+     * Sets the address that peers connect to, for example behind a NAT, as {@code ADDRESS[:PORT]}.
+     * The port defaults to the bound one. Default: the bound address, or a private address of this
+     * host if the node is bound to a wildcard.
      */
-    public Builder advertise(String host, int port) {
-      config.advertise(host, port);
+    public Builder advertise(String address) {
+      advertise = Objects.requireNonNull(address, "address");
       return this;
     }
 
@@ -375,10 +381,18 @@ public interface GossipNode extends AutoCloseable {
      * @throws IllegalArgumentException if a setting is invalid or contradicts another; the message
      *     names them
      * @throws IllegalStateException if a required library is missing from the class path
-     * @throws java.net.BindException if the port is in use
+     * @throws java.net.BindException if the port is in use, or this host has no such address
      * @throws IOException if the node cannot listen or its data directory cannot be used
      */
     public GossipNode start() throws IOException {
+      if (advertise != null) {
+        config.advertise(LocalAddress.parse(advertise, 0));
+        LocalAddress.network(advertise).ifPresent(config::network);
+      }
+      if (bind != null) {
+        config.bind(LocalAddress.parse(bind, LocalAddress.loopback(GossipConfig.DEFAULT_PORT)));
+        LocalAddress.network(bind).ifPresent(config::network);
+      }
       return DefaultGossipNode.start(config.seedProviders(seedProviders).build());
     }
   }

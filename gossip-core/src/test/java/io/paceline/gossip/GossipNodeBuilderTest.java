@@ -31,6 +31,25 @@ final class GossipNodeBuilderTest {
   }
 
   @Test
+  void addresses_are_written_as_for_the_agent() throws IOException {
+    assertThat(start(node("a").bind("0")).address().getAddress().isLoopbackAddress()).isTrue();
+    var advertised = start(node("b").bind("127.0.0.1/32:0").advertise("127.0.0.9")).address();
+    assertThat(advertised.getAddress().getHostAddress()).isEqualTo("127.0.0.9");
+    assertThat(advertised.getPort()).isPositive();
+    assertRejected(node("c").bind("127.0.0.1:http"), "port must be a number");
+  }
+
+  @Test
+  void a_password_is_rejected_with_advice_on_making_a_key() {
+    for (String password : List.of("secret", "secret!")) {
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> node("a").key(password))
+          .withMessageContainingAll("Base64", "openssl rand -base64 32")
+          .withMessageNotContaining("secret");
+    }
+  }
+
+  @Test
   void nodes_join_through_seeds_and_through_all_providers(@TempDir Path data) throws IOException {
     GossipNode a = start(node("a").tag("role", "web").dataDir(data));
     GossipNode b = start(node("b").join(seedOf(a)));
@@ -56,9 +75,9 @@ final class GossipNodeBuilderTest {
   @Test
   void invalid_settings_are_rejected_at_startup() {
     assertRejected(node("a").allow("10.0.0.0/8"), "allow-list");
-    assertRejected(node("a").advertise("0.0.0.0", 1), "wildcard");
+    assertRejected(node("a").advertise("0.0.0.0:1"), "wildcard");
     assertRejected(node("a").reconnectTimeout(Duration.ZERO), "reconnect timeout");
-    assertRejected(node("a").bind("0.0.0.0", 0).encryption(Encryption.SEND), "allowUnencrypted");
+    assertRejected(node("a").bind("0.0.0.0:0").encryption(Encryption.SEND), "allowUnencrypted");
   }
 
   private void assertRejected(GossipNode.Builder builder, String reason) {
@@ -68,7 +87,7 @@ final class GossipNodeBuilderTest {
   }
 
   private static GossipNode.Builder node(String name) {
-    return GossipNode.builder(name).profile(GossipProfile.LOCAL).bind("127.0.0.1", 0).key(KEY);
+    return GossipNode.builder(name).profile(GossipProfile.LOCAL).bind("127.0.0.1:0").key(KEY);
   }
 
   private GossipNode start(GossipNode.Builder builder) throws IOException {

@@ -30,6 +30,9 @@ import org.xbill.DNS.Name;
  */
 @AutoValue
 public abstract class DnsConfig {
+  /** The port on which a Consul agent serves DNS. */
+  public static final int DEFAULT_PORT = 8600;
+
   /** The port of a recursor whose address has none. */
   public static final int RECURSOR_PORT = 53;
 
@@ -48,7 +51,7 @@ public abstract class DnsConfig {
   public static Builder builder() {
     long connections = HeapShare.DNS_CONNECTIONS.bytes() / HeapSize.DNS_CONNECTION;
     return new AutoValue_DnsConfig.Builder()
-        .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 8600))
+        .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), DEFAULT_PORT))
         .domain("consul.")
         .alternativeDomains(List.of())
         .reverseZones(List.of())

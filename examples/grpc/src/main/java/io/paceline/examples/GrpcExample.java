@@ -66,7 +66,7 @@ public final class GrpcExample {
   private static GossipNode start(String name, String... seeds) throws IOException {
     return GossipNode.builder(name)
         .profile(GossipProfile.LOCAL)
-        .bind("127.0.0.1", 0)
+        .bind("127.0.0.1:0")
         .join(seeds)
         .start();
   }

@@ -380,7 +380,7 @@ public abstract class GossipConfig {
                 + DisplayText.of(bound)
                 + ", which other hosts cannot reach. For an agent, use --bind 0.0.0.0 --key-file"
                 + " FILE. With Paceline.builder(), set a key and do not bind to loopback. With"
-                + " GossipNode.builder(), add .bind(\"0.0.0.0\", 7946).key(clusterKey)");
+                + " GossipNode.builder(), add .bind(\"0.0.0.0\").key(clusterKey)");
       }
     }
   }

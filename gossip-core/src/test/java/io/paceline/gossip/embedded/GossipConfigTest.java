@@ -164,7 +164,7 @@ final class GossipConfigTest {
     assertThatThrownBy(() -> DefaultGossipNode.start(config))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("192.0.2.1")
-        .hasMessageContaining(".bind(\"0.0.0.0\", 7946)");
+        .hasMessageContaining(".bind(\"0.0.0.0\")");
   }
 
   @Test
