@@ -103,8 +103,11 @@
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
     <!-- The JVMs that run a module's tests. Each costs seconds of CPU time to warm up, so only large modules have several. -->
     <test.processes>1</test.processes>
-    <!-- For JVMs that end before the optimizing compiler repays its CPU time. Huge pages exist only on Linux. -->
-    <test.jvm.options>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5 -XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.options>
+    <!--
+      For JVMs that end before the optimizing compiler repays its CPU time. Huge pages exist only on Linux.
+      Without that compiler the code cache defaults to 48 MB, which the mutation tests fill with their copies of the engine.
+    -->
+    <test.jvm.options>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.options>
     <!-- The same on every machine. The longest classes start early enough not to run alone at the end. -->
     <surefire.runOrder>alphabetical</surefire.runOrder>
     <failsafe.runOrder>alphabetical</failsafe.runOrder>
