@@ -10,7 +10,7 @@
   </parent>
 
   <artifactId>paceline-grpc</artifactId>
-  <name>Paceline paceline-grpc</name>
+  <name>Paceline grpc</name>
   <description>A gRPC name resolver that is fed by the catalog: paceline:///orders</description>
 
   <properties>

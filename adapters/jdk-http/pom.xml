@@ -10,7 +10,7 @@
   </parent>
 
   <artifactId>paceline-jdk-http</artifactId>
-  <name>Paceline paceline-jdk-http</name>
+  <name>Paceline jdk-http</name>
   <description>Lets the JDK's HTTP client call services by name: http://orders/</description>
 
   <properties>

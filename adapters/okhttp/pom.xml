@@ -10,7 +10,7 @@
   </parent>
 
   <artifactId>paceline-okhttp</artifactId>
-  <name>Paceline paceline-okhttp</name>
+  <name>Paceline okhttp</name>
   <description>Lets OkHttp call services by name: http://orders/</description>
 
   <properties>

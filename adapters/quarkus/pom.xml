@@ -10,7 +10,7 @@
   </parent>
 
   <artifactId>paceline-quarkus</artifactId>
-  <name>Paceline paceline-quarkus</name>
+  <name>Paceline quarkus</name>
   <description>Registers a Quarkus application, and lets it call services by name: stork://orders</description>
 
   <properties>

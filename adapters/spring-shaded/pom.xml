@@ -10,7 +10,7 @@
   </parent>
 
   <artifactId>paceline-spring-shaded</artifactId>
-  <name>Paceline paceline-spring-shaded</name>
+  <name>Paceline spring-shaded</name>
   <description>paceline-spring for use with Consul or an agent, with private copies of Gson and Caffeine that Spring Boot does not detect</description>
 
   <properties>

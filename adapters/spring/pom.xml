@@ -10,7 +10,7 @@
   </parent>
 
   <artifactId>paceline-spring</artifactId>
-  <name>Paceline paceline-spring</name>
+  <name>Paceline spring</name>
   <description>Spring Cloud's DiscoveryClient and ServiceRegistry, with auto-configuration for Spring Boot 3 and 4</description>
 
   <properties>

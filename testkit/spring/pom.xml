@@ -10,7 +10,7 @@
   </parent>
 
   <artifactId>paceline-testkit-spring</artifactId>
-  <name>Paceline paceline-testkit-spring</name>
+  <name>Paceline testkit-spring</name>
   <description>Makes the application of a Spring Boot test a member of the test kit's cluster</description>
 
   <properties>

@@ -10,7 +10,7 @@
   </parent>
 
   <artifactId>paceline-spring-boot-4-tests</artifactId>
-  <name>Paceline paceline-spring on Spring Boot 4</name>
+  <name>Paceline spring on Spring Boot 4</name>
   <description>Runs the tests of paceline-spring against its jar on Spring Boot 4</description>
 
   <properties>
