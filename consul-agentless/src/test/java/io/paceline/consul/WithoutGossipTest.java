@@ -3,6 +3,7 @@ package io.paceline.consul;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.client.ScriptedServer;
@@ -52,8 +53,8 @@ final class WithoutGossipTest {
       String web = "[{\"Node\":{\"Node\":\"n\"},\"Service\":{\"ID\":\"w\",\"Service\":\"web\"}}]";
       try (ScriptedServer server = new ScriptedServer(ScriptedServer.always(200, web));
           ConsulServers servers = ConsulServers.of(ConsulConfig.of(server.address().toString()))) {
-        servers.catalog().load("web").get(60, SECONDS);
-        assertThat(servers.catalog().lookup("web").entries()).hasSize(1);
+        await()
+            .untilAsserted(() -> assertThat(servers.catalog().lookup("web").entries()).hasSize(1));
       }
     }
   }
