@@ -80,6 +80,8 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
+              <!-- Otherwise a rebuild warns about each jar that it replaces. -->
+              <silent>true</silent>
             </configuration>
           </execution>
         </executions>
