@@ -329,13 +329,14 @@ public final class Agent implements AutoCloseable {
           AgentSettings.HTTP_PORT,
           PeerAddress.of(httpAddress()));
     }
+    if (options.expectsDefaultGossipPort()
+        && gossipAddress().getPort() != GossipConfig.DEFAULT_PORT) {
+      log.warn(
+          "another process has port {}, so members that join this host will not find this agent, and a firewall may block its port {}; set --bind, or give --join localhost if that process is a member",
+          GossipConfig.DEFAULT_PORT,
+          gossipAddress().getPort());
+    }
     if (options.get(Settings.JOIN).isEmpty()) {
-      if (options.get(Settings.BIND).or(() -> options.get(Settings.ADVERTISE)).isEmpty()
-          && gossipAddress().getPort() != GossipConfig.DEFAULT_PORT) {
-        log.warn(
-            "another process has port {}, so members that join this host will not find this agent; if that process is a member, give --join localhost",
-            GossipConfig.DEFAULT_PORT);
-      }
       PeerAddress address = PeerAddress.of(paceline.gossipNode().localMember().address());
       log.info(
           "no --join given; other agents find this one only with --join {} or 'paceline join {}'",

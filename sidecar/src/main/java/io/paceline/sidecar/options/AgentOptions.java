@@ -118,6 +118,11 @@ public final class AgentOptions {
     return values.has(Settings.JOIN) && !values.hasRemoteSeed();
   }
 
+  /** Returns whether other hosts and firewalls probably expect gossip on the default port. */
+  public boolean expectsDefaultGossipPort() {
+    return !joinsOnlyLoopback() && !values.has(Settings.BIND) && !values.has(Settings.ADVERTISE);
+  }
+
   /** Returns how many consecutive ports the HTTP server may try. */
   public int httpPortCount() {
     return values.portCount(AgentSettings.HTTP);

@@ -53,4 +53,12 @@ class AgentStartOrderTest {
           .isInstanceOf(BindException.class);
     }
   }
+
+  @Test
+  void the_default_gossip_port_is_expected_unless_the_agent_joins_loopback_or_sets_a_port() {
+    assertThat(Agents.options("--node a").expectsDefaultGossipPort()).isTrue();
+    assertThat(Agents.options("--join 192.0.2.1").expectsDefaultGossipPort()).isTrue();
+    assertThat(Agents.options("--join localhost").expectsDefaultGossipPort()).isFalse();
+    assertThat(Agents.options("--bind 7000").expectsDefaultGossipPort()).isFalse();
+  }
 }
