@@ -1,5 +1,7 @@
 package io.paceline.sidecar.e2e;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -7,6 +9,7 @@ import io.paceline.testing.Http;
 import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.http.HttpResponse;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -49,7 +52,10 @@ final class CatalogCalls {
 
   private static String send(RunningAgent agent, String method, String path, String body) {
     try {
-      return Http.ok(Http.send(method, agent.url(path), body));
+      HttpResponse<String> response = Http.send(method, agent.url(path), body);
+      // An assertion, so that untilAsserted keeps waiting while the catalog is unknown.
+      assertThat(response.statusCode()).as("%s: %s", response, response.body()).isEqualTo(200);
+      return response.body();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
