@@ -20,11 +20,7 @@ import org.junit.jupiter.api.Test;
 class SnippetsTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final List<String> SOURCES =
-      List.of(
-          "examples/src",
-          "examples/grpc/src",
-          "examples/spring/src",
-          "tools/simulator/src");
+      List.of("examples/src", "examples/grpc/src", "examples/spring/src", "tools/simulator/src");
   private static final Pattern SNIPPET =
       Pattern.compile("(?:<!-- (\\w+)#(\\w+) -->\\s*)?```java\\R(.*?)```", Pattern.DOTALL);
 

@@ -1,6 +1,5 @@
 package io.paceline.testing;
 
-
 /**
  * The suites of tests. Maven selects the tests of a suite by their tags, and names the suite in the
  * system property {@code paceline.suite}. Without that property, as in an IDE, all of them run.
