@@ -51,12 +51,14 @@ public interface ServiceCatalog {
   ServiceView lookup(String service, Predicate<? super ServiceEntry> filter);
 
   /**
-   * Requests a service as a lookup does, and waits briefly for an answer that is about to arrive:
-   * the first catalog after a start, or the response of Consul or of a linked datacenter. The
-   * service may still be unknown afterwards.
+   * Requests a service as a lookup does, and waits for an answer that is on its way: the first
+   * catalog after a start, or the response of Consul or of a linked datacenter. The service may
+   * still be unknown afterwards.
    *
-   * @return a future that completes when this catalog shows the answer, or after one second. It is
-   *     already complete if no answer is expected, and it never fails
+   * @return a future that completes when this catalog shows the answer, when the source turns out
+   *     to be unavailable, or after 15 seconds. It is already complete if no answer is expected,
+   *     and it never fails. For a shorter deadline, put a timeout on it; that affects no other
+   *     caller
    * @throws IllegalStateException if the catalog is closed
    */
   CompletableFuture<Void> load(String service);

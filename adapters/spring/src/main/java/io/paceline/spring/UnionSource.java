@@ -6,7 +6,6 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.source.CatalogSource;
-import io.paceline.catalog.source.ExpectedAnswer;
 import io.paceline.catalog.source.ForwardedLookups;
 import io.paceline.catalog.source.MemorySource;
 import io.paceline.catalog.source.SourceListener;
@@ -95,7 +94,7 @@ final class UnionSource implements CatalogSource {
       poll = polls.computeIfAbsent(Names.lowerCase(service), key -> startPoll(service));
     }
     poll.usedNanos = System.nanoTime();
-    return isPending || poll.firstAnswer.isPending();
+    return isPending || poll.isFirstRead;
   }
 
   private Poll startPoll(String service) {
@@ -144,7 +143,7 @@ final class UnionSource implements CatalogSource {
 
   /** Reads one service repeatedly, until it is idle. */
   private final class Poll implements Runnable {
-    final ExpectedAnswer firstAnswer = new ExpectedAnswer();
+    volatile boolean isFirstRead = true;
     volatile long usedNanos = System.nanoTime();
 
     private final String service;
@@ -171,7 +170,7 @@ final class UnionSource implements CatalogSource {
       } catch (RuntimeException e) {
         onFailure(e);
       } finally {
-        firstAnswer.settle();
+        isFirstRead = false;
         listeners.notifyListeners();
         poller.schedule(this, interval.toNanos(), TimeUnit.NANOSECONDS);
       }

@@ -1,19 +1,20 @@
 package io.paceline.catalog.front;
 
+import static java.util.stream.Collectors.groupingBy;
+
 import io.paceline.common.concurrent.CoalescedTask;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.common.validation.Names;
 import java.time.Duration;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 
 /**
  * The callers that wait for the first answer about a service. A wait ends when the sources no
- * longer report the answer as pending, or after the longest wait. Callers that wait for the same
- * service share one timer. Thread-safe.
+ * longer report the answer as pending, or at the caller's deadline. Thread-safe.
  */
 final class AnswerWaits {
   /**
@@ -24,40 +25,31 @@ final class AnswerWaits {
 
   private record Key(String service, Scope scope) {}
 
+  private record Wait(Key key, CompletableFuture<Void> ended) {}
+
   private final BiPredicate<String, Scope> isPending;
-  private final Duration maxWait;
-  private final Map<Key, CompletableFuture<Void>> waits = new ConcurrentHashMap<>();
+  private final Set<Wait> waits = ConcurrentHashMap.newKeySet();
 
   /** Runs on a shared thread, because many waits must not delay the thread of a source. */
   private final CoalescedTask recheck =
       new CoalescedTask("the wait for a service", this::endAnswered, SharedThreads.EXECUTOR);
 
-  AnswerWaits(BiPredicate<String, Scope> isPending, Duration maxWait) {
+  AnswerWaits(BiPredicate<String, Scope> isPending) {
     this.isPending = isPending;
-    this.maxWait = maxWait;
   }
 
-  /**
-   * Returns a separate future for each caller, so that cancelling or blocking it affects no other
-   * caller.
-   */
-  CompletableFuture<Void> await(String service, Scope scope) {
-    if (waits.size() >= MAX_WAITS) {
+  /** Returns a future for one caller. Cancelling or completing it ends only this wait. */
+  CompletableFuture<Void> await(String service, Scope scope, Duration timeout) {
+    if (timeout.compareTo(Duration.ZERO) <= 0 || waits.size() >= MAX_WAITS) {
       return Futures.DONE;
     }
-    Key key = new Key(Names.lowerCase(service), scope);
-    CompletableFuture<Void> wait = waits.computeIfAbsent(key, absent -> newWait());
-    // The caller's future completes after the removal, so that its next call starts a new wait.
-    CompletableFuture<Void> ended =
-        wait.thenRun(() -> waits.remove(key, wait)).thenRunAsync(() -> {}, SharedThreads.EXECUTOR);
+    Wait wait = new Wait(new Key(Names.lowerCase(service), scope), new CompletableFuture<>());
+    waits.add(wait);
+    wait.ended().whenComplete((done, cancelled) -> waits.remove(wait));
     if (!isPending.test(service, scope)) { // the answer has arrived before the wait was added
-      wait.complete(null);
+      end(wait);
     }
-    return ended;
-  }
-
-  private CompletableFuture<Void> newWait() {
-    return SharedThreads.completeAfter(maxWait, new CompletableFuture<>(), null);
+    return SharedThreads.completeAfter(timeout, wait.ended(), null);
   }
 
   /** Ends the waits whose answers are no longer pending. */
@@ -68,11 +60,19 @@ final class AnswerWaits {
   }
 
   private void endAnswered() {
-    waits.forEach(
-        (key, wait) -> {
-          if (!isPending.test(key.service(), key.scope())) {
-            wait.complete(null);
-          }
-        });
+    waits.stream()
+        .collect(groupingBy(Wait::key))
+        .forEach(
+            (key, callers) -> {
+              if (!isPending.test(key.service(), key.scope())) {
+                callers.forEach(this::end);
+              }
+            });
+  }
+
+  private void end(Wait wait) {
+    if (waits.remove(wait)) {
+      SharedThreads.complete(wait.ended(), null);
+    }
   }
 }

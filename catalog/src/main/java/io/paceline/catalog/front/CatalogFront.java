@@ -11,7 +11,6 @@ import io.paceline.catalog.Subscription;
 import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.source.CatalogSource;
-import io.paceline.catalog.source.ExpectedAnswer;
 import io.paceline.catalog.source.RemoteCatalogs;
 import io.paceline.catalog.source.RoundTrips;
 import io.paceline.catalog.source.SourceListener;
@@ -44,11 +43,17 @@ import java.util.function.Supplier;
  * also wakes the watches.
  */
 public class CatalogFront implements ServiceCatalog, AutoCloseable {
+  /**
+   * The deadline of a caller that has none. A wait normally ends much sooner, when the source
+   * answers or fails. This leaves a cold JVM time to find that its first server is unreachable, and
+   * to ask the second.
+   */
+  private static final Duration DEFAULT_DEADLINE = Duration.ofSeconds(15);
+
   private final CatalogSource source;
   private final RemoteCatalogs remotes;
   private final LinkedSnapshots snapshots;
   private final CatalogWatches watches;
-  private final Duration maxWait;
   private final HeapBudget heap;
   private final AnswerWaits waits;
   private final List<Subscription> closedWithThis = new CopyOnWriteArrayList<>();
@@ -59,39 +64,32 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
 
   /** Creates a catalog without linked datacenters. The subclass must call {@link #subscribe}. */
   protected CatalogFront(CatalogSource source) {
-    this(source, RemoteCatalogs.NONE, ExpectedAnswer.MAX_WAIT, new HeapBudget());
+    this(source, RemoteCatalogs.NONE, new HeapBudget());
   }
 
   @SuppressWarnings("this-escape") // the waits call back only after a load
-  private CatalogFront(
-      CatalogSource source, RemoteCatalogs remotes, Duration maxWait, HeapBudget heap) {
+  private CatalogFront(CatalogSource source, RemoteCatalogs remotes, HeapBudget heap) {
     this.heap = heap;
     this.source = source;
     this.remotes = remotes;
-    this.maxWait = maxWait;
-    this.waits = new AnswerWaits(this::isPending, maxWait);
+    this.waits = new AnswerWaits(this::isPending);
     this.snapshots = new LinkedSnapshots(source, remotes);
     this.watches = new CatalogWatches(snapshots::current);
   }
 
   /** Returns a catalog without linked datacenters. Closing it closes the source. */
   public static CatalogFront open(CatalogSource source) {
-    return open(source, RemoteCatalogs.NONE, ExpectedAnswer.MAX_WAIT);
+    return open(source, RemoteCatalogs.NONE);
   }
 
-  /**
-   * Returns a catalog with linked datacenters. Closing it closes the source.
-   *
-   * @param maxWait how long a load waits; {@link ExpectedAnswer#MAX_WAIT} except in tests
-   */
-  public static CatalogFront open(CatalogSource source, RemoteCatalogs remotes, Duration maxWait) {
-    return open(source, remotes, maxWait, new HeapBudget());
+  /** Returns a catalog with linked datacenters. Closing it closes the source. */
+  public static CatalogFront open(CatalogSource source, RemoteCatalogs remotes) {
+    return open(source, remotes, new HeapBudget());
   }
 
   /** Returns the catalog of a member, whose servers share the member's {@link #heap}. */
-  public static CatalogFront open(
-      CatalogSource source, RemoteCatalogs remotes, Duration maxWait, HeapBudget heap) {
-    CatalogFront front = new CatalogFront(source, remotes, maxWait, heap);
+  public static CatalogFront open(CatalogSource source, RemoteCatalogs remotes, HeapBudget heap) {
+    CatalogFront front = new CatalogFront(source, remotes, heap);
     front.subscribe();
     return front;
   }
@@ -119,7 +117,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
    * one. It is closed when this catalog is.
    */
   public CatalogFront withSource(CatalogSource other) {
-    CatalogFront derived = open(other, remotes, maxWait, heap);
+    CatalogFront derived = open(other, remotes, heap);
     derived.caller = caller;
     closedWithThis.add(derived::close);
     return derived;
@@ -186,14 +184,26 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
 
   /** Loads a service from the given datacenters. */
   public CompletableFuture<Void> load(String service, Scope scope) {
+    return load(service, scope, DEFAULT_DEADLINE);
+  }
+
+  /**
+   * Loads a service, and waits at most for the timeout. With zero, it only requests the service.
+   */
+  public CompletableFuture<Void> load(String service, Scope scope, Duration timeout) {
     requireOpen();
-    return isService(service) ? await(service, scope) : Futures.DONE;
+    return isService(service) ? await(service, scope, timeout) : Futures.DONE;
   }
 
   /** Loads all services and nodes of the given datacenters. */
   public CompletableFuture<Void> loadAll(Scope scope) {
+    return loadAll(scope, DEFAULT_DEADLINE);
+  }
+
+  /** Loads all services and nodes, and waits at most for the timeout. */
+  public CompletableFuture<Void> loadAll(Scope scope, Duration timeout) {
     requireOpen();
-    return await(ALL, scope);
+    return await(ALL, scope, timeout);
   }
 
   /**
@@ -204,8 +214,8 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
     return !name.equals(ALL);
   }
 
-  private CompletableFuture<Void> await(String service, Scope scope) {
-    return request(service, scope) ? waits.await(service, scope) : Futures.DONE;
+  private CompletableFuture<Void> await(String service, Scope scope, Duration timeout) {
+    return request(service, scope) ? waits.await(service, scope, timeout) : Futures.DONE;
   }
 
   /**

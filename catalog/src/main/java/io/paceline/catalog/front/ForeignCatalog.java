@@ -9,6 +9,8 @@ import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.ForwardedLookups;
 import io.paceline.catalog.source.SourceListener;
 import io.paceline.common.concurrent.Futures;
+import io.paceline.common.concurrent.SharedThreads;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -32,8 +34,8 @@ final class ForeignCatalog extends CatalogFront {
   }
 
   @Override
-  public CompletableFuture<Void> load(String service, Scope scope) {
-    return catalog.load(service);
+  public CompletableFuture<Void> load(String service, Scope scope, Duration timeout) {
+    return SharedThreads.completeAfter(timeout, catalog.load(service).copy(), null);
   }
 
   @Override

@@ -29,7 +29,8 @@ public interface CatalogSource extends AutoCloseable {
    * load it, and keeps it until it is idle. Every lookup calls this method, so it must neither lock
    * nor allocate for a service that the snapshot already has.
    *
-   * @return whether an answer is pending, so that a short wait is worthwhile
+   * @return whether an answer is on its way. Callers wait while this is true, so it must be false
+   *     once the request has failed, and while the source is known to be down
    */
   boolean request(String service);
 

@@ -9,7 +9,6 @@ import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.Difference;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.source.CatalogSource;
-import io.paceline.catalog.source.ExpectedAnswer;
 import io.paceline.catalog.source.MemorySource;
 import io.paceline.common.validation.Names;
 import io.paceline.consul.client.Alarm;
@@ -25,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -68,7 +68,9 @@ final class MergeEngine {
   private final ServicesByMember byMember = new ServicesByMember();
   private final MemberHistory history = new MemberHistory();
   private final PendingWrites pending = new PendingWrites();
-  private final AwaitedCopies awaited = new AwaitedCopies();
+
+  /** The services that are unknown until a write on its way reaches Consul. Any thread reads it. */
+  private final Set<String> awaited = new ConcurrentSkipListSet<>(Names.ORDER);
 
   /** The services that the next merge has to visit. */
   private final Set<String> changed = new TreeSet<>(Names.ORDER);
@@ -79,8 +81,8 @@ final class MergeEngine {
   /** The services that gossip has, and that Consul is not known to have. */
   private final Set<String> unclaimed = new TreeSet<>(Names.ORDER);
 
-  /** Settled when the first list of names is merged. */
-  private final ExpectedAnswer firstNames = new ExpectedAnswer();
+  /** Whether the first list of names is on its way. */
+  private volatile boolean awaitsNames = true;
 
   private @Nullable NameList nameList;
   private CatalogSnapshot originals = EMPTY;
@@ -149,7 +151,7 @@ final class MergeEngine {
    * Returns whether an unknown service may become known after a short wait. Any thread may call it.
    */
   boolean isAboutToKnow(String service) {
-    return firstNames.isPending() || isBehind() || awaited.isPending(service);
+    return awaitsNames || isBehind() || awaited.contains(service);
   }
 
   /** Returns a comparison with gossip as it is now. Any thread may call it. */
@@ -189,9 +191,7 @@ final class MergeEngine {
                     hasNames || ownership.names().isComplete() ? Freshness.CURRENT : OWNER_UNKNOWN),
             peers.localName()));
     mergedVersions = originals.version() + inConsul.version();
-    if (hasNames) {
-      firstNames.settle();
-    }
+    awaitsNames = nameList != null && nameList.isFirstRead() && !isConsulUnreachable();
     published.notifyListeners(); // waiting lookups may be able to complete now
   }
 
@@ -271,8 +271,11 @@ final class MergeEngine {
           case UNKNOWN -> ServiceView.of(service, List.of(), OWNER_UNKNOWN);
         };
     show(service, merged);
-    awaited.update(
-        service, merged.freshness().equals(NOT_WRITTEN) && consulView.freshness().isCurrent());
+    if (merged.freshness().equals(NOT_WRITTEN) && pending.isOnItsWay(service, driver.nanoTime())) {
+      awaited.add(service);
+    } else {
+      awaited.remove(service);
+    }
   }
 
   /**
@@ -349,7 +352,7 @@ final class MergeEngine {
   private void forget(String service) {
     if (shown.remove(service) != null) {
       pending.forget(service);
-      awaited.update(service, false);
+      awaited.remove(service);
       builder.replace(service, List.of());
       builder.resetFreshness(service);
     }

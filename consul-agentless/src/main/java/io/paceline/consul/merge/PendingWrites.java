@@ -52,6 +52,12 @@ final class PendingWrites {
     return since.keySet();
   }
 
+  /** Returns whether a service has a pending write that is not overdue yet. */
+  boolean isOnItsWay(String service, long nowNanos) {
+    return since.getOrDefault(service, Map.of()).values().stream()
+        .anyMatch(sinceNanos -> nanosLeft(sinceNanos, nowNanos) > 0);
+  }
+
   void forget(String service) {
     since.remove(service);
   }

@@ -151,7 +151,7 @@ public final class ConsulSource implements CatalogSource {
   @Override
   public boolean request(String service) {
     String name = Names.lowerCase(service);
-    if (!interest.onLookup(name, onWanted).isPending() || closed) {
+    if (!interest.onLookup(name, onWanted) || closed) {
       return false;
     }
     CatalogSnapshot shown = snapshot();

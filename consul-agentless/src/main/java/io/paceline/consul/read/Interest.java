@@ -4,12 +4,12 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Policy.FixedExpiration;
 import io.paceline.catalog.source.CatalogSource;
-import io.paceline.catalog.source.ExpectedAnswer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -26,8 +26,8 @@ final class Interest {
 
   private final Map<String, Integer> watches = new ConcurrentHashMap<>();
 
-  /** The recently looked up names, each with the wait for its first response. */
-  private final Cache<String, ExpectedAnswer> lookups;
+  /** The recently looked up names, each with whether its first response is pending. */
+  private final Cache<String, AtomicBoolean> lookups;
 
   Interest(Duration idle, LongSupplier nanoTime) {
     lookups =
@@ -40,26 +40,24 @@ final class Interest {
   }
 
   /**
-   * Records a lookup, and returns the wait for the name's first response.
+   * Records a lookup, and returns whether the name's first response is pending.
    *
    * @param onFirst receives the name if it was not looked up recently
    */
-  ExpectedAnswer onLookup(String name, Consumer<String> onFirst) {
-    ExpectedAnswer known = lookups.getIfPresent(name);
+  boolean onLookup(String name, Consumer<String> onFirst) {
+    AtomicBoolean known = lookups.getIfPresent(name);
     if (known != null) {
-      return known;
+      return known.get();
     }
-    ExpectedAnswer first = new ExpectedAnswer();
     if (!canFollow(name)) {
-      first.settle();
-      return first;
+      return false;
     }
-    known = lookups.asMap().putIfAbsent(name, first);
+    known = lookups.asMap().putIfAbsent(name, new AtomicBoolean(true));
     if (known != null) {
-      return known;
+      return known.get();
     }
     onFirst.accept(name);
-    return first;
+    return true;
   }
 
   /**
@@ -104,7 +102,7 @@ final class Interest {
    * @return whether a lookup may be waiting
    */
   boolean settle(String name) {
-    ExpectedAnswer first = lookups.policy().getIfPresentQuietly(name);
-    return first != null && first.settle();
+    AtomicBoolean pending = lookups.policy().getIfPresentQuietly(name);
+    return pending != null && pending.getAndSet(false);
   }
 }

@@ -48,7 +48,7 @@ public final class NameList {
   private long readAt;
   private boolean warned;
 
-  /** Starts reading. The listener is called after each response. */
+  /** Starts reading. The listener is called after each response and each failure. */
   public NameList(ServerGroup servers, ConsulNames names, Runnable onRead) {
     this.servers = servers;
     this.names = names;
@@ -84,6 +84,11 @@ public final class NameList {
     return hasResponse;
   }
 
+  /** Returns whether the first request has neither succeeded nor failed yet. */
+  public boolean isFirstRead() {
+    return !hasResponse && !failing;
+  }
+
   private void scheduleNext() {
     long interval =
         contested
@@ -109,6 +114,7 @@ public final class NameList {
           failing = true;
           warn(String.valueOf(e.getMessage()));
           next.set(backoff.nextNanos());
+          onRead.run();
         });
   }
 

@@ -40,6 +40,8 @@ final class QueryFollower {
   private CatalogPart.@Nullable Result result;
   private @Nullable Pending<CatalogPart.Result> request;
   private long failedAt;
+  private int failures; // since the last result
+  private boolean failsEverywhere;
   private boolean backingOff;
   private boolean warned;
 
@@ -73,6 +75,11 @@ final class QueryFollower {
   /** Returns whether the last request has failed. */
   boolean isFailing() {
     return query.isFailing();
+  }
+
+  /** Returns whether a request and this many retries have failed, or no retry can succeed. */
+  boolean hasFailed(int retries) {
+    return failures > (failsEverywhere ? 0 : retries);
   }
 
   /** Returns when the last request was sent. */
@@ -157,6 +164,7 @@ final class QueryFollower {
     try {
       if (query.onResponse(now(), found.headers(), found.entries())) {
         result = found;
+        failures = 0;
         warned = false;
       }
     } catch (ConsulException e) {
@@ -181,6 +189,8 @@ final class QueryFollower {
             e.getMessage());
     warned |= ownFault;
     failedAt = now();
+    failures++;
+    failsEverywhere = ownFault || query.isUnknownToAgent(e.kind());
     backingOff = true;
     // A confirmation fails at any server if the leader is at fault. And what one agent does not
     // know although it passes the probe, the others do not know either.

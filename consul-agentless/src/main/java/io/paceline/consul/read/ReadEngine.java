@@ -313,9 +313,14 @@ final class ReadEngine {
 
   /** Ends the wait of the lookups of a name, if its result has arrived or cannot be expected. */
   private boolean settle(String name) {
-    // One failure is no reason to give up: the query is repeated at another server.
-    boolean hopeless = (isFailing(name) || isFailing(ALL)) && monitor.isOutage();
-    return (hasResult(name) || isCovered(name) || hopeless) && interest.settle(name);
+    return (hasResult(name) || isCovered(name) || isHopeless(name)) && interest.settle(name);
+  }
+
+  private boolean isHopeless(String name) {
+    QueryFollower query = running.getOrDefault(name, running.get(ALL));
+    // One failure is no reason to give up: the query is retried, at another server if there is one.
+    int retries = monitor.isOutage() ? 0 : servers.addresses().size();
+    return monitor.isUnreachable() || (query != null && query.hasFailed(retries));
   }
 
   private void publish() {

@@ -14,9 +14,11 @@ import io.paceline.consul.status.ConsulException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +41,9 @@ public final class ServerMonitor {
    * switching servers.
    */
   private final Duration interval;
+
+  /** The servers that have failed since the last response to a probe. */
+  private final Set<ConsulAddress> failing = new HashSet<>();
 
   private final OutageGrace grace;
   private final Backoff backoff;
@@ -99,6 +104,11 @@ public final class ServerMonitor {
     return outage;
   }
 
+  /** Returns whether all servers have failed, so that not even a stale read can be expected. */
+  boolean isUnreachable() {
+    return failing.containsAll(servers.addresses());
+  }
+
   /** Returns why no server is known to be current. Servers deny a probe with an invalid token. */
   String failureReason() {
     return failureReason;
@@ -147,6 +157,7 @@ public final class ServerMonitor {
     ConsulAddress other = servers.pick(failed);
     if (selected.equals(failed) && !other.equals(failed)) {
       selected = other;
+      failing.add(failed);
       if (!outage) { // during an outage, rounds already follow closely and try every server
         round.cancel();
         nextRound.set(0);
@@ -164,6 +175,7 @@ public final class ServerMonitor {
   private void onRound(boolean found) {
     inContact = found;
     outage = !found;
+    failing.retainAll(servers.addresses());
     failureReason = outage && denied ? servers.kind().denied() : servers.kind().noResponse();
     if (contact != null && contact.leaderKnown()) {
       grace.onLeader(contact.atNanos() - contact.lag().toNanos());
@@ -249,11 +261,14 @@ public final class ServerMonitor {
     return servers
         .sendTo(server, probeRequest())
         .map(
-            response ->
-                Optional.of(
-                    LeaderContact.of(server, sentAt, response.headers(), ReadConsistency.STALE)))
+            response -> {
+              failing.clear();
+              return Optional.of(
+                  LeaderContact.of(server, sentAt, response.headers(), ReadConsistency.STALE));
+            })
         .recover(
             e -> {
+              failing.add(server);
               lastError = detail(e);
               denied |= e.kind() == ConsulException.Kind.DENIED;
               log.debug(

@@ -36,4 +36,14 @@ class PendingWritesTest {
       assertThat(at(second, "i" + second, "i" + (second + 1)).isCurrent()).isTrue();
     }
   }
+
+  @Test
+  void write_that_never_arrives_is_waited_for_once() {
+    at(1, "a");
+    assertThat(pending.isOnItsWay("WEB", nanos(3))).isTrue();
+    assertThat(pending.isOnItsWay("db", nanos(3))).isFalse();
+
+    at(6, "a");
+    assertThat(pending.isOnItsWay("web", nanos(6))).isFalse();
+  }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.Scope;
+import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.ForwardedLookups;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.model.ConsulModel;
@@ -279,6 +280,21 @@ final class ReadEngineTest {
     reader.within(30, () -> !reader.catalog.snapshot().sourceFreshness().isUnknown());
     assertThat(reader.catalog.ready()).isDone();
     assertThat(reader.shown("web").entries()).hasSize(1);
+  }
+
+  @Test
+  void first_lookup_is_pending_until_the_servers_are_known_to_be_down() {
+    consul.servers().forEach(server -> impair(server, /* frozen= */ true));
+    CatalogSource source = reader.catalog.source();
+    source.request("web");
+    reader.pass(3);
+    assertThat(source.request("web")).isTrue();
+
+    reader.pass(60);
+    assertThat(source.request("web")).isFalse();
+    source.request("db");
+    reader.pass(1);
+    assertThat(source.request("db")).isFalse();
   }
 
   @Test

@@ -55,8 +55,8 @@ public final class QueryProcessor {
   private static final Logger log = LoggerFactory.getLogger(QueryProcessor.class);
 
   /**
-   * The limit on queries that wait for a load, each for at most a second. Further queries are
-   * answered from what is already known.
+   * The limit on queries that wait for a load. Further queries are answered from what is already
+   * known.
    */
   static final int AWAITING_LOAD_MAX = 1_024;
 

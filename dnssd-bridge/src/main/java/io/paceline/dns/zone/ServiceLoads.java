@@ -4,6 +4,7 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.front.Scope;
 import io.paceline.catalog.source.ForwardedLookups;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  * Used by one query.
  */
 public final class ServiceLoads {
+  /** Stub resolvers give up after 5 s (resolv.conf), and should get a SERVFAIL before that. */
+  private static final Duration DEADLINE = Duration.ofSeconds(4);
+
+  private final long startNanos = System.nanoTime();
   private final CatalogFront catalog;
   private final Set<String> awaited = new HashSet<>();
   private final Map<List<String>, CompletableFuture<?>> forwarded = new HashMap<>();
@@ -34,22 +39,26 @@ public final class ServiceLoads {
    * @param needed whether the response depends on it; otherwise it prepares a failover
    */
   void start(String service, boolean needed) {
-    await(service, catalog.load(service), needed);
+    await(service, catalog.load(service, Scope.EVERYWHERE, timeout(needed)), needed);
   }
 
   /** Loads a service like {@link #start}, but only in the local datacenter. */
   void startLocal(String service, boolean needed) {
-    await("local " + service, catalog.load(service, Scope.LOCAL), needed);
+    await("local " + service, catalog.load(service, Scope.LOCAL, timeout(needed)), needed);
   }
 
   /** Loads all services and nodes of the local datacenter; see {@link #start}. */
   void startAllLocal(boolean needed) {
-    await("all local", catalog.loadAll(Scope.LOCAL), needed);
+    await("all local", catalog.loadAll(Scope.LOCAL, timeout(needed)), needed);
   }
 
   /** Loads all services and nodes of the linked datacenters. */
   void startAllLinked() {
-    await("all linked", catalog.loadAll(Scope.LINKED), true);
+    await("all linked", catalog.loadAll(Scope.LINKED, timeout(true)), true);
+  }
+
+  private Duration timeout(boolean needed) {
+    return needed ? DEADLINE.minusNanos(System.nanoTime() - startNanos) : Duration.ZERO;
   }
 
   boolean canForward() {

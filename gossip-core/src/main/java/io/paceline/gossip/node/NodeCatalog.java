@@ -6,7 +6,6 @@ import io.paceline.catalog.registry.local.LocalRegistry;
 import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.RegistryOwner;
 import io.paceline.catalog.registry.local.StoredService;
-import io.paceline.catalog.source.ExpectedAnswer;
 import io.paceline.catalog.source.RemoteCatalogs;
 import io.paceline.catalog.source.RoundTrips;
 import io.paceline.gossip.engine.Command;
@@ -45,11 +44,7 @@ public final class NodeCatalog implements AutoCloseable {
       Consumer<ServiceInstance> validator) {
     this.driver = driver;
     this.front =
-        CatalogFront.open(
-            new GossipSource(events.catalog(), driver),
-            remotes,
-            ExpectedAnswer.MAX_WAIT,
-            driver.heap());
+        CatalogFront.open(new GossipSource(events.catalog(), driver), remotes, driver.heap());
     this.store = store;
     this.validator = validator;
     this.prober = new NettyProber(nodeName, checkTargets);

@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 
 /**
  * Wraps the handler of a read, so that it runs after the data has arrived that the catalog is about
- * to get: its first content, a service from Consul, or an import from linked datacenters. A read
- * waits for a second at most. Thread-safe.
+ * to get: its first content, a service from Consul, or an import from linked datacenters.
+ * Thread-safe.
  */
 public final class ImportingReads {
   private final LocalAgent agent;

@@ -67,7 +67,7 @@ public final class FakeDatacenters implements RemoteCatalogs {
 
   /** Returns a catalog with these linked datacenters, and the given source for the local one. */
   public CatalogFront over(CatalogSource source) {
-    return CatalogFront.open(source, this, FakeSource.MAX_WAIT);
+    return CatalogFront.open(source, this);
   }
 
   /** An instance of {@code web}. */

@@ -13,9 +13,7 @@ import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.ForwardedLookups;
 import io.paceline.catalog.source.MemorySource;
-import io.paceline.catalog.source.RemoteCatalogs;
 import io.paceline.catalog.source.SourceListener;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,13 +25,11 @@ import java.util.concurrent.ConcurrentHashMap;
  * detects no failure, and records the requests for probes. Thread-safe.
  */
 public final class FakeSource implements CatalogSource {
-  /** A load waits until the test ends it, however slow the machine is. */
-  static final Duration MAX_WAIT = Duration.ofMinutes(10);
 
   private final SnapshotBuilder builder = new SnapshotBuilder();
   private final MemorySource published = new MemorySource();
   private final Set<String> probed = ConcurrentHashMap.newKeySet();
-  private final CatalogFront front = CatalogFront.open(this, RemoteCatalogs.NONE, MAX_WAIT);
+  private final CatalogFront front = CatalogFront.open(this);
 
   private volatile boolean pending;
   private volatile boolean requested;
