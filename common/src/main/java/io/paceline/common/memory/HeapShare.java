@@ -14,8 +14,6 @@ public enum HeapShare {
   MEMBERS(3, 10),
   /** Messages on gossip's streams, until they are handled or sent. */
   GOSSIP_STREAMS(4, 8),
-  /** Catalog messages that travel in fragments. */
-  FRAGMENTS(3),
   /** Imported instances, and subscriptions with the copies that serve them. */
   WAN_TOPICS(1, 7),
   /** Unsent and partly received messages of the WAN port. */

@@ -30,10 +30,10 @@ public sealed interface EngineEvent {
   record SeedUnresolved(String seed) implements EngineEvent {}
 
   /**
-   * UDP or TCP is blocked between the local member and a peer; the other one is used instead.
+   * UDP or TCP is blocked between the local member and a peer.
    *
    * @param peer the peer's name
-   * @param to the blocked destination: the peer's address or the local member's
+   * @param to the peer's address
    */
   record TransportBlocked(String peer, PeerAddress to, Transport transport)
       implements EngineEvent {}

@@ -586,9 +586,6 @@ public final class LayeredEngine implements GossipEngine {
     @Override
     public void onTransportBlocked(long nowNanos, SwimMember member, Transport transport) {
       reportBlocked(nowNanos, member.name(), member.address(), transport);
-      if (transport == Transport.TCP) {
-        catalog.onTcpBlocked(member.name());
-      }
     }
 
     @Override
@@ -658,18 +655,8 @@ public final class LayeredEngine implements GossipEngine {
     }
 
     @Override
-    public boolean isTcpBlocked(PeerAddress to) {
-      return swim.isTcpBlocked(to);
-    }
-
-    @Override
     public void limitReached(CatalogPeer peer, String detail) {
       out.fault("catalog limit reached", peer.address(), detail);
-    }
-
-    @Override
-    public void tcpBlockedFrom(long nowNanos, CatalogPeer peer) {
-      reportBlocked(nowNanos, peer.name(), swim.local().address(), Transport.TCP);
     }
 
     @Override
@@ -693,11 +680,7 @@ public final class LayeredEngine implements GossipEngine {
     }
   }
 
-  /**
-   * Reports that UDP or TCP is blocked between the local member and a peer, at a limited rate.
-   *
-   * @param to the blocked destination: the peer or the local member
-   */
+  /** Reports that UDP or TCP is blocked between the local member and a peer, at a limited rate. */
   private void reportBlocked(long nowNanos, String peer, PeerAddress to, Transport blocked) {
     blockedReportedNanos.values().removeIf(named -> nowNanos - named >= BLOCKED_REPORT_NANOS);
     if (blockedReportedNanos.size() < BLOCKED_PEERS_MAX

@@ -165,12 +165,12 @@ public final class NodeEvents implements EngineOwner {
   private static void warn(EngineEvent.TransportBlocked blocked) {
     boolean udp = blocked.transport() == Transport.UDP;
     LOG.warn(
-        "{} between this node and member {} does not get through to {}; using {} instead:"
+        "{} between this node and member {} does not get through to {}; {}:"
             + " check the firewalls for port {}/{}",
         blocked.transport(),
         blocked.peer(),
         blocked.to(),
-        udp ? Transport.TCP : Transport.UDP,
+        udp ? "using TCP instead" : "joins and large catalog changes need TCP and will wait",
         blocked.to().port(),
         blocked.transport().label());
   }

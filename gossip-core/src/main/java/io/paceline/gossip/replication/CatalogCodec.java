@@ -6,8 +6,6 @@ import io.paceline.gossip.replication.CatalogMessage.AckRequest;
 import io.paceline.gossip.replication.CatalogMessage.Blocks;
 import io.paceline.gossip.replication.CatalogMessage.Completeness;
 import io.paceline.gossip.replication.CatalogMessage.Digest;
-import io.paceline.gossip.replication.CatalogMessage.Fragment;
-import io.paceline.gossip.replication.CatalogMessage.FragmentAck;
 import io.paceline.gossip.replication.CatalogMessage.LogState;
 import io.paceline.gossip.replication.CatalogMessage.Request;
 import io.paceline.gossip.replication.CatalogMessage.Summary;
@@ -42,8 +40,6 @@ final class CatalogCodec {
   /** The encoded size of a digest's range and folds, including their keys and headers. */
   private static final int DIGEST_TAIL_BYTES = 2 + 1 + 16 + 2 + 3 + FOLD_BYTES * HashRange.PARTS;
 
-  private static final FieldNames FRAGMENT_FIELDS = FieldNames.of("s", "t", "i", "n", "d");
-
   private CatalogCodec() {}
 
   static Bytes encode(CatalogMessage message) {
@@ -63,10 +59,6 @@ final class CatalogCodec {
     } else if (message instanceof Blocks blocks) {
       out.mapHeader(1).string("b").arrayHeader(blocks.blocks().size());
       blocks.blocks().forEach(block -> writeBlock(out, block));
-    } else if (message instanceof Fragment fragment) {
-      writeFragment(out, fragment);
-    } else if (message instanceof FragmentAck ack) {
-      writeFragment(out, ack);
     }
     return out.toBytes();
   }
@@ -198,9 +190,7 @@ final class CatalogCodec {
     byte[] bytes = body.toByteArray();
     MsgpackReader in = new MsgpackReader(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES);
     in.limitElements(CatalogLimits.ELEMENTS);
-    return kind == Fragment.KIND || kind == FragmentAck.KIND
-        ? readFragment(in, kind)
-        : new Parts().read(in, kind).message(kind);
+    return new Parts().read(in, kind).message(kind);
   }
 
   /** The fields of a message while they are read, in whatever order they come. */
@@ -356,55 +346,6 @@ final class CatalogCodec {
       throw invalid(what + " must have 8 bytes");
     }
     return getLong(bytes, 0);
-  }
-
-  // ---- fragments ----
-
-  /** Returns an upper bound for the encoded size of a fragment without its data. */
-  static int fragmentHeadBytes(String sender) {
-    return Bytes.utf8(sender).size() + 48;
-  }
-
-  private static void writeFragment(MsgpackWriter out, Fragment fragment) {
-    out.mapHeader(5).string("s").string(fragment.sender());
-    out.string("t").uint64(fragment.transfer());
-    out.string("i").uint64(fragment.index());
-    out.string("n").uint64(fragment.count());
-    out.string("d").bytes(fragment.bytes());
-  }
-
-  private static void writeFragment(MsgpackWriter out, FragmentAck ack) {
-    out.mapHeader(3).string("s").string(ack.sender());
-    out.string("t").uint64(ack.transfer());
-    out.string("i").uint64(ack.next());
-  }
-
-  private static CatalogMessage readFragment(MsgpackReader in, int kind)
-      throws WireFormatException {
-    String sender = "";
-    long transfer = 0;
-    int index = 0;
-    int count = 0;
-    Bytes data = Bytes.EMPTY;
-    for (int fields = in.mapHeader(); fields > 0; fields--) {
-      switch (in.fieldName(FRAGMENT_FIELDS)) {
-        case "s" -> sender = in.string();
-        case "t" -> transfer = in.uint(CatalogLimits.NUMBER);
-        case "i" -> index = (int) in.uint(CatalogLimits.TRANSFER_BYTES);
-        case "n" -> count = (int) in.uint(CatalogLimits.TRANSFER_BYTES);
-        case "d" -> data = in.bytes();
-        default -> in.skip();
-      }
-    }
-    if (kind == FragmentAck.KIND) {
-      return new FragmentAck(sender, transfer, index);
-    }
-    if (index >= count || data.isEmpty()) {
-      throw new WireFormatException(
-          Reason.INVALID_VALUE,
-          "fragment " + index + " of " + count + ", " + data.size() + " bytes");
-    }
-    return new Fragment(sender, transfer, index, count, data);
   }
 
   // ---- primitives ----

@@ -89,12 +89,6 @@ final class CatalogLimits {
   /** How many owners are told with each digest that their logs were rejected. */
   static final int REFUSALS_PER_DIGEST = 16;
 
-  /** How many fragmented messages may be in transit in each direction. */
-  static final int TRANSFERS = 64;
-
-  /** The size limit of a fragmented message, which is enough for the largest log. */
-  static final int TRANSFER_BYTES = 20 << 20;
-
   /** How many service names are remembered for rejected changes, across all members. */
   static final int REFUSED_SERVICES = 1_024;
 

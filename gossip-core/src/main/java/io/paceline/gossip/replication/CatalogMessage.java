@@ -1,6 +1,5 @@
 package io.paceline.gossip.replication;
 
-import io.paceline.catalog.Bytes;
 import java.util.List;
 
 /** The messages of the catalog. Each is one-way: a response is a separate message. */
@@ -92,37 +91,12 @@ sealed interface CatalogMessage {
   }
 
   /**
-   * A piece of another message, for a peer that streams do not reach.
-   *
-   * @param transfer a random number that all pieces of one message share
-   */
-  record Fragment(String sender, long transfer, int index, int count, Bytes bytes)
-      implements CatalogMessage {
-    static final int KIND = 6;
-
-    @Override
-    public int kind() {
-      return KIND;
-    }
-  }
-
-  /** Acknowledges all fragments of a message before the given index. */
-  record FragmentAck(String sender, long transfer, int next) implements CatalogMessage {
-    static final int KIND = 7;
-
-    @Override
-    public int kind() {
-      return KIND;
-    }
-  }
-
-  /**
    * The sender wants an {@link Ack} when the receiver's readers see its log up to this state.
    *
    * @param logs the state of the sender's own log; others are ignored
    */
   record AckRequest(String sender, List<LogState> logs) implements CatalogMessage {
-    static final int KIND = 8;
+    static final int KIND = 6;
 
     @Override
     public int kind() {
@@ -136,7 +110,7 @@ sealed interface CatalogMessage {
    * @param logs the state of the sender's copy of the receiver's log; others are ignored
    */
   record Ack(String sender, List<LogState> logs) implements CatalogMessage {
-    static final int KIND = 9;
+    static final int KIND = 7;
 
     @Override
     public int kind() {

@@ -17,17 +17,6 @@ public interface CatalogOutbox {
   /** Send by stream, as a reliable user message. It may still be lost; nothing is reported. */
   void sendReliable(PeerAddress to, Bytes body);
 
-  /** Returns whether streams to this address are blocked, so that only datagrams arrive. */
-  default boolean isTcpBlocked(PeerAddress to) {
-    return false;
-  }
-
-  /**
-   * Reports that a peer sends fragments, which means that its streams do not reach the local
-   * member.
-   */
-  default void tcpBlockedFrom(long nowNanos, CatalogPeer peer) {}
-
   /**
    * Reports that a peer may have restarted unnoticed, because the first log from its current
    * process has arrived.

@@ -13,8 +13,6 @@ import io.paceline.gossip.replication.CatalogMessage.AckRequest;
 import io.paceline.gossip.replication.CatalogMessage.Blocks;
 import io.paceline.gossip.replication.CatalogMessage.Completeness;
 import io.paceline.gossip.replication.CatalogMessage.Digest;
-import io.paceline.gossip.replication.CatalogMessage.Fragment;
-import io.paceline.gossip.replication.CatalogMessage.FragmentAck;
 import io.paceline.gossip.replication.CatalogMessage.LogState;
 import io.paceline.gossip.replication.CatalogMessage.Request;
 import io.paceline.gossip.replication.CatalogMessage.Summary;
@@ -95,7 +93,6 @@ public final class CatalogProtocol {
   private final BlockReceiver blockReceiver;
   private final LogPublisher publication;
   private final DigestSchedule digests;
-  private final Fragments fragments;
   private final AckCollector ackCollector;
   private final AckResponder ackResponder;
 
@@ -112,8 +109,7 @@ public final class CatalogProtocol {
     this.localName = localName;
     this.outbox = outbox;
     peers = new PeerTable(random);
-    fragments = new Fragments(config, outbox, peers, counters, random, localName, heap);
-    CatalogTransmitter transmitter = new CatalogTransmitter(config, outbox, counters, fragments);
+    CatalogTransmitter transmitter = new CatalogTransmitter(config, outbox, counters);
 
     view = new CatalogView(peers);
     refusedMembers = new RefusedMembers(view, timers);
@@ -208,17 +204,6 @@ public final class CatalogProtocol {
     refused.forget(name);
     returned.forget(name);
     ackResponder.forget(name);
-  }
-
-  /**
-   * Compares logs with a member that streams no longer reach, because the messages sent on them
-   * were lost. The digest is sent as a fragment, which signals the blocked streams to the member.
-   */
-  public void onTcpBlocked(String name) {
-    CatalogPeer peer = peers.capable(name);
-    if (peer != null) {
-      fragments.send(peer, antiEntropy.digestOfAll());
-    }
   }
 
   /** Records that a member was rejected at a limit, so its services are missing. */
@@ -437,20 +422,6 @@ public final class CatalogProtocol {
       ackResponder.onRequest(nowNanos, sender, request);
     } else if (message instanceof Ack ack) {
       ackCollector.onAck(sender, ack);
-    } else if (message instanceof FragmentAck ack) {
-      fragments.onAck(sender, ack);
-    } else if (message instanceof Fragment fragment && from != null) {
-      onFragment(nowNanos, sender, fragment);
-    }
-  }
-
-  private void onFragment(long nowNanos, CatalogPeer sender, Fragment fragment) {
-    if (fragment.index() == 0) {
-      outbox.tcpBlockedFrom(nowNanos, sender);
-    }
-    Bytes whole = fragments.onFragment(sender, fragment);
-    if (whole != null) {
-      onMessage(nowNanos, null, whole);
     }
   }
 
@@ -486,7 +457,5 @@ public final class CatalogProtocol {
     local.forgetTombstones(nowNanos);
     replicas.expire(nowNanos);
     antiEntropy.reportRefusals();
-    fragments.forgetIdle();
-    fragments.repeatUnacked();
   }
 }

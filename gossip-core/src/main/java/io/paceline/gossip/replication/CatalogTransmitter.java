@@ -6,23 +6,18 @@ import java.util.List;
 
 /**
  * Sends messages to capable members, and counts them. A message that does not fit in a datagram
- * goes on a stream, or in fragments if streams are blocked.
+ * goes on a stream.
  */
 final class CatalogTransmitter {
   private final ReplicationConfig config;
   private final CatalogOutbox outbox;
   private final Counters<CatalogCounter> counters;
-  private final Fragments fragments;
 
   CatalogTransmitter(
-      ReplicationConfig config,
-      CatalogOutbox outbox,
-      Counters<CatalogCounter> counters,
-      Fragments fragments) {
+      ReplicationConfig config, CatalogOutbox outbox, Counters<CatalogCounter> counters) {
     this.config = config;
     this.outbox = outbox;
     this.counters = counters;
-    this.fragments = fragments;
   }
 
   void send(CatalogPeer to, CatalogMessage message) {
@@ -31,10 +26,6 @@ final class CatalogTransmitter {
 
   void send(CatalogPeer to, Bytes body) {
     boolean fits = body.size() <= config.packetBytesMax();
-    if (!fits && outbox.isTcpBlocked(to.address())) {
-      fragments.send(to, body);
-      return;
-    }
     counters.add(CatalogCounter.BYTES_SENT, body.size());
     if (fits) {
       counters.increment(CatalogCounter.PACKETS_SENT);

@@ -1,8 +1,6 @@
 package io.paceline.gossip.swim;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.catalog.Transport;
-import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.Message.Alive;
 import io.paceline.gossip.message.Message.Dead;
 import io.paceline.gossip.message.Message.PushPull;
@@ -95,33 +93,7 @@ final class PushPullExchange {
   void openToRandom(long nowNanos) {
     for (SwimMember peer :
         core.table.random(1, MemberTable.othersIn(SwimState.ALIVE, core.localName))) {
-      if (fallback.diverts(peer.address(), Transport.TCP)) {
-        gossipMembers(peer);
-      } else {
-        open(nowNanos, peer.address(), false);
-      }
-    }
-  }
-
-  /**
-   * Sends a peer the members that are alive or have left, in datagrams. This replaces the push half
-   * of a push/pull. The peer does the same when it is its turn.
-   */
-  private void gossipMembers(SwimMember peer) {
-    PacketBuilder packet = new PacketBuilder(peer, peer.address(), core.sizer);
-    for (PushPullNode node : core.table.shown()) {
-      if (node.state() == SwimState.SUSPECT || node.state() == SwimState.DEAD) {
-        continue; // only a member that has probed it may suspect it
-      }
-      Message message = node.state() == SwimState.LEFT ? left(node) : alive(node);
-      if (!packet.offer(message)) {
-        core.out.packet(peer.address(), packet.parts(), false);
-        packet = new PacketBuilder(peer, peer.address(), core.sizer);
-        packet.offer(message);
-      }
-    }
-    if (!packet.parts().isEmpty()) {
-      core.out.packet(peer.address(), packet.parts(), false);
+      open(nowNanos, peer.address(), false);
     }
   }
 

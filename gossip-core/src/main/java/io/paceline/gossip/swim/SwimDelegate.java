@@ -101,8 +101,8 @@ public interface SwimDelegate {
   void onNameLost(long nowNanos, PeerAddress winner);
 
   /**
-   * UDP or TCP is blocked between the local member and a peer, and the other one is used instead.
-   * Reported again for as long as it lasts, about once per push/pull interval.
+   * UDP or TCP is blocked between the local member and a peer. Reported again for as long as it
+   * lasts, about once per push/pull interval.
    */
   default void onTransportBlocked(long nowNanos, SwimMember member, Transport transport) {}
 

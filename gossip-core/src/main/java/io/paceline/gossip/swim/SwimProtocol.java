@@ -329,11 +329,6 @@ public final class SwimProtocol implements SwimView {
     return local.isLeaveSpread();
   }
 
-  /** Returns whether streams to a peer are blocked, so that only datagrams reach it. */
-  public boolean isTcpBlocked(PeerAddress peer) {
-    return fallback.diverts(peer, Transport.TCP);
-  }
-
   @Override
   public void sendUser(PeerAddress to, Bytes body) {
     core.out.packet(to, List.of(new UserMessage(body)), false);

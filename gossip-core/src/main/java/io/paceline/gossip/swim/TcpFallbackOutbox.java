@@ -38,7 +38,7 @@ final class TcpFallbackOutbox implements SwimOutbox {
     this.streams = streams;
   }
 
-  /** Stops using the given protocol for a peer. */
+  /** Records that a protocol does not reach a peer. Only UDP has a fallback. */
   void block(PeerAddress peer, Transport transport) {
     blocked.put(peer, transport);
     diverted.remove(peer);
@@ -65,15 +65,6 @@ final class TcpFallbackOutbox implements SwimOutbox {
     return blocked.keySet().stream().filter(peer -> isBlocked(peer, transport));
   }
 
-  /** Returns whether a message has to avoid this protocol. If so, that is recorded. */
-  boolean diverts(PeerAddress peer, Transport transport) {
-    if (!isBlocked(peer, transport)) {
-      return false;
-    }
-    diverted.add(peer);
-    return true;
-  }
-
   /** Returns whether a message to this peer was diverted since the last {@link #block}. */
   boolean hasDiverted(PeerAddress peer) {
     return diverted.contains(peer);
@@ -81,7 +72,8 @@ final class TcpFallbackOutbox implements SwimOutbox {
 
   @Override
   public void packet(PeerAddress to, List<Message> parts, boolean checksum) {
-    if (diverts(to, Transport.UDP)) {
+    if (isBlocked(to, Transport.UDP)) {
+      diverted.add(to);
       fallback(to, parts, checksum);
     } else {
       out.packet(to, parts, checksum);

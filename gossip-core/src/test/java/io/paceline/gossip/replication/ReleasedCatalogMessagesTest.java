@@ -2,7 +2,6 @@ package io.paceline.gossip.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.catalog.Bytes;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.replication.CatalogMessage.Ack;
@@ -10,8 +9,6 @@ import io.paceline.gossip.replication.CatalogMessage.AckRequest;
 import io.paceline.gossip.replication.CatalogMessage.Blocks;
 import io.paceline.gossip.replication.CatalogMessage.Completeness;
 import io.paceline.gossip.replication.CatalogMessage.Digest;
-import io.paceline.gossip.replication.CatalogMessage.Fragment;
-import io.paceline.gossip.replication.CatalogMessage.FragmentAck;
 import io.paceline.gossip.replication.CatalogMessage.LogState;
 import io.paceline.gossip.replication.CatalogMessage.Request;
 import io.paceline.gossip.replication.CatalogMessage.Summary;
@@ -61,8 +58,6 @@ class ReleasedCatalogMessagesTest {
             new Request("n2", states),
             new Blocks(List.of(log.wholeBlock()), false),
             new Blocks(List.of(log.block(1, 3)), true),
-            new Fragment("n2", 9, 1, 4, Bytes.utf8("part")),
-            new FragmentAck("n2", 9, 2),
             new AckRequest("n1", List.of(LogState.of(log))),
             new Ack("n2", List.of(LogState.of(log))));
     assertThat(samples)

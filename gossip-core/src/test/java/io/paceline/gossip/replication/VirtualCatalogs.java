@@ -170,7 +170,6 @@ final class VirtualCatalogs {
 
     @Override
     public void sendReliable(PeerAddress to, Bytes written) {
-      assertThat(tcpBlocked).as("a stream to %s, which is blocked", to).isFalse();
       Bytes body = from.dialect.apply(written);
       from.streamsSent++;
       from.bytesSent += body.size();
@@ -184,16 +183,6 @@ final class VirtualCatalogs {
       if (tracing) {
         trace.add(now() + " " + from.name + ">" + to + " " + body.hashCode());
       }
-    }
-
-    @Override
-    public boolean isTcpBlocked(PeerAddress to) {
-      return tcpBlocked;
-    }
-
-    @Override
-    public void tcpBlockedFrom(long nowNanos, CatalogPeer peer) {
-      assertThat(tcpBlocked).isTrue();
     }
 
     @Override
@@ -212,9 +201,6 @@ final class VirtualCatalogs {
   boolean tracing;
   double loss;
   double repeats;
-
-  /** Streams get lost, and every node knows it. */
-  boolean tcpBlocked;
 
   Duration streamDelay = Duration.ofMillis(2);
 

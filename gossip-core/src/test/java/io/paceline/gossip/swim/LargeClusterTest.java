@@ -3,6 +3,7 @@ package io.paceline.gossip.swim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.catalog.Transport;
 import io.paceline.gossip.message.Message.Alive;
 import io.paceline.gossip.message.Message.Dead;
 import io.paceline.gossip.message.Message.Ping;
@@ -15,7 +16,6 @@ import io.paceline.gossip.message.Versions;
 import io.paceline.testing.Promise;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -123,11 +123,9 @@ class LargeClusterTest {
     engine.passAcking(180_000, true, false); // one push/pull interval
     assertThat(engine.out.opened.size()).isBetween(64, 256);
 
-    assertThat(IntStream.rangeClosed(1, 1_000)).allMatch(i -> engine.swim.isTcpBlocked(address(i)));
-    engine.passAcking(600_000); // all paths were needed, and the firewall is open
-    assertThat(IntStream.rangeClosed(1, 1_000).filter(i -> engine.swim.isTcpBlocked(address(i))))
-        .as("only checks that were already running may be outdated")
-        .hasSizeLessThan(16);
+    assertThat(engine.swim.blockedPeers(Transport.TCP)).hasSize(1_000);
+    engine.passAcking(600_000); // the firewall is open
+    assertThat(engine.swim.blockedPeers(Transport.TCP)).hasSizeLessThan(1_000 - 3 * 64);
   }
 
   @ParameterizedTest

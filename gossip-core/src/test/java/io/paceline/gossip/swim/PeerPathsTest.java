@@ -5,6 +5,7 @@ import static io.paceline.gossip.swim.TestEngine.alive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.catalog.Transport;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.Message.Ack;
 import io.paceline.gossip.message.Message.Alive;
@@ -95,21 +96,18 @@ class PeerPathsTest {
   }
 
   @Test
-  void without_tcp_member_states_are_sent_individually() {
-    a.receive(B, alive(1, "c"));
+  void blocked_tcp_is_reported_until_it_works_again() {
     a.passAcking(2 * MINUTE, true, false);
-    assertThat(a.swim.isTcpBlocked(B)).isTrue();
-    a.out.clear();
-    a.passAcking(4 * MINUTE, true, false);
-    assertThat(streamed()).noneMatch(PushPull.class::isInstance);
-    assertThat(a.out.messages(Alive.class)).contains(alive(1, "a"), alive(1, "b"), alive(1, "c"));
+    assertThat(a.swim.blockedPeers(Transport.TCP)).containsExactly("b");
+    a.passAcking(MINUTE);
+    assertThat(a.swim.blockedPeers(Transport.TCP)).isEmpty();
   }
 
   @Test
   void an_unreachable_peer_is_not_reported_as_a_blocked_transport() {
     a.passAcking(3_000, false, false);
     a.swim.sendUser(B, BODY);
-    assertThat(a.swim.isTcpBlocked(B)).isFalse();
+    assertThat(a.swim.blockedPeers(Transport.TCP)).isEmpty();
     assertThat(a.out.messagesTo(B, UserMessage.class)).hasSize(1);
   }
 
@@ -131,7 +129,7 @@ class PeerPathsTest {
     a.ackLastPingTo("b");
     for (int millis = 0; millis < 10_000; millis += 100) {
       a.pass(100);
-      assertThat(a.swim.isTcpBlocked(B)).isFalse();
+      assertThat(a.swim.blockedPeers(Transport.TCP)).isEmpty();
     }
   }
 }

@@ -21,14 +21,14 @@ import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Firewalls that let either UDP or TCP through: the catalog and events use what is left. */
+/** Firewalls that let either UDP or TCP through. TCP replaces UDP, but not the reverse. */
 class BlockedTransportTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
-  /** More than a datagram holds, and more than one window of fragments for all of them. */
+  /** Each of them is more than a datagram holds. */
   private static final int LARGE_SERVICES = 12;
 
   /** What the nodes report, one line each. */
@@ -85,11 +85,10 @@ class BlockedTransportTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"UDP, 1", "UDP, 2", "UDP, 3", "TCP, 1", "TCP, 2", "TCP, 3"})
+  @ValueSource(longs = {1, 2, 3})
   @Promise("M13")
-  void large_services_get_from_and_to_a_member_that_only_one_protocol_reaches(
-      Transport blocked, long seed) {
-    Scenario scenario = cluster(3, seed).drop(blocked, "c");
+  void large_services_get_from_and_to_a_member_without_udp(long seed) {
+    Scenario scenario = cluster(3, seed).drop(Transport.UDP, "c");
     registerLarge(scenario, "a");
     registerLarge(scenario, "c");
     requireSeenEverywhere(scenario.simulation(), "a", "c");
@@ -97,10 +96,23 @@ class BlockedTransportTest {
     assertThat(reports.failures).isEmpty();
   }
 
-  @ParameterizedTest
-  @EnumSource(Transport.class)
-  void it_is_enough_that_one_direction_is_blocked(Transport blocked) {
-    Scenario scenario = cluster(2, 1).drop(blocked, "a", "b");
+  @Test
+  @Promise("M13")
+  void without_tcp_small_changes_arrive_and_large_ones_wait_for_it() {
+    Scenario scenario = cluster(3, 1).drop(Transport.TCP, "c");
+    registerLarge(scenario, "a");
+    scenario.register(ServiceInstance.builder("small").node("b").port(80).build());
+    scenario.hold(MINUTE);
+    assertThat(scenario.simulation().node("c").catalog().service("small").entries()).hasSize(1);
+
+    registerLarge(scenario, "c");
+    requireSeenEverywhere(scenario.hold(MINUTE).heal().simulation(), "a", "c");
+    assertThat(reports.failures).isEmpty();
+  }
+
+  @Test
+  void it_is_enough_that_udp_is_blocked_in_one_direction() {
+    Scenario scenario = cluster(2, 1).drop(Transport.UDP, "a", "b");
     registerLarge(scenario, "a");
     registerLarge(scenario, "b");
     requireSeenEverywhere(scenario.simulation(), "a", "b");
