@@ -51,8 +51,8 @@ public abstract class NodeEntry {
   public abstract Map<String, String> taggedAddresses();
 
   /**
-   * Returns the checks of an external node. The checks of other nodes appear only in their
-   * instances.
+   * Returns the checks of the node itself, including its maintenance. For a node with instances
+   * this may be empty, because each instance has a copy of them.
    */
   public abstract List<CheckReport> checks();
 
@@ -90,7 +90,7 @@ public abstract class NodeEntry {
     /** Sets {@link NodeEntry#crashed()}. Default: false. */
     public abstract Builder crashed(boolean value);
 
-    /** Sets the checks that a catalog shows for an external node. Default: none. */
+    /** Sets the checks of the node itself. Default: none. */
     public abstract Builder checks(List<CheckReport> value);
 
     /** Builds the immutable node, with copies of the maps and the list. */

@@ -1,9 +1,17 @@
 package io.paceline.catalog.snapshot;
 
 import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
 
 /** Marks the copies of a node's checks in its services; see {@link CheckReport#isNodeCheck}. */
 public final class NodeChecks {
+  /** Consul's liveness check of a member that is alive. */
+  public static final CheckReport SERF_HEALTH =
+      CheckReport.builder("serfHealth", HealthStatus.PASSING)
+          .name("Serf Health Status")
+          .output("Agent alive and reachable")
+          .build();
+
   private NodeChecks() {}
 
   /** Returns a check of a node as it is written into the node's services. */

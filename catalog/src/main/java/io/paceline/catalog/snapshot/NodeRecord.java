@@ -1,19 +1,24 @@
 package io.paceline.catalog.snapshot;
 
+import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
+import java.util.List;
+import java.util.Optional;
 
 /**
- * The record of an external node itself. It keeps the node and its checks in the catalog while the
- * node has no service. It is registered, stored and replicated like an instance, but no catalog
- * shows it as one (rule R5).
+ * The record of a node itself. It keeps the node and its checks in the catalog while the node has
+ * no service. It is replicated like an instance, but no catalog shows it as one (rule R5).
  */
 public final class NodeRecord {
+  /** The ID of the record of a member's own node. No service can have it. */
+  public static final String MEMBER_ID = "/";
+
   private static final String SERVICE = "_node";
 
   private NodeRecord() {}
 
-  /** Returns the record to register for a node. Add the node's checks to it. */
+  /** Returns the record to register for an external node. Add the node's checks to it. */
   public static ServiceInstance of(NodeEntry node) {
     return ServiceInstance.builder(SERVICE).port(0).id(id(node.name())).externalNode(node).build();
   }
@@ -23,7 +28,7 @@ public final class NodeRecord {
     return node + "/";
   }
 
-  /** Returns whether this is the record of a node, and not of a service. */
+  /** Returns whether this is the record of an external node. */
   public static boolean is(ServiceInstance record) {
     return record.externalNode().isPresent()
         && record.service().equals(SERVICE)
@@ -33,8 +38,26 @@ public final class NodeRecord {
   /** Returns the node that a node record describes, with its checks. */
   public static NodeEntry node(ServiceInstance record) {
     NodeEntry node = record.externalNode().orElseThrow();
-    return node.toBuilder()
-        .checks(record.checks().stream().map(NodeChecks::unmark).toList())
-        .build();
+    return node.toBuilder().checks(checks(record)).build();
+  }
+
+  /** Returns the record of a member's own node, which exists only while that node has checks. */
+  public static Optional<ServiceInstance> ofMember(List<CheckReport> checks) {
+    if (checks.isEmpty()) {
+      return Optional.empty();
+    }
+    List<CheckReport> marked = checks.stream().map(NodeChecks::mark).toList();
+    return Optional.of(
+        ServiceInstance.builder(SERVICE).port(0).id(MEMBER_ID).checks(marked).build());
+  }
+
+  /** Returns whether this is the record of its owner's node. */
+  public static boolean isOfMember(ServiceInstance record) {
+    return record.id().equals(MEMBER_ID) && record.service().equals(SERVICE);
+  }
+
+  /** Returns the checks in a node's record. */
+  public static List<CheckReport> checks(ServiceInstance record) {
+    return record.checks().stream().map(NodeChecks::unmark).toList();
   }
 }

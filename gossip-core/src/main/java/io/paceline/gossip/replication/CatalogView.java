@@ -5,6 +5,7 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import java.util.Collection;
@@ -143,7 +144,9 @@ final class CatalogView {
 
   private void put(CatalogPeer owner, ServiceInstance instance) {
     Long crashedNanos = owner.crashedNanos();
-    if (instance.externalNode().isPresent()) {
+    if (NodeRecord.isOfMember(instance)) {
+      nodes.setChecks(owner.name(), NodeRecord.checks(instance));
+    } else if (instance.externalNode().isPresent()) {
       NodeEntry node = instance.externalNode().get();
       external.put(owner.name(), ServiceEntry.of(instance, node, owner.suspicion()));
     } else if (crashedNanos != null && !Origin.Kind.MDNS.marks(instance)) {
@@ -155,7 +158,9 @@ final class CatalogView {
   }
 
   private void remove(String owner, ServiceInstance instance) {
-    if (instance.externalNode().isPresent()) {
+    if (NodeRecord.isOfMember(instance)) {
+      nodes.setChecks(owner, List.of());
+    } else if (instance.externalNode().isPresent()) {
       external.remove(owner, instance);
     } else {
       builder.remove(instance.service(), instance.node().orElseThrow(), instance.id());

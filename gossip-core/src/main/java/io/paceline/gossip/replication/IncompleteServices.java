@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.Cause;
+import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.common.validation.Names;
 import java.util.Collection;
@@ -65,7 +66,9 @@ final class IncompleteServices {
   void onUnconfirmed(long nowNanos, String member, List<ServiceInstance> hidden) {
     add(
         new Key(Kind.UNCONFIRMED, member),
-        hidden.stream().map(ServiceInstance::service),
+        hidden.stream()
+            .filter(record -> !NodeRecord.isOfMember(record))
+            .map(ServiceInstance::service),
         Cause.INCOMPLETE.partial(
             nowNanos, "loading the services of " + member + ", which has returned"));
   }

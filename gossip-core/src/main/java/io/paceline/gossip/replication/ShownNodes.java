@@ -1,10 +1,12 @@
 package io.paceline.gossip.replication;
 
+import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.common.validation.Names;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -50,6 +52,13 @@ final class ShownNodes {
       all.put(node.name(), node);
       showFirst(all);
     }
+  }
+
+  /** Sets the checks of a member's node, if it is shown. */
+  void setChecks(String name, List<CheckReport> checks) {
+    member(name)
+        .filter(shown -> shown.name().equals(name))
+        .ifPresent(shown -> put(shown.toBuilder().checks(checks).build()));
   }
 
   void remove(String name) {

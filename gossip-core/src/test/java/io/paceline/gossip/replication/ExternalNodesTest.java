@@ -10,6 +10,7 @@ import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.gossip.replication.VirtualCatalogs.Node;
 import io.paceline.testing.Promise;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -155,5 +156,24 @@ class ExternalNodesTest {
     node("n1").deregister(NodeRecord.id("rds"));
     cluster.runFor(SETTLED);
     cluster.running().forEach(n -> assertThat(n.snapshot().node("rds")).isEmpty());
+  }
+
+  @Test
+  void checks_of_a_member_without_services_reach_its_peers() {
+    CheckReport disk = CheckReport.builder("disk", HealthStatus.CRITICAL).build();
+    node("n1").register(NodeRecord.ofMember(List.of(disk)).orElseThrow());
+    cluster.runFor(SETTLED);
+    cluster.notifyUp(node("n2"), node("n1"), true);
+    for (Node each : cluster.running()) {
+      assertThat(each.shown()).isEmpty();
+      assertThat(each.snapshot().node("n1").orElseThrow().checks()).containsExactly(disk);
+    }
+
+    node("n3").catalog.onMemberDown(cluster.now(), "n1");
+    assertThat(node("n3").snapshot().node("n1")).isEmpty();
+
+    node("n1").deregister(NodeRecord.MEMBER_ID);
+    cluster.runFor(SETTLED);
+    assertThat(node("n2").snapshot().node("n1").orElseThrow().checks()).isEmpty();
   }
 }

@@ -4,6 +4,7 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.snapshot.MemberNode;
+import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.common.validation.Arguments;
 import java.time.Duration;
@@ -103,6 +104,7 @@ final class Draft implements RegistryDraft {
   @Override
   public void register(ServiceInstance instance, List<HealthCheck> checks) {
     String id = instance.id();
+    Arguments.require(!id.equals(NodeRecord.MEMBER_ID), "service id", id, "not be a single slash");
     Optional<LocalService> old = continued(instance);
     ServiceInstance described = admit(origin, filledIn(instance, old));
     for (CheckReport check : old.map(s -> s.instance().checks()).orElse(List.of())) {

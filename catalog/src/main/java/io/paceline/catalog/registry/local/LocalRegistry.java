@@ -4,12 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.Subscription;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.local.RegistryOwner.Reservation;
-import io.paceline.common.concurrent.ContextLoader;
+import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.common.validation.DisplayText;
@@ -29,7 +28,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -89,7 +87,6 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
   private final HealthChecks running;
   private final AliasChecks aliases;
   private final RestartDrains restartDrains;
-  private final List<Runnable> nodeWatchers = new CopyOnWriteArrayList<>();
   private final List<Supplier<CompletableFuture<Acknowledgements>>> acknowledgers =
       new CopyOnWriteArrayList<>();
 
@@ -194,21 +191,6 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
     return state.nodeChecks();
   }
 
-  @Override
-  public Subscription watchNodeChecks(Runnable listener, Executor executor) {
-    requireNonNull(listener, "listener");
-    requireNonNull(executor, "executor");
-    ContextLoader subscriber = ContextLoader.capture();
-    Runnable call = () -> subscriber.run(listener);
-    // from a shared thread, so that a direct executor blocks neither the registry nor its owner
-    Runnable notify =
-        () ->
-            Futures.logFailure(
-                published.thenRunAsync(() -> executor.execute(call), SharedThreads.EXECUTOR));
-    nodeWatchers.add(notify);
-    return () -> nodeWatchers.remove(notify);
-  }
-
   // Changes.
 
   @Override
@@ -294,7 +276,7 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
   private CompletableFuture<Reservation> reserve(Batch batch) {
     return batch.modified.isEmpty()
         ? CompletableFuture.completedFuture(nothing -> published)
-        : owner.reserve(batch.next.shown(batch.modified), batch.next.removed(batch.modified));
+        : owner.reserve(batch.next.records(batch.modified), batch.next.removed(batch.modified));
   }
 
   /** Passes the reservation on if the batch is stored, and releases it if not. */
@@ -396,11 +378,8 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
         .filter(Objects::nonNull)
         .forEach(CheckTimer.Pending::cancel);
     aliases.onChange();
-    CompletableFuture<Void> seen = Futures.attempt(() -> publisher.apply(state.shown(ids)));
+    CompletableFuture<Void> seen = Futures.attempt(() -> publisher.apply(state.records(ids)));
     published = seen.handle((ok, failure) -> null);
-    if (ids.contains(RegisteredService.NODE)) {
-      nodeWatchers.forEach(Runnable::run);
-    }
     return seen;
   }
 
@@ -570,6 +549,8 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
               });
           state = state.with(restored);
           restored.keySet().stream().filter(id -> !id.isEmpty()).forEach(this::publishRestored);
+          NodeRecord.ofMember(state.nodeChecks())
+              .ifPresent(record -> Futures.logFailure(owner.publishStored(List.of(record))));
         });
   }
 

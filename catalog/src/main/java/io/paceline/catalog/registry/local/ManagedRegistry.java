@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.Subscription;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.ServiceRegistry;
@@ -15,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -38,13 +36,6 @@ public interface ManagedRegistry extends ServiceRegistry {
 
   /** Returns the last results of the checks of the whole node, including its maintenance. */
   List<CheckReport> nodeChecks();
-
-  /**
-   * Runs the listener on the executor after changes of {@link #nodeChecks}. The catalog does not
-   * notice them while the node has no service. Calls may overlap if the executor has several
-   * threads.
-   */
-  Subscription watchNodeChecks(Runnable listener, Executor executor);
 
   /**
    * Applies several changes atomically.

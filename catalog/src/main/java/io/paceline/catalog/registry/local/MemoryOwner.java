@@ -4,6 +4,7 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.source.MemorySource;
 import io.paceline.common.concurrent.Futures;
@@ -74,6 +75,10 @@ public final class MemoryOwner implements RegistryOwner {
       List<ServiceInstance> registered, List<String> deregistered) {
     deregistered.forEach(this::remove);
     for (ServiceInstance instance : registered) {
+      if (NodeRecord.isOfMember(instance)) {
+        snapshots.putNode(node.toBuilder().checks(NodeRecord.checks(instance)).build());
+        continue;
+      }
       remove(instance.id()); // it may have been an instance of another service
       serviceById.put(instance.id(), instance.service());
       snapshots.put(ServiceEntry.of(instance, node));
@@ -86,6 +91,8 @@ public final class MemoryOwner implements RegistryOwner {
     String service = serviceById.remove(id);
     if (service != null) {
       snapshots.remove(service, node.name(), id);
+    } else if (id.equals(NodeRecord.MEMBER_ID)) {
+      snapshots.putNode(node);
     }
   }
 }

@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 
 /**
  * Where a registry's services are stored and published, such as a gossip node or a node in Consul's
- * catalog. No method may block. A future may complete on any thread: the registry chains nothing to
- * it that blocks.
+ * catalog. The checks of the node are published like a service, as a {@code NodeRecord}. No method
+ * may block. A future may complete on any thread: the registry chains nothing to it that blocks.
  */
 public interface RegistryOwner {
   /**

@@ -4,6 +4,7 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.snapshot.NodeChecks;
+import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.catalog.snapshot.Origin;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -103,7 +104,7 @@ record RegistryState(
   }
 
   /** Returns the existing services with these ids; all services if the ids include the node. */
-  List<ServiceInstance> shown(Collection<String> ids) {
+  private List<ServiceInstance> shown(Collection<String> ids) {
     List<CheckReport> ofNode = nodeChecks().stream().map(NodeChecks::mark).toList();
     Stream<LocalService> wanted =
         ids.contains(RegisteredService.NODE)
@@ -134,8 +135,20 @@ record RegistryState(
     return instance.externalNode().isPresent() || Origin.Kind.MDNS.marks(instance);
   }
 
-  /** Returns the ids that have no service. */
+  /** Returns the records to publish after a change of the services, or the node, with these ids. */
+  List<ServiceInstance> records(Collection<String> ids) {
+    List<ServiceInstance> records = new ArrayList<>(shown(ids));
+    if (ids.contains(RegisteredService.NODE)) {
+      NodeRecord.ofMember(nodeChecks()).ifPresent(records::add);
+    }
+    return records;
+  }
+
+  /** Returns the ids of the records to remove after such a change. */
   List<String> removed(Collection<String> ids) {
-    return ids.stream().filter(id -> !id.isEmpty() && services.get(id) == null).toList();
+    return ids.stream()
+        .filter(id -> id.isEmpty() ? nodeChecks().isEmpty() : services.get(id) == null)
+        .map(id -> id.isEmpty() ? NodeRecord.MEMBER_ID : id)
+        .toList();
   }
 }

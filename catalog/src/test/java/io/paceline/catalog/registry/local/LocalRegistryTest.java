@@ -17,6 +17,7 @@ import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.local.Prober.WatchEnd;
 import io.paceline.catalog.registry.probe.Probe;
 import io.paceline.catalog.snapshot.Cause;
+import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.testing.Promise;
@@ -330,11 +331,16 @@ class LocalRegistryTest {
   }
 
   @Test
-  void listener_of_node_checks_needs_no_executor() {
-    CompletableFuture<Integer> seen = new CompletableFuture<>();
-    registry.watchNodeChecks(() -> seen.complete(registry.nodeChecks().size()), Runnable::run);
+  void node_without_services_publishes_its_checks_until_the_last_one_is_removed() {
     changeNode(draft -> draft.putCheck(RegisteredService.NODE, ttl("disk")));
-    assertThat(seen).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(1);
+    assertThat(owner.shown.values())
+        .flatMap(NodeRecord::checks)
+        .extracting(CheckReport::id)
+        .containsExactly("disk");
+    assertThat(registry.registrations()).isEmpty();
+
+    changeNode(draft -> draft.removeCheck(RegisteredService.NODE, "disk"));
+    assertThat(owner.shown).isEmpty();
   }
 
   // Outputs.

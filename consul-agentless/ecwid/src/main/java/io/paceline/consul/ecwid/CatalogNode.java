@@ -5,6 +5,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.RegistryOwner;
 import io.paceline.catalog.registry.local.StoredService;
+import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.settings.ConsulCatalogConfig;
@@ -65,8 +66,11 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
   public synchronized CompletableFuture<Reservation> reserve(
       List<ServiceInstance> registered, List<String> deregistered) {
 
-    if (config == null && !registered.isEmpty()) {
-      config = nodeForService.apply(registered.get(0).id());
+    if (config == null) {
+      registered.stream()
+          .filter(record -> !NodeRecord.isOfMember(record))
+          .findFirst()
+          .ifPresent(first -> config = nodeForService.apply(first.id()));
     }
     return CompletableFuture.completedFuture(latest -> publish(latest, deregistered));
   }
@@ -88,7 +92,7 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
    */
   private synchronized CompletableFuture<Void> publish(
       List<ServiceInstance> registered, List<String> deregistered) {
-    if (registration == null && !registered.isEmpty()) {
+    if (registration == null && config != null) {
       Runtime.getRuntime().addShutdownHook(onExit);
       registration = NodeRegistration.start(servers, config());
     }

@@ -45,7 +45,7 @@ public record LocalAgent(
   /** Runs the listener after changes of the catalog or of this node's registrations. */
   public void watch(Runnable listener) {
     services.watchLoaded(snapshot -> listener.run(), SharedThreads.EXECUTOR);
-    registry.watchNodeChecks(listener, SharedThreads.EXECUTOR);
+
     gossip.ifPresent(node -> node.catalog().watchAll(snapshot -> listener.run()));
   }
 
