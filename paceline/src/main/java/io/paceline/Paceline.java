@@ -556,6 +556,19 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.CONSUL_LAN, on);
     }
 
+    /** Adds metadata to this member's node in Consul. Default: the {@linkplain #tag tags}. */
+    public Builder consulNodeMeta(String key, String value) {
+      return put(Settings.CONSUL_NODE_META, key, value);
+    }
+
+    /**
+     * Adds a tagged address to this member's node in Consul. Default: the advertised address as
+     * {@code lan} and {@code wan}.
+     */
+    public Builder consulTaggedAddress(String tag, String address) {
+      return put(Settings.CONSUL_TAGGED_ADDRESS, tag, address);
+    }
+
     // ---- Other datacenters ----
 
     /** Links this datacenter to others, through the WAN addresses of their gateway candidates. */

@@ -10,6 +10,7 @@ import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.RegistrationConfig;
+import io.paceline.consul.settings.RegistrationConfig.PoolMember;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.MemberStatus;
@@ -18,6 +19,7 @@ import io.paceline.gossip.cluster.MembershipListener;
 import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
+import io.paceline.testing.Http;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import java.io.IOException;
@@ -120,24 +122,31 @@ final class ConsulLanInteropTest {
 
   @Test
   void servers_take_over_the_node_that_a_member_has_created_before_them() throws Exception {
-    GossipNode node = DefaultGossipNode.start(config("lan-early").build());
-    nodes.add(node);
+    GossipNode node = joined(config("lan-early"));
+    awaitStatus("lan-early", "passing");
+    // This is the state after the leader has missed the join.
+    Http.put(
+        "http://"
+            + consul.address().host()
+            + ":"
+            + consul.address().port()
+            + "/v1/catalog/deregister",
+        "{\"Node\":\"lan-early\"}");
     RegistrationConfig early =
         RegistrationConfig.builder("lan-early", "127.0.0.1")
             .expectedProcesses(1)
-            .lanPoolNode(node.localMember().tags().getOrDefault("id", ""))
+            .lanPoolNode(poolMember(node))
             .build();
     try (ConsulConnection servers =
             ConsulConnection.of(ClientConfig.of(consul.address().toString()));
         NodeRegistration registration = NodeRegistration.start(servers, early)) {
-      registration.engine().followLanPool(() -> true);
+
       registration
           .register(ServiceInstance.builder("early").port(80).build())
           .get(30, TimeUnit.SECONDS);
       assertThat(passing("early")).isOne();
     }
 
-    node.join(List.of(consul.lan())).get(30, TimeUnit.SECONDS);
     node.leave().get(30, TimeUnit.SECONDS);
     awaitStatus("lan-early", "none");
   }
@@ -149,7 +158,7 @@ final class ConsulLanInteropTest {
     RegistrationConfig registered =
         RegistrationConfig.builder("lan-7", "127.0.0.1")
             .expectedProcesses(1)
-            .lanPoolNode(node.localMember().tags().getOrDefault("id", ""))
+            .lanPoolNode(poolMember(node))
             .build();
     try (ConsulConnection servers =
             ConsulConnection.of(ClientConfig.of(consul.address().toString()));
@@ -244,5 +253,10 @@ final class ConsulLanInteropTest {
 
   private static void eventually(Callable<Boolean> condition) {
     await().pollInterval(Duration.ofMillis(100)).until(condition);
+  }
+
+  private static PoolMember poolMember(GossipNode node) {
+    return new PoolMember(
+        node.localMember().tags().getOrDefault("id", ""), node.address().getPort());
   }
 }

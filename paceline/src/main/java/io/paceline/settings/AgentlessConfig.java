@@ -5,6 +5,7 @@ import io.paceline.consul.merge.SharedServices;
 import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulCatalogConfig;
 import java.time.Duration;
+import java.util.Map;
 
 /**
  * How a member uses Consul's servers.
@@ -19,7 +20,9 @@ public record AgentlessConfig(
     ServiceSource source,
     SharedServices shared,
     boolean register,
-    Duration sessionTtl) {
+    Duration sessionTtl,
+    Map<String, String> nodeMeta,
+    Map<String, String> taggedAddresses) {
 
   /** Returns whether the member's catalog has Consul's services. A gateway then exports them. */
   public boolean showsConsul() {

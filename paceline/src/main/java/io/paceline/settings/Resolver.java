@@ -32,6 +32,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -378,7 +379,21 @@ public final class Resolver {
             values.naming(
                 Settings.CONSUL_MERGE, () -> SharedServices.of(values.list(Settings.CONSUL_MERGE))),
             values.get(Settings.CONSUL_REGISTER).orElse(true),
-            values.naming(Settings.CONSUL_SESSION_TTL, this::sessionTtl)));
+            values.naming(Settings.CONSUL_SESSION_TTL, this::sessionTtl),
+            values.naming(Settings.CONSUL_NODE_META, this::nodeMeta),
+            values.get(Settings.CONSUL_TAGGED_ADDRESS).orElse(Map.of())));
+  }
+
+  private Map<String, String> nodeMeta() {
+    if (values.has(Settings.CONSUL_NODE_META)) {
+      return RegistrationConfig.requireValidMeta(
+          required(Settings.CONSUL_NODE_META), values.has(Settings.CONSUL_LAN));
+    }
+    Map<String, String> tags = new HashMap<>(values.get(Settings.TAG).orElse(Map.of()));
+    if (values.has(Settings.CONSUL_LAN)) {
+      tags.keySet().removeAll(Set.of("id", "build")); // these are for the servers' member list
+    }
+    return tags;
   }
 
   private Duration sessionTtl() {

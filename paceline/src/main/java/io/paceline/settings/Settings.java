@@ -408,8 +408,24 @@ public final class Settings {
               "join the LAN gossip pool of Consul's servers, as a Consul client does")
           .details(
               "'consul members' then lists the member, and Consul's catalog has a node of its name"
-                  + " with the check 'serfHealth'. Put the servers' 'encrypt' key into --key-file,"
-                  + " and give their datacenter as --dc. A seed without a port means port 8301.");
+                  + " with the check 'serfHealth'. The 'id' tag sets the node ID. Put the servers'"
+                  + " 'encrypt' key into --key-file. A seed without a port means port 8301.");
+
+  public static final Setting<Map<String, String>> CONSUL_NODE_META =
+      consul(
+              "consul-node-meta",
+              pairs("KEY=VALUE", "", value -> value),
+              "metadata of this member's node in Consul")
+          .details("Consul calls this setting 'node_meta'. Unlike tags, it is not gossiped.")
+          .byDefault("the values of --tag");
+
+  public static final Setting<Map<String, String>> CONSUL_TAGGED_ADDRESS =
+      consul(
+              "consul-tagged-address",
+              pairs("TAG=ADDRESS", "", value -> value),
+              "tagged address of this member's node in Consul")
+          .details("As in Consul, 'lan_ipv4', 'wan_ipv6' and so on follow from 'lan' and 'wan'.")
+          .byDefault("the advertised address as 'lan' and 'wan'");
 
   // ---- Other datacenters ----
 

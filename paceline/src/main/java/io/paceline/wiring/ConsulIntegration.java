@@ -1,5 +1,7 @@
 package io.paceline.wiring;
 
+import static java.util.Objects.requireNonNull;
+
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.CatalogFront;
@@ -10,7 +12,6 @@ import io.paceline.common.validation.Names;
 import io.paceline.consul.client.ServerDiscovery;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.cluster.Cluster;
-import io.paceline.consul.cluster.ClusterMember;
 import io.paceline.consul.config.ServiceSource;
 import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.embedded.NodeRegistration;
@@ -18,7 +19,9 @@ import io.paceline.consul.merge.MergedSource;
 import io.paceline.consul.read.ServiceNameStore;
 import io.paceline.consul.reap.DeadPeerReaper;
 import io.paceline.consul.settings.RegistrationConfig;
+import io.paceline.consul.settings.RegistrationConfig.PoolMember;
 import io.paceline.consul.sync.RegistrySync;
+import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
@@ -83,7 +86,7 @@ public final class ConsulIntegration {
 
     servers = parts.add(ConsulConnection.of(config.servers()));
     parts.add(ServerDiscovery.start(servers.group()));
-    ownNode = describeNode();
+    ownNode = describeNode(node);
     members.registry().addAcknowledger(this::acknowledged);
     if (inLanPool) { // the servers register the members of their pool
       nodeRegistered.complete(null);
@@ -125,14 +128,17 @@ public final class ConsulIntegration {
                     : MergedSource.startWithoutGossipServices(members, consul, cluster)));
   }
 
-  private RegistrationConfig describeNode() {
-    String name = members.localName();
+  private RegistrationConfig describeNode(Optional<DefaultGossipNode> node) {
     RegistrationConfig.Builder own =
-        RegistrationConfig.builder(name, address.get())
+        RegistrationConfig.builder(members.localName(), address.get())
             .cluster(cluster)
-            .sessionTtl(config.sessionTtl());
+            .sessionTtl(config.sessionTtl())
+            .meta(config.nodeMeta())
+            .taggedAddresses(config.taggedAddresses());
     if (inLanPool) {
-      members.member(name).map(self -> self.tags().get("id")).ifPresent(own::lanPoolNode);
+      Member self = node.orElseThrow().localMember();
+      own.lanPoolNode(
+          new PoolMember(requireNonNull(self.tags().get("id")), self.address().getPort()));
     }
     return own.build();
   }
@@ -164,15 +170,6 @@ public final class ConsulIntegration {
     ServerGroup group = servers.group();
     sync = Optional.of(parts.add(RegistrySync.start(group, members, own, catalog)));
     reaper().ifPresent(reaper -> reaper.follow(members, datacenter));
-    own.engine().followLanPool(this::gossipsWithServer);
-  }
-
-  private boolean gossipsWithServer() {
-    return members.members().stream()
-        .anyMatch(
-            peer ->
-                peer.status() == ClusterMember.Status.ALIVE
-                    && "consul".equals(peer.tags().get("role")));
   }
 
   /**

@@ -11,6 +11,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.snapshot.NodeChecks;
 import io.paceline.consul.json.Unsupported.Feature;
 import java.time.Duration;
@@ -197,8 +198,36 @@ public record CheckJson(
     return serviceId.isEmpty();
   }
 
-  /** Returns a copy with the given interval and timeout, which are shown as "" if they are zero. */
-  public CheckJson withTimes(Duration newInterval, Duration newTimeout) {
+  /** The interval and the timeout of a check, as Go durations. They are empty if it has none. */
+  private record Times(String interval, String timeout) {
+    /** As in Consul, the default timeout is not shown. */
+    static Times of(HealthCheck check) {
+      if (check.isTtl() || check.type().equals("alias")) {
+        return new Times("", "");
+      }
+      boolean isDefault = check.timeout().equals(CheckTypeJson.TIMEOUT_DEFAULT);
+      return new Times(
+          GoDuration.text(check.interval()), isDefault ? "" : GoDuration.text(check.timeout()));
+    }
+  }
+
+  /** Returns a {@link CheckReport#definition} with only the interval and the timeout of a check. */
+  public static String timesAsDefinition(HealthCheck check) {
+    return ConsulJson.write(Times.of(check));
+  }
+
+  /** Returns a copy with the interval and the timeout of a {@link CheckReport#definition}. */
+  public CheckJson withTimesOf(String given) {
+    return with(
+        ConsulJson.readResponse(JsonParser.parseString(validated(given).text()), Times.class));
+  }
+
+  /** Returns a copy with the interval and the timeout of a local check. */
+  public CheckJson withTimesOf(HealthCheck check) {
+    return with(Times.of(check));
+  }
+
+  private CheckJson with(Times times) {
     return new CheckJson(
         node,
         checkId,
@@ -210,8 +239,8 @@ public record CheckJson(
         serviceName,
         serviceTags,
         type,
-        GoDuration.text(newInterval),
-        GoDuration.text(newTimeout),
+        times.interval(),
+        times.timeout(),
         exposedPort,
         definition,
         createIndex,

@@ -4,9 +4,9 @@ import com.google.gson.annotations.JsonAdapter;
 import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.snapshot.MemberNode;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** A node of the catalog (Consul: {@code Node}). */
 public record NodeJson(
@@ -40,10 +40,19 @@ public record NodeJson(
     if (!node.taggedAddresses().isEmpty() || !MemberNode.isMember(node)) {
       return node.taggedAddresses();
     }
-    String family = AddressFamily.of(node.address());
-    Map<String, String> addresses = new LinkedHashMap<>();
-    for (String tag : List.of("lan", "lan_" + family, "wan", "wan_" + family)) {
-      addresses.put(tag, node.address());
+    return taggedAddresses(node.address(), Map.of());
+  }
+
+  /** Completes the configured tagged addresses of a node as a Consul agent does. */
+  public static Map<String, String> taggedAddresses(
+      String address, Map<String, String> configured) {
+    Map<String, String> addresses = new TreeMap<>(configured);
+    for (String network : List.of("lan", "wan")) {
+      String own = addresses.computeIfAbsent(network, absent -> address);
+      String family = AddressFamily.of(own);
+      if (!family.isEmpty()) {
+        addresses.putIfAbsent(network + "_" + family, own);
+      }
     }
     return addresses;
   }

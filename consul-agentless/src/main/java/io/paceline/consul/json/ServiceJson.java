@@ -98,13 +98,12 @@ public record ServiceJson(
    */
   public static ServiceJson forServers(
       ServiceInstance instance, Map<String, String> meta, Predicate<String> knowsField) {
-    boolean tagged = !instance.taggedAddresses().isEmpty() && knowsField.test("TaggedAddresses");
     return new ServiceJson(
         instance.id(),
         instance.service(),
         instance.tags(),
         instance.address().orElse(""),
-        tagged ? ServiceAddressJson.registered(instance) : null,
+        knowsField.test("TaggedAddresses") ? ServiceAddressJson.shown(instance) : null,
         meta,
         instance.port(),
         knowsField.test("Weights") ? WeightsJson.of(instance.weights()) : null,

@@ -72,10 +72,15 @@ public final class ServiceMeta {
     return meta;
   }
 
-  private static void check(Map<String, String> meta) {
+  /**
+   * Validates the metadata of a service or a node.
+   *
+   * @throws IllegalArgumentException if it breaks Consul's rules
+   */
+  public static void check(Map<String, String> meta) {
     if (meta.size() > PAIRS_MAX) {
       throw new IllegalArgumentException(
-          "Consul takes at most " + PAIRS_MAX + " meta pairs of a service, not " + meta.size());
+          "Consul takes at most " + PAIRS_MAX + " meta pairs, not " + meta.size());
     }
     meta.forEach(ServiceMeta::checkPair);
   }

@@ -1,6 +1,7 @@
 package io.paceline.consul.merge;
 
 import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.consul.cluster.ClusterMember;
 import java.util.HashMap;
 import java.util.Map;
@@ -30,6 +31,9 @@ final class MemberHistory {
       forget(member.name());
     } else if (MemberCopies.registers(member)) {
       haveRegistered.add(member.name());
+    } else if (InstanceIdentity.isInLanPool(member)
+        && !member.tags().containsKey(MemberNode.PROTOCOL_TAG)) {
+      haveRegistered.remove(member.name()); // a Consul agent has taken the node over
     }
   }
 

@@ -134,9 +134,8 @@ record Drift(
   }
 
   private static boolean sameNode(OwnNode own, long incarnation, NodeJson node) {
-    return node.id().equals(own.id())
-        && (own.isManagedByServers()
-            || (node.address().equals(own.address()) && node.meta().equals(own.meta(incarnation))));
+    boolean exists = own.isManagedByServers() ? !node.id().isEmpty() : node.id().equals(own.id());
+    return exists && (own.needsDescription() || own.matches(node, incarnation));
   }
 
   private static boolean sameService(ServiceJson ours, @Nullable ServiceJson theirs) {

@@ -2,6 +2,7 @@ package io.paceline.consul.register;
 
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.common.ratelimit.Backoff;
 import io.paceline.common.validation.Names;
 import io.paceline.consul.client.ConsulDriver;
@@ -128,6 +129,19 @@ final class NodeContent {
     return before != null && after != null && !Names.equal(before.service(), after.service());
   }
 
+  /** Returns the write of a pool member's node. Its services do not depend on that write. */
+  private List<Change> nodeWrites() {
+    return node.needsDescription()
+        ? List.of(new Change("update node " + node.name(), node.address(), this::describeNode))
+        : List.of();
+  }
+
+  private Pending<Done> describeNode() {
+    return writer
+        .readNode(ReadConsistency.CONSISTENT)
+        .then(stored -> writer.writePoolNode(stored.node()));
+  }
+
   private List<Change> nodeCheckWrites() {
     return node.nodeChecks(wanted).stream()
         .filter(check -> !check.equals(checks.get(check.checkId())))
@@ -167,7 +181,8 @@ final class NodeContent {
   }
 
   private List<Change> pending() {
-    return Stream.of(serviceRemovals(), nodeCheckWrites(), serviceWrites(), checkRemovals())
+    return Stream.of(
+            serviceRemovals(), nodeWrites(), nodeCheckWrites(), serviceWrites(), checkRemovals())
         .flatMap(List::stream)
         .toList();
   }
@@ -187,27 +202,22 @@ final class NodeContent {
     return pending().stream().mapToLong(this::waitNanos).min().orElse(Long.MAX_VALUE);
   }
 
-  /** Returns the services that can share one request, and therefore one Raft entry. */
-  private List<ServiceInstance> batchable() {
-    return unwritten().stream()
-        .filter(service -> !token(service.id()).isPresent())
-        .filter(service -> !failures.containsKey(serviceWrite(service).action()))
-        .toList();
-  }
-
   // Writing.
 
   /** Writes the node and its liveness check, together with the first service if possible. */
   Pending<Done> writeNode(long incarnation) {
-    List<ServiceInstance> first =
-        nodeCheckWrites().isEmpty() ? batchable().stream().limit(1).toList() : List.of();
-    if (first.isEmpty()) {
+    Optional<ServiceInstance> first =
+        unwritten().stream()
+            .filter(service -> !token(service.id()).isPresent())
+            .filter(service -> !failures.containsKey(serviceWrite(service).action()))
+            .findFirst();
+    if (first.isEmpty() || !nodeCheckWrites().isEmpty()) {
       return writer.writeNode(incarnation, null);
     }
-    present.add(first.get(0).id());
-    return withCatalogTags(first)
-        .then(tagged -> writer.writeNode(incarnation, tagged.get(0)))
-        .thenRun(() -> onWritten(first.get(0)))
+    present.add(first.get().id());
+    return withCatalogTags(first.get())
+        .then(tagged -> writer.writeNode(incarnation, tagged))
+        .thenRun(() -> onWritten(first.get()))
         .recover(e -> requireItemsFault(e).then(done -> writer.writeNode(incarnation, null)));
   }
 
@@ -217,18 +227,10 @@ final class NodeContent {
    */
   Pending<Done> write() {
     return apply(serviceRemovals())
+        .then(done -> apply(nodeWrites()))
         .then(done -> apply(nodeCheckWrites()))
-        .then(done -> writeBatch())
         .then(done -> apply(serviceWrites()))
         .then(done -> apply(checkRemovals()));
-  }
-
-  /** Writes a batch. If one item makes it fail, the single writes that follow isolate that item. */
-  private Pending<Done> writeBatch() {
-    List<ServiceInstance> batch = batchable();
-    return batch.size() > 1
-        ? write(batch, ConsulToken.NONE).recover(this::requireItemsFault)
-        : Pending.done();
   }
 
   /** Removes these services of an earlier run, except those that are wanted. */
@@ -290,7 +292,7 @@ final class NodeContent {
    * is enough for the removal.
    */
   private Pending<Done> writeOrWithdraw(ServiceInstance service, ConsulToken token) {
-    return write(List.of(service), token)
+    return write(service, token)
         .recover(
             e ->
                 e.kind() == Kind.DENIED && isCritical(service)
@@ -315,37 +317,29 @@ final class NodeContent {
     return service.health() == HealthStatus.CRITICAL;
   }
 
-  private Pending<Done> write(List<ServiceInstance> services, ConsulToken token) {
-    services.forEach(service -> present.add(service.id()));
-    return withCatalogTags(services)
-        .then(writer.with(token)::writeServices)
-        .thenRun(() -> services.forEach(this::onWritten));
+  private Pending<Done> write(ServiceInstance service, ConsulToken token) {
+    present.add(service.id());
+    return withCatalogTags(service)
+        .then(writer.with(token)::writeService)
+        .thenRun(() -> onWritten(service));
   }
 
   /**
-   * Returns the services with the catalog's tags where {@code EnableTagOverride} is set, unless
-   * this process has changed the tags itself.
+   * Returns the service with the catalog's tags if {@code EnableTagOverride} is set, unless this
+   * process has changed the tags itself.
    */
-  private Pending<List<ServiceInstance>> withCatalogTags(List<ServiceInstance> services) {
-    return services.stream().noneMatch(ServiceInstance::enableTagOverride)
-        ? Pending.of(services)
-        : writer
-            .readNode(ReadConsistency.CONSISTENT)
-            .map(stored -> withTagsOf(stored.services(), services));
-  }
-
-  private List<ServiceInstance> withTagsOf(
-      Map<String, ServiceJson> found, List<ServiceInstance> services) {
-    List<ServiceInstance> result = new ArrayList<>();
-    for (ServiceInstance service : services) {
-      ServiceJson theirs = found.get(service.id());
-      boolean retagged = !written.getOrDefault(service.id(), service).tags().equals(service.tags());
-      result.add(
-          service.enableTagOverride() && theirs != null && !retagged
-              ? withTags(service, theirs.tags())
-              : service);
+  private Pending<ServiceInstance> withCatalogTags(ServiceInstance service) {
+    boolean retagged = !written.getOrDefault(service.id(), service).tags().equals(service.tags());
+    if (!service.enableTagOverride() || retagged) {
+      return Pending.of(service);
     }
-    return result;
+    return writer
+        .readNode(ReadConsistency.CONSISTENT)
+        .map(
+            stored -> {
+              ServiceJson theirs = stored.services().get(service.id());
+              return theirs == null ? service : withTags(service, theirs.tags());
+            });
   }
 
   private static ServiceInstance withTags(ServiceInstance service, List<String> tags) {
@@ -454,8 +448,16 @@ final class NodeContent {
   // State.
 
   /** Returns whether the service is wanted, and the catalog has it in that form. */
-  boolean isWritten(String id) {
+  private boolean isWritten(String id) {
     return written.containsKey(id) && Objects.equals(written.get(id), wanted.services().get(id));
+  }
+
+  /** Returns whether the catalog has this service or node record, in exactly this form. */
+  boolean has(ServiceInstance instance) {
+    return isWanted(instance)
+        && (NodeRecord.isOfMember(instance)
+            ? nodeCheckWrites().isEmpty()
+            : isWritten(instance.id()));
   }
 
   boolean isPresent(String id) {

@@ -4,6 +4,7 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.DrainCheck;
 import io.paceline.catalog.snapshot.NodeChecks;
+import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.consul.mapping.NodeIdentity;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -59,7 +60,9 @@ public record NodeEntries(
           checks.add(NodeChecks.unmark(keepsId ? check : qualified(instance, check, taken)));
         }
       }
-      services.put(instance.id(), instance.toBuilder().checks(checks).build());
+      if (!NodeRecord.isOfMember(instance)) {
+        services.put(instance.id(), instance.toBuilder().checks(checks).build());
+      }
     }
     return new NodeEntries(services, nodeChecks);
   }
@@ -81,6 +84,7 @@ public record NodeEntries(
         .type(check.type())
         .notes(check.notes())
         .output(check.output())
+        .definition(check.definition().orElse(""))
         .build();
   }
 }

@@ -10,22 +10,18 @@ import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.DeregisterJson;
+import io.paceline.consul.json.NodeJson;
 import io.paceline.consul.json.NodeServicesJson;
 import io.paceline.consul.json.RegisterJson;
-import io.paceline.consul.json.TxnOpJson;
 import io.paceline.consul.settings.ConsulToken;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes this process's node, with as few Raft entries as possible. Immutable. */
+/** Reads and writes this process's node. Immutable. */
 final class NodeWriter {
-  /** The limit on operations in one transaction. Consul accepts 128, but older servers only 64. */
-  private static final int OPERATIONS_MAX = 64;
-
   private final ServerGroup servers;
   private final OwnNode node;
   private final Duration deadline;
@@ -57,6 +53,11 @@ final class NodeWriter {
     return read(consistency, "health").map(response -> response.asList(CheckJson.class));
   }
 
+  /** Reads a server's list of the members of the LAN pool. */
+  Pending<ConsulResponse> readMembers() {
+    return servers.send(ConsulRequest.get(deadline, "agent", "members"));
+  }
+
   private Pending<ConsulResponse> read(ReadConsistency consistency, String api) {
     return servers
         .send(ConsulRequest.get(deadline, api, "node", node.name()).with(consistency))
@@ -72,34 +73,20 @@ final class NodeWriter {
     return register(() -> node.registration(incarnation, service));
   }
 
-  Pending<Done> writePoolNode() {
-    return register(node::poolRegistration);
+  Pending<Done> writePoolNode(NodeJson found) {
+    return register(() -> node.poolRegistration(found)).thenRun(() -> node.setDescribed(true));
   }
 
   Pending<Done> writeCheck(CheckJson check) {
     return register(() -> node.update(check));
   }
 
-  /** Writes a single service with a register request, and several services with transactions. */
-  Pending<Done> writeServices(List<ServiceInstance> services) {
-    List<ServiceInstance> alone = new ArrayList<>();
-    List<List<TxnOpJson>> batches = new ArrayList<>();
-    List<TxnOpJson> batch = new ArrayList<>();
-    for (ServiceInstance service : services) {
-      // A transaction of Consul 1.14 drops tagged addresses.
-      if (services.size() == 1 || !service.taggedAddresses().isEmpty()) {
-        alone.add(service);
-        continue;
-      }
-      List<TxnOpJson> operations = node.operations(service);
-      if (batches.isEmpty() || batch.size() + operations.size() > OPERATIONS_MAX) {
-        batch = new ArrayList<>();
-        batches.add(batch);
-      }
-      batch.addAll(operations);
-    }
-    return Pending.forEach(alone, service -> register(() -> node.update(service)))
-        .then(done -> Pending.forEach(batches, operations -> put(operations, "txn")));
+  /**
+   * Writes a service with its checks. Services are not batched, because a transaction drops their
+   * tagged addresses and the types and intervals of their checks.
+   */
+  Pending<Done> writeService(ServiceInstance service) {
+    return register(() -> node.update(service));
   }
 
   /** Retries without a field if the servers reject it as unknown. */

@@ -1,22 +1,26 @@
 package io.paceline.consul.register;
 
+import io.netty.util.NetUtil;
+import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.NodeChecks;
+import io.paceline.common.validation.Names;
 import io.paceline.consul.json.CheckJson;
+import io.paceline.consul.json.NodeJson;
 import io.paceline.consul.json.RegisterJson;
 import io.paceline.consul.json.ServiceJson;
 import io.paceline.consul.json.SessionJson;
-import io.paceline.consul.json.TxnOpJson;
 import io.paceline.consul.mapping.NodeIdentity;
 import io.paceline.consul.mapping.ServiceMeta;
 import io.paceline.consul.settings.RegistrationConfig;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -26,13 +30,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OwnNode {
   /** The fields that may be omitted if the servers are too old to know them. */
-  static final Set<String> DROPPABLE = Set.of("SessionName", "Weights", "TaggedAddresses");
+  static final Set<String> DROPPABLE =
+      Set.of("SessionName", "Weights", "TaggedAddresses", "Interval", "Timeout");
 
   private final RegistrationConfig config;
   private final NodeIdentity identity;
   private final Predicate<String> knowsField;
   private String address;
   private boolean passing;
+  private boolean described;
 
   /**
    * Creates the node. The predicate tells whether the servers know a field of {@link #DROPPABLE}.
@@ -54,7 +60,7 @@ public final class OwnNode {
 
   /**
    * Returns whether the servers manage the node, as they do for a member of their LAN pool. This
-   * process then writes only services.
+   * process then needs no session and no liveness check.
    */
   boolean isManagedByServers() {
     return config.lanPoolNode().isPresent();
@@ -83,13 +89,52 @@ public final class OwnNode {
 
   /**
    * Returns whether a node in the catalog belongs to this process, or to an earlier run. Members of
-   * two clusters can have the same name, and then derive the same ID.
+   * two clusters can have the same name, and then derive the same ID. In the LAN pool, a node
+   * belongs to the member of its name; see {@link PoolClaim}.
    */
-  public boolean isOurs(String nodeId, Map<String, String> meta) {
-    return id().equals(nodeId)
-        && (isManagedByServers()
-            || (config.member().equals(meta.get("member"))
-                && config.cluster().equals(meta.get("gossip"))));
+  public boolean isOurs(String nodeName, String nodeId, Map<String, String> meta) {
+    return isManagedByServers()
+        ? Names.equal(name(), nodeName)
+        : id().equals(nodeId)
+            && config.member().equals(meta.get("member"))
+            && config.cluster().equals(meta.get("gossip"));
+  }
+
+  /**
+   * Returns the address as the catalog has it. The leader rewrites the node of a pool member every
+   * minute unless an IPv6 address is in the canonical form (RFC 5952).
+   */
+  String catalogAddress() {
+    byte[] ip = NetUtil.createByteArrayFromIpAddressString(address);
+    return ip != null && isManagedByServers() ? NetUtil.bytesToIpAddress(ip) : address;
+  }
+
+  /** Returns whether a node in the catalog has this node's addresses and metadata. */
+  boolean matches(NodeJson found, long incarnation) {
+    Map<String, String> tagged = taggedAddresses();
+    Map<String, String> meta = new HashMap<>(found.meta());
+    meta.remove("consul-version"); // newer servers add it themselves
+    return found.address().equals(catalogAddress())
+        && meta.equals(meta(incarnation))
+        && (tagged == null || tagged.equals(found.taggedAddresses()));
+  }
+
+  /**
+   * Returns whether the node of a pool member still lacks its metadata and tagged addresses, which
+   * the servers do not know when they create it.
+   */
+  boolean needsDescription() {
+    return isManagedByServers() && !described;
+  }
+
+  void setDescribed(boolean value) {
+    described = value;
+  }
+
+  private @Nullable Map<String, String> taggedAddresses() {
+    return knowsField.test("TaggedAddresses")
+        ? NodeJson.taggedAddresses(catalogAddress(), config.taggedAddresses())
+        : null;
   }
 
   /**
@@ -104,8 +149,12 @@ public final class OwnNode {
     return passing;
   }
 
-  Map<String, String> meta(long incarnation) {
-    Map<String, String> meta = new LinkedHashMap<>();
+  private Map<String, String> meta(long incarnation) {
+    Map<String, String> meta = new TreeMap<>(config.meta());
+    if (isManagedByServers()) {
+      meta.put("consul-network-segment", ""); // every Consul agent adds it
+      return meta;
+    }
     meta.put("agentless", "paceline");
     meta.put("member", config.member());
     meta.put("gossip", config.cluster());
@@ -127,7 +176,7 @@ public final class OwnNode {
         name(),
         address(),
         /* datacenter= */ null,
-        knowsField.test("TaggedAddresses") ? Map.of("lan", address()) : null,
+        taggedAddresses(),
         meta(incarnation),
         instance == null ? null : service(instance),
         /* check= */ null,
@@ -136,22 +185,21 @@ public final class OwnNode {
   }
 
   /**
-   * Returns a request that registers the node as the servers do for a member of their LAN pool. The
-   * check {@code serfHealth} makes them responsible for it: they mark it critical or remove it.
+   * Returns a request that describes the node of a member of the LAN pool. An existing node keeps
+   * its ID, because the servers reject another one while the node is healthy. A new node gets the
+   * {@code serfHealth} check, which makes the servers responsible for it.
    */
-  RegisterJson poolRegistration() {
-    CheckJson alive =
-        CheckJson.forServers(
-            name(), livenessId(), "Serf Health Status", HealthStatus.PASSING, null);
+  RegisterJson poolRegistration(NodeJson found) {
+    boolean isNew = found.id().isEmpty();
     return new RegisterJson(
-        id(),
+        isNew ? id() : found.id(),
         name(),
-        address(),
-        null,
-        null,
-        null,
-        null,
-        alive,
+        catalogAddress(),
+        /* datacenter= */ null,
+        taggedAddresses(),
+        meta(0),
+        /* service= */ null,
+        isNew ? CheckJson.forServers(name(), "", "", NodeChecks.SERF_HEALTH) : null,
         List.of(),
         /* skipNodeUpdate= */ false);
   }
@@ -181,14 +229,6 @@ public final class OwnNode {
         null,
         checks,
         /* skipNodeUpdate= */ true);
-  }
-
-  /** Returns the operations of a transaction that write a service with its checks. */
-  List<TxnOpJson> operations(ServiceInstance instance) {
-    List<TxnOpJson> operations = new ArrayList<>();
-    operations.add(TxnOpJson.set(name(), service(instance)));
-    checks(instance).forEach(check -> operations.add(TxnOpJson.set(check)));
-    return operations;
   }
 
   /**
@@ -246,13 +286,20 @@ public final class OwnNode {
   /** Returns the checks of one of the {@link #entries}. */
   public List<CheckJson> checks(ServiceInstance instance) {
     return instance.checks().stream()
-        .map(check -> CheckJson.forServers(name(), instance.id(), instance.service(), check))
+        .map(check -> check(instance.id(), instance.service(), check))
         .toList();
   }
 
   public List<CheckJson> nodeChecks(NodeEntries entries) {
     return entries.nodeChecks().values().stream()
-        .map(check -> CheckJson.forServers(name(), "", "", NodeChecks.unmark(check)))
+        .map(check -> check("", "", NodeChecks.unmark(check)))
         .toList();
+  }
+
+  private CheckJson check(String serviceId, String service, CheckReport report) {
+    CheckJson check = CheckJson.forServers(name(), serviceId, service, report);
+    return knowsField.test("Interval") && knowsField.test("Timeout")
+        ? report.definition().map(check::withTimesOf).orElse(check)
+        : check;
   }
 }

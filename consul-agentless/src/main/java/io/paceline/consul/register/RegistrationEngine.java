@@ -132,6 +132,7 @@ public final class RegistrationEngine implements AutoCloseable {
   private final RegistrationConfig config;
   private final Runnable onRound;
   private final OwnNode node;
+  private final Optional<PoolClaim> pool;
   private final NodeWriter writer;
   private final NodeContent content;
   private final Session session;
@@ -150,7 +151,6 @@ public final class RegistrationEngine implements AutoCloseable {
   private boolean nodeWanted;
   private boolean sessionEnded;
   private boolean hasUpdates;
-  private volatile BooleanSupplier gossipsWithServers = () -> false;
 
   private Stage stage = Stage.UNWANTED;
   private long startedAt;
@@ -173,6 +173,7 @@ public final class RegistrationEngine implements AutoCloseable {
     this.onRound = onRound;
     this.address = config.address();
     this.node = new OwnNode(config, servers::knowsField);
+    this.pool = config.lanPoolNode().map(member -> new PoolClaim(node, member.port()));
     this.nodeWanted = node.isManagedByServers();
     this.writer = new NodeWriter(servers, node, servers.requestDeadline());
     this.content = new NodeContent(node, writer, servers.driver());
@@ -220,16 +221,11 @@ public final class RegistrationEngine implements AutoCloseable {
 
   /**
    * Sets the node's desired address. The node is then claimed and written again, which keeps its
-   * session and its services. The servers do that themselves for a member of their LAN pool.
+   * session and its services.
    */
   public void wantAddress(String value) {
     address = value;
     onUpdate();
-  }
-
-  /** Sets how to find out whether this process is in the LAN pool now. Any thread may call it. */
-  public void followLanPool(BooleanSupplier hasJoined) {
-    gossipsWithServers = hasJoined;
   }
 
   private void onSessionEnded() {
@@ -306,7 +302,7 @@ public final class RegistrationEngine implements AutoCloseable {
     }
     if (!address.equals(node.address())) {
       node.moveTo(address);
-      stage = isWritten() && !node.isManagedByServers() ? Stage.UNCLAIMED : stage;
+      stage = isWritten() ? Stage.UNCLAIMED : stage;
     }
     if (sessionEnded) {
       loseNode();
@@ -389,7 +385,7 @@ public final class RegistrationEngine implements AutoCloseable {
   private Pending<Done> lookForEarlierNode() {
     return writer
         .readNode(ReadConsistency.CONSISTENT)
-        .map(stored -> node.isOurs(stored.node().id(), stored.node().meta()))
+        .map(stored -> node.isOurs(stored.node().node(), stored.node().id(), stored.node().meta()))
         .then(
             found -> {
               nodeWanted |= found;
@@ -400,10 +396,13 @@ public final class RegistrationEngine implements AutoCloseable {
 
   private Pending<Done> writeNode() {
     verify.dueIn(verifyInterval());
+    if (pool.isPresent()) {
+      return pool.get().claim(writer).then(this::dropLeftovers).thenRun(() -> stage = Stage.ALIVE);
+    }
     return claim(writer)
         .then(this::dropLeftovers)
-        .then(done -> node.isManagedByServers() ? Pending.done() : content.writeNode(incarnation))
-        .thenRun(() -> stage = node.isManagedByServers() ? Stage.ALIVE : Stage.WRITTEN);
+        .then(done -> content.writeNode(incarnation))
+        .thenRun(() -> stage = Stage.WRITTEN);
   }
 
   /**
@@ -416,15 +415,10 @@ public final class RegistrationEngine implements AutoCloseable {
         .then(
             stored -> {
               NodeJson found = stored.node();
-              if (node.isManagedByServers() && found.id().isEmpty()) {
-                return createPoolNode().map(done -> stored.services().keySet());
-              }
               boolean exists = !found.node().isEmpty();
               requireOurs(exists, found);
               incarnation = Math.max(incarnation, NodeIdentity.incarnation(found.meta())) + 1;
-              return (exists && !node.isManagedByServers()
-                      ? isLivenessPassing(reader)
-                      : Pending.of(false))
+              return (exists ? isLivenessPassing(reader) : Pending.of(false))
                   .map(
                       passing -> {
                         node.setPassing(passing);
@@ -433,24 +427,8 @@ public final class RegistrationEngine implements AutoCloseable {
             });
   }
 
-  /**
-   * Creates the node of a member of the LAN pool. The leader does that too, but it can miss the
-   * join, and then takes up to a minute. It would remove the node of a process that is not in the
-   * pool.
-   */
-  private Pending<Done> createPoolNode() {
-    Pending<Done> leftToLeader =
-        Pending.failed(
-            new ConsulException(
-                Kind.NOT_FOUND,
-                "Consul's servers have not yet seen node " + node.name() + " join their LAN pool"));
-    return gossipsWithServers.getAsBoolean()
-        ? writer.writePoolNode().recover(e -> isRefusal(e) ? leftToLeader : Pending.failed(e))
-        : leftToLeader;
-  }
-
   private void requireOurs(boolean exists, NodeJson found) throws ConsulException {
-    if (exists && !node.isOurs(found.id(), found.meta())) {
+    if (exists && !node.isOurs(found.node(), found.id(), found.meta())) {
       String cluster = found.meta().get("gossip");
       String owner =
           cluster == null ? "" : " (of the cluster \"" + DisplayText.excerpt(cluster) + "\")";
@@ -575,6 +553,8 @@ public final class RegistrationEngine implements AutoCloseable {
     log.info("node {} is out of sync with the catalog; repairing it: {}", node.name(), drift);
     if (drift.nodeLost() || drift.livenessLost()) {
       loseNode();
+    } else if (pool.isPresent()) {
+      stage = Stage.UNCLAIMED; // a Consul agent may have taken the name, and made these changes
     }
     takeInstances();
     content.onDrift(drift); // nothing is removed before the node is claimed again
@@ -620,8 +600,10 @@ public final class RegistrationEngine implements AutoCloseable {
 
   private Pending<Done> remove() {
     NodeWriter last = new NodeWriter(servers, node, LEAVE_REQUEST_MAX);
-    if (node.isManagedByServers()) {
-      return content.removeAll(last);
+    if (pool.isPresent()) {
+      return isWritten()
+          ? pool.get().requireName(last).then(done -> content.removeAll(last))
+          : Pending.done();
     }
     return switch (stage) {
       case UNWANTED, ABSENT -> Pending.done();
@@ -651,7 +633,7 @@ public final class RegistrationEngine implements AutoCloseable {
    * Returns whether the catalog has this instance, in exactly this form, on a node that is alive.
    */
   public boolean has(ServiceInstance instance) {
-    return hasNode() && content.isWanted(instance) && content.isWritten(instance.id());
+    return hasNode() && content.has(instance);
   }
 
   /** Returns whether the node is alive in the catalog. */

@@ -3,7 +3,10 @@ package io.paceline.consul.settings;
 import com.google.auto.value.AutoValue;
 import io.paceline.common.validation.DisplayText;
 import io.paceline.consul.mapping.NodeIdentity;
+import io.paceline.consul.mapping.ServiceMeta;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The node that represents this process in Consul's catalog. Immutable. */
@@ -11,6 +14,14 @@ import java.util.Optional;
 public abstract class RegistrationConfig {
 
   private static final Duration SESSION_TTL = Duration.ofSeconds(25);
+
+  /**
+   * This process as a member of Consul's LAN pool.
+   *
+   * @param id the member's {@code id} tag, which is the ID of its node
+   * @param port the advertised gossip port, which distinguishes it from a Consul agent on its host
+   */
+  public record PoolMember(String id, int port) {}
 
   RegistrationConfig() {}
 
@@ -25,6 +36,8 @@ public abstract class RegistrationConfig {
         .member(member)
         .address(address)
         .cluster("")
+        .meta(Map.of())
+        .taggedAddresses(Map.of())
         .sessionTtl(SESSION_TTL)
         .expectedProcesses(100);
   }
@@ -51,7 +64,13 @@ public abstract class RegistrationConfig {
   public abstract int expectedProcesses();
 
   /** See {@link Builder#lanPoolNode}. */
-  public abstract Optional<String> lanPoolNode();
+  public abstract Optional<PoolMember> lanPoolNode();
+
+  /** See {@link Builder#meta}. */
+  public abstract Map<String, String> meta();
+
+  /** See {@link Builder#taggedAddresses}. */
+  public abstract Map<String, String> taggedAddresses();
 
   /** Returns the name of the node in Consul's catalog. */
   public String node() {
@@ -60,7 +79,7 @@ public abstract class RegistrationConfig {
 
   /** Returns the ID of the node in Consul's catalog. */
   public String nodeId() {
-    return lanPoolNode().orElseGet(() -> NodeIdentity.of(member()).id());
+    return lanPoolNode().map(PoolMember::id).orElseGet(() -> NodeIdentity.of(member()).id());
   }
 
   /** Returns the ID of the node check that turns critical when this process fails. */
@@ -77,6 +96,18 @@ public abstract class RegistrationConfig {
   public static Duration sessionTtlOrDefault(Optional<Duration> given) {
     given.ifPresent(RegistrationConfig::requireValidTtl);
     return given.orElse(SESSION_TTL);
+  }
+
+  /** Validates a node's metadata before the node is known, and returns it. */
+  public static Map<String, String> requireValidMeta(Map<String, String> meta, boolean inLanPool) {
+    ServiceMeta.check(meta);
+    for (String key : List.of("agentless", "member", "gossip", "incarnation")) {
+      if (!inLanPool && meta.containsKey(key)) {
+        throw new IllegalArgumentException(
+            "the key \"" + key + "\" is reserved for identifying the owner of the node");
+      }
+    }
+    return meta;
   }
 
   private static void requireValidTtl(Duration ttl) {
@@ -117,11 +148,16 @@ public abstract class RegistrationConfig {
     public abstract Builder expectedProcesses(int value);
 
     /**
-     * Sets the ID of the node, for a member of Consul's LAN pool. The ID is the member's tag {@code
-     * id}. The servers maintain such a node and its {@code serfHealth} check, so the cluster and
-     * the session TTL are ignored.
+     * Makes the node that of a member of Consul's LAN pool. The servers maintain its {@code
+     * serfHealth} check, so the cluster and the session TTL are ignored.
      */
-    public abstract Builder lanPoolNode(String value);
+    public abstract Builder lanPoolNode(PoolMember value);
+
+    /** Sets the node's metadata. Default: none. */
+    public abstract Builder meta(Map<String, String> value);
+
+    /** Sets tagged addresses, which override those derived from the address. Default: none. */
+    public abstract Builder taggedAddresses(Map<String, String> value);
 
     abstract RegistrationConfig autoBuild();
 

@@ -8,6 +8,8 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.catalog.registry.local.RegisteredService;
+import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.common.concurrent.CoalescedTask;
 import io.paceline.common.concurrent.Futures;
@@ -16,6 +18,7 @@ import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.embedded.NodeRegistration;
+import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.read.ConsulSource;
 import io.paceline.consul.read.OwnInstances;
 import io.paceline.consul.register.OwnNode;
@@ -179,6 +182,11 @@ public final class RegistrySync implements AutoCloseable {
     List<ServiceInstance> registrations = cluster.registry().registrations();
     Map<String, ServiceInstance> wanted = wanted(registrations, snapshot, cluster.localName());
     warnOfOmitted(registrations, wanted.keySet());
+    snapshot
+        .node(cluster.localName())
+        .flatMap(self -> NodeRecord.ofMember(self.checks()))
+        .ifPresent(record -> wanted.put(record.id(), record));
+    wanted.replaceAll((id, instance) -> withCheckTimes(instance));
     String address =
         snapshot
             .node(cluster.localName())
@@ -197,6 +205,24 @@ public final class RegistrySync implements AutoCloseable {
       }
     }
     registered = wanted;
+  }
+
+  /** Adds the intervals and timeouts of the checks. Consul's catalog has them, unlike gossip. */
+  private ServiceInstance withCheckTimes(ServiceInstance instance) {
+    List<CheckReport> checks = new ArrayList<>();
+    for (CheckReport report : instance.checks()) {
+      String owner = report.isNodeCheck() ? RegisteredService.NODE : instance.id();
+      checks.add(
+          cluster.registry().service(owner).stream()
+              .flatMap(service -> service.checks().stream())
+              .filter(check -> check.id().equals(report.id()))
+              .findFirst()
+              .map(
+                  check ->
+                      report.toBuilder().definition(CheckJson.timesAsDefinition(check)).build())
+              .orElse(report));
+    }
+    return instance.toBuilder().checks(checks).build();
   }
 
   private void warnOfOmitted(List<ServiceInstance> registrations, Set<String> wanted) {

@@ -129,6 +129,20 @@ final class MemberCopiesTest {
     assertThat(copies.unwritten(view())).hasSize(1);
   }
 
+  @Test
+  void services_of_a_consul_agent_that_has_replaced_a_member_need_no_originals() {
+    history.update(MEMBERS.apply("peer").orElseThrow());
+    ClusterMember agent =
+        new FakeMember("peer", Map.of("role", "node"), ClusterMember.Status.ALIVE);
+    history.update(agent);
+    NodeEntry node = NodeEntry.builder("peer", "10.0.0.1", "dc1").build();
+    SnapshotBuilder gossip = new SnapshotBuilder();
+    gossip.putNode(node);
+
+    assertThat(new MemberCopies(gossip.snapshot(), only(agent), "", history).outdated("web"))
+        .rejects(ServiceEntry.of(WEB, node));
+  }
+
   private MemberCopies withOriginals(ServiceInstance.Builder... originals) {
     NodeEntry owner = NodeEntry.builder("peer", "10.0.0.1", "dc1").build();
     SnapshotBuilder gossip = new SnapshotBuilder();

@@ -62,6 +62,9 @@ public final class ConsulModel {
   /** Gets each write that is executed after its client has stopped waiting for it. */
   public Consumer<ModelRequest> onLateWrite = request -> {};
 
+  /** The response to {@code /v1/agent/members}. The model has no gossip, so a test sets it. */
+  public String poolMembers = "[]";
+
   private final VirtualTime time;
   private final RandomGenerator random;
   private final List<ModelServer> servers = new ArrayList<>();

@@ -213,6 +213,8 @@ public final class ModelServer {
     private void dispatch() {
       if (request.endpoint().equals("status/leader")) {
         respond(ModelResponse.of(200, knowsLeader() ? cluster.leaderAddress() : "\"\""));
+      } else if (request.endpoint().equals("agent/members")) {
+        respond(ModelResponse.of(200, cluster.poolMembers));
       } else if (request.endpoint().equals("catalog/datacenters")) {
         respond(ModelResponse.of(200, "[\"dc1\"]"));
       } else if (request.has("stale") && request.has("consistent")) {

@@ -6,6 +6,7 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.NodeChecks;
+import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.model.ConsulModel;
@@ -14,6 +15,7 @@ import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.model.VirtualDriver.Link;
 import io.paceline.consul.settings.ConsulToken;
 import io.paceline.consul.settings.RegistrationConfig;
+import io.paceline.consul.settings.RegistrationConfig.PoolMember;
 import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +38,11 @@ final class RegistrationEngineTest {
   private static final RegistrationConfig CONFIG =
       RegistrationConfig.builder("web-1", "10.0.0.1").expectedProcesses(1).build();
   private static final String POOL_ID = "00000000-0000-4000-8000-000000000007";
-  private static final RegistrationConfig POOLED = CONFIG.toBuilder().lanPoolNode(POOL_ID).build();
+  private static final RegistrationConfig POOLED =
+      CONFIG.toBuilder()
+          .lanPoolNode(new PoolMember(POOL_ID, 8301))
+          .meta(Map.of("role", "db"))
+          .build();
   private static final String NODE = "paceline-web-1";
   private static final String LIVENESS = "web-1:liveness";
 
@@ -157,7 +163,7 @@ final class RegistrationEngineTest {
   }
 
   @Test
-  void many_services_take_one_put_and_one_transaction() {
+  void each_service_takes_one_put() {
     ServiceInstance[] many = new ServiceInstance[60];
     for (int i = 0; i < many.length; i++) {
       many[i] = service("s" + i);
@@ -165,7 +171,7 @@ final class RegistrationEngineTest {
     want(many);
     run(Duration.ofSeconds(2));
     assertThat(consul.services(NODE)).hasSize(60);
-    assertThat(consul.raftEntries()).isEqualTo(3);
+    assertThat(consul.raftEntries()).as("with the session").isEqualTo(61);
   }
 
   @Test
@@ -676,10 +682,12 @@ final class RegistrationEngineTest {
     int before = consul.raftEntries();
     run(Duration.ofSeconds(60)); // two comparisons: what the servers wrote is not foreign
     assertThat(consul.services("web-1")).containsExactly("a");
-    assertThat(consul.raftEntries()).as("no node, no session").isEqualTo(before + 1);
+    assertThat(consul.raftEntries()).as("the node's meta and the service").isEqualTo(before + 2);
+    assertThat(consul.meta("web-1")).isEqualTo(Map.of("role", "db", "consul-network-segment", ""));
     assertThat(consul.status("web-1", "serfHealth")).isEqualTo("passing");
     assertThat(engine.has(service("a"))).isTrue();
 
+    consul.poolMembers = "[]";
     consul.put(
         "catalog/deregister", "{Node:web-1}"); // as when the servers forget a member that failed
     run(Duration.ofSeconds(60));
@@ -696,7 +704,7 @@ final class RegistrationEngineTest {
   @Test
   void member_of_the_lan_pool_does_not_wait_for_a_leader_that_has_missed_its_join() {
     engine = start(POOLED);
-    engine.followLanPool(() -> true);
+    poolHasNameAt(8301);
     want(service("a"));
     run(Duration.ofSeconds(6));
 
@@ -707,18 +715,76 @@ final class RegistrationEngineTest {
     assertThat(consul.raftEntries()).as("the comparison accepts the node").isEqualTo(written);
   }
 
-  @Test
-  void node_that_the_servers_keep_for_another_member_is_left_alone() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void node_of_a_consul_agent_with_the_same_name_and_id_is_left_alone(boolean wasOurs) {
     engine = start(POOLED);
-    serversRegister(POOL_ID.replace("7", "8"));
+    serversRegister(POOL_ID);
     want(service("a"));
-    run(Duration.ofSeconds(60));
-    assertThat(consul.services("web-1")).isEmpty();
-    assertThat(engine.problem().orElse("")).contains("belongs to another process");
+    if (wasOurs) {
+      run(Duration.ofMinutes(1));
+    }
+
+    poolHasNameAt(9301);
+    consul.put("catalog/register", "{Node:web-1,SkipNodeUpdate:true,Service:{Service:theirs}}");
+    int before = consul.raftEntries();
+    run(Duration.ofMinutes(2));
+
+    assertThat(engine.problem().orElse("")).contains("belongs to the agent", "9301");
+    leave();
+    assertThat(consul.raftEntries()).isEqualTo(before);
+  }
+
+  @Test
+  void member_takes_over_the_node_of_a_killed_agent_and_keeps_its_id() {
+    String earlierId = POOL_ID.replace("7", "8");
+    engine = start(POOLED);
+    serversRegister(earlierId);
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+
+    assertThat(consul.services("web-1")).containsExactly("a");
+    assertThat(consul.get("catalog/node/web-1").toString()).contains(earlierId, "role");
+  }
+
+  @Test
+  void member_that_may_not_write_its_node_still_registers_its_services_once() {
+    engine = start(POOLED);
+    serversRegister(POOL_ID);
+    refuse("NodeMeta", 403, "Permission denied");
+    int before = consul.raftEntries();
+    want(service("a"));
+    run(Duration.ofMinutes(5));
+    assertThat(consul.services("web-1")).containsExactly("a");
+    assertThat(consul.raftEntries()).isEqualTo(before + 1);
+
+    driver.refusal = request -> Optional.empty();
+    run(Duration.ofSeconds(31));
+    assertThat(consul.meta("web-1")).containsEntry("role", "db");
+  }
+
+  @Test
+  void node_without_services_has_its_checks() {
+    CheckReport disk = CheckReport.builder("disk", HealthStatus.CRITICAL).build();
+    want(NodeRecord.ofMember(List.of(disk)).orElseThrow());
+    run(Duration.ofSeconds(2));
+    assertThat(consul.status(NODE, "disk")).isEqualTo("critical");
+    assertThat(consul.services(NODE)).isEmpty();
+    assertThat(engine.isComplete()).isTrue();
+
+    want();
+    run(Duration.ofSeconds(2));
+    assertThat(consul.status(NODE, "disk")).isEqualTo("none");
+  }
+
+  private void poolHasNameAt(int port) {
+    consul.poolMembers =
+        "[{\"Name\":\"web-1\",\"Addr\":\"10.0.0.1\",\"Port\":%s,\"Status\":1}]".formatted(port);
   }
 
   /** What the leader does when a member of the pool is up. */
   private void serversRegister(String id) {
+    poolHasNameAt(8301);
     consul.put(
         "catalog/register",
         "{\"Node\":\"web-1\",\"ID\":\""

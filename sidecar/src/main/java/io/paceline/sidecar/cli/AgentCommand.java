@@ -78,7 +78,7 @@ final class AgentCommand implements Callable<Integer> {
     if (winner.isPresent()) {
       throw new CommandFailure(
           ExitCode.NAME_TAKEN,
-          "the name \"%s\" belongs to the process at %s: give this agent another name with --node"
+          "the name \"%s\" belongs to the process at %s: stop that process, or give this agent another name with --node"
               .formatted(agent.name(), DisplayText.of(winner.get())));
     }
   }

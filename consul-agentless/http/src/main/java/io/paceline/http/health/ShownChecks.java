@@ -1,8 +1,9 @@
 package io.paceline.http.health;
 
+import static io.paceline.catalog.snapshot.NodeChecks.SERF_HEALTH;
+
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.CheckReport;
-import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
@@ -11,11 +12,9 @@ import io.paceline.catalog.registry.local.RegisteredCheck;
 import io.paceline.catalog.snapshot.DrainCheck;
 import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.consul.json.CheckJson;
-import io.paceline.consul.json.CheckTypeJson;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.serf.Members;
 import io.paceline.http.local.LocalAgent;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -28,13 +27,6 @@ import java.util.stream.Stream;
 
 /** A snapshot of checks in Consul's order: an instance's node checks first, otherwise by ID. */
 public final class ShownChecks {
-  /** Consul's liveness check, which passes for every member that is in the catalog. */
-  private static final CheckReport SERF_HEALTH =
-      CheckReport.builder("serfHealth", HealthStatus.PASSING)
-          .name("Serf Health Status")
-          .output("Agent alive and reachable")
-          .build();
-
   private static final Comparator<CheckJson> BY_ID = Comparator.comparing(CheckJson::checkId);
 
   private static final Comparator<CheckJson> ORDER =
@@ -160,20 +152,12 @@ public final class ShownChecks {
     checks.put(List.of(check.serviceId(), check.checkId()), check);
   }
 
-  /**
-   * The check intervals of peers are not gossiped. As in Consul, the default timeout is not shown.
-   */
+  /** The check intervals of peers are not gossiped. */
   private CheckJson timed(CheckJson check) {
     if (!check.node().equals(self)) {
       return check;
     }
     RegisteredCheck known = registry.checks().get(check.checkId());
-    if (known == null || known.check().isTtl() || known.check().type().equals("alias")) {
-      return check;
-    }
-    Duration timeout = known.check().timeout();
-    return check.withTimes(
-        known.check().interval(),
-        timeout.equals(CheckTypeJson.TIMEOUT_DEFAULT) ? Duration.ZERO : timeout);
+    return known == null ? check : check.withTimesOf(known.check());
   }
 }
