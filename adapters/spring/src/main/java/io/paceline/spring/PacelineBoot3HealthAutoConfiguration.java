@@ -2,7 +2,6 @@ package io.paceline.spring;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator;
-import org.springframework.boot.actuate.health.CompositeHealth;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthEndpoint;
 import org.springframework.boot.actuate.health.HealthIndicator;
@@ -36,16 +35,12 @@ public class PacelineBoot3HealthAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean
   ApplicationHealth pacelineApplicationHealth(ObjectProvider<HealthEndpoint> endpoints) {
-    return path -> {
+    return group -> {
       HealthEndpoint endpoint = endpoints.getIfAvailable();
       if (endpoint == null) {
         return Status.UNKNOWN.getCode();
       }
-      var health = path.length == 0 ? endpoint.health() : endpoint.healthForPath(path);
-      if (path.length == 0 && health instanceof CompositeHealth all) {
-        return ApplicationHealth.withoutRegistries(
-            all.getStatus().getCode(), all.getComponents(), it -> it.getStatus().getCode());
-      }
+      var health = endpoint.healthForPath(group);
       return health == null ? null : health.getStatus().getCode();
     };
   }

@@ -5,7 +5,6 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.health.actuate.endpoint.CompositeHealthDescriptor;
 import org.springframework.boot.health.actuate.endpoint.HealthEndpoint;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
@@ -36,16 +35,12 @@ public class PacelineBoot4HealthAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean
   ApplicationHealth pacelineApplicationHealth(ObjectProvider<HealthEndpoint> endpoints) {
-    return path -> {
+    return group -> {
       HealthEndpoint endpoint = endpoints.getIfAvailable();
       if (endpoint == null) {
         return Status.UNKNOWN.getCode();
       }
-      var health = path.length == 0 ? endpoint.health() : endpoint.healthForPath(path);
-      if (path.length == 0 && health instanceof CompositeHealthDescriptor all) {
-        return ApplicationHealth.withoutRegistries(
-            all.getStatus().getCode(), all.getComponents(), it -> it.getStatus().getCode());
-      }
+      var health = endpoint.healthForPath(group);
       return health == null ? null : health.getStatus().getCode();
     };
   }

@@ -1,82 +1,133 @@
 package io.paceline.spring;
 
-import io.paceline.Paceline;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.CatalogFront;
-import io.paceline.gossip.cluster.MembershipEvent;
-import io.paceline.gossip.cluster.MembershipListener;
+import io.paceline.common.concurrent.LoggingScheduler;
 import io.paceline.wiring.PacelineInternals;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Publishes a {@link HeartbeatEvent} with an increasing number when the catalog or the membership
- * changes. Listeners such as gateways then query the discovery client again.
+ * Publishes a {@link HeartbeatEvent} with an increasing number after the catalog has changed.
+ * Listeners then query the discovery client again. A gateway reloads all its routes for each event,
+ * so the events are rate-limited. Requests do not depend on them to find their instances.
  *
- * <p>Events are published one at a time on a dedicated thread. Catalog changes are coalesced if the
- * listeners fall behind.
+ * <p>Events are published one at a time on a dedicated thread. Thread-safe.
  */
-final class PacelineHeartbeats implements SmartLifecycle, MembershipListener {
+final class PacelineHeartbeats implements SmartLifecycle {
+  /** The least time between two events; the same as Eureka's. */
+  private static final Duration INTERVAL = Duration.ofSeconds(30);
+
+  /** Applies instead if the set of available services has changed. */
+  private final Duration servicesInterval;
+
   private final PacelineLifecycle lifecycle;
   private final ApplicationEventPublisher publisher;
-  private final boolean needsAllServices;
-  private final AtomicLong changes = new AtomicLong();
+  private final boolean hasLocator;
+  private final AtomicLong beats = new AtomicLong();
 
-  // guarded by this
-  private final List<Subscription> subscriptions = new ArrayList<>();
-  private @Nullable ExecutorService executor;
+  private @Nullable Subscription running; // guarded by this
 
+  /**
+   * @param hasLocator whether a gateway has a route for each available service. It responds with
+   *     404 for a new service until the next event.
+   */
   PacelineHeartbeats(
-      PacelineLifecycle lifecycle, ApplicationEventPublisher publisher, boolean needsAllServices) {
+      PacelineLifecycle lifecycle, ApplicationEventPublisher publisher, boolean hasLocator) {
     this.lifecycle = lifecycle;
     this.publisher = publisher;
-    this.needsAllServices = needsAllServices;
+    this.hasLocator = hasLocator;
+    this.servicesInterval = hasLocator ? Duration.ZERO : Duration.ofSeconds(5);
   }
 
   @Override
   public synchronized void start() {
-    if (executor == null) {
-      Paceline paceline = lifecycle.paceline();
-      ExecutorService beats = Executors.newSingleThreadExecutor(PacelineHeartbeats::thread);
-      executor = beats;
-      paceline.gossip().ifPresent(node -> subscriptions.add(node.listen(this, beats)));
-      CatalogFront catalog = PacelineInternals.runtime(paceline).catalog();
-      subscriptions.add(
-          needsAllServices
-              ? catalog.watchAll(snapshot -> beat(), beats)
-              : catalog.watchLoaded(snapshot -> beat(), beats));
+    if (running == null) {
+      CatalogFront catalog = PacelineInternals.runtime(lifecycle.paceline()).catalog();
+      Pacer pacer = new Pacer();
+      Subscription watch =
+          hasLocator
+              ? catalog.watchAll(pacer::onChange, pacer.thread)
+              : catalog.watchLoaded(pacer::onChange, pacer.thread);
+      running = watch.and(pacer.thread::shutdownNow);
     }
   }
 
   @Override
   public synchronized void stop() {
-    if (executor != null) {
-      subscriptions.forEach(Subscription::close);
-      subscriptions.clear();
-      executor.shutdown();
-      executor = null;
+    if (running != null) {
+      running.close();
+      running = null;
     }
   }
 
   @Override
   public synchronized boolean isRunning() {
-    return executor != null;
+    return running != null;
   }
 
-  @Override
-  public void onMembership(MembershipEvent event) {
-    beat();
+  /** Schedules the events for one run of the node. Its state is confined to its thread. */
+  private final class Pacer {
+    final ScheduledExecutorService thread = new LoggingScheduler(PacelineHeartbeats::thread);
+
+    private Map<String, Boolean> available = Map.of();
+    private long lastBeatNanos = System.nanoTime() - INTERVAL.toNanos();
+    private @Nullable Future<?> nextBeat;
+
+    void onChange(CatalogSnapshot snapshot) {
+      Map<String, Boolean> before = available;
+      available = availableServices(snapshot);
+      if (!available.equals(before)) {
+        scheduleBeat(servicesInterval);
+      } else if (nextBeat == null) {
+        scheduleBeat(INTERVAL);
+      }
+    }
+
+    private void scheduleBeat(Duration interval) {
+      if (nextBeat != null) {
+        nextBeat.cancel(false);
+      }
+      long delayNanos = lastBeatNanos + interval.toNanos() - System.nanoTime();
+      nextBeat = thread.schedule(this::beat, delayNanos, TimeUnit.NANOSECONDS);
+    }
+
+    private void beat() {
+      nextBeat = null;
+      lastBeatNanos = System.nanoTime();
+      publisher.publishEvent(new HeartbeatEvent(PacelineHeartbeats.this, beats.incrementAndGet()));
+    }
   }
 
-  private void beat() {
-    publisher.publishEvent(new HeartbeatEvent(this, changes.incrementAndGet()));
+  /** Maps each available service to whether it is also available with {@code only-passing}. */
+  private static Map<String, Boolean> availableServices(CatalogSnapshot local) {
+    return Stream.concat(Stream.of(local), local.remotes().stream().map(RemoteDatacenter::catalog))
+        .flatMap(catalog -> catalog.services().stream())
+        .filter(service -> has(service, HealthStatus.PASSING) || has(service, HealthStatus.WARNING))
+        .collect(
+            Collectors.toMap(
+                ServiceView::service,
+                service -> has(service, HealthStatus.PASSING),
+                Boolean::logicalOr));
+  }
+
+  private static boolean has(ServiceView service, HealthStatus health) {
+    return service.entries().stream()
+        .anyMatch(entry -> entry.instance().health() == health && !entry.isSuspect());
   }
 
   private static Thread thread(Runnable task) {

@@ -32,10 +32,10 @@ record PacelineProperties(
     @DefaultValue Discovery discovery) {
 
   /**
-   * With Actuator, the application is not offered while its health is DOWN or OUT_OF_SERVICE.
+   * With Actuator, the application is not offered while a health group is DOWN or OUT_OF_SERVICE.
    *
    * @param group Actuator health group that decides whether clients get this instance. By default,
-   *     all health indicators decide.
+   *     only the readiness state decides.
    * @param interval Time between two checks of the application's health. It must be at least 100
    *     ms.
    */

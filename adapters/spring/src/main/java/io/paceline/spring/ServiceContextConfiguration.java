@@ -19,8 +19,11 @@ import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** Configures the child context that Spring Cloud LoadBalancer creates for each called service. */
-final class ServiceContextConfiguration {
+/**
+ * Configures the child context that Spring Cloud LoadBalancer creates for each called service. It
+ * is public only because Spring's ahead-of-time processing generates code that names it.
+ */
+public final class ServiceContextConfiguration {
   /** Exists unless the application has its own supplier or chose one by a property. */
   private static final String DEFAULT_SUPPLIER = "discoveryClientServiceInstanceListSupplier";
 

@@ -24,8 +24,11 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Offers the application's instances only while it is running, accepts traffic and is healthy. It
- * uses checks of the node, which apply to every instance, however that was registered.
+ * Offers the application's instances only while it is running and accepts traffic. It uses checks
+ * of the node, which apply to every instance, however that was registered.
+ *
+ * <p>Health indicators count only if {@code paceline.health.group} names them. Most describe a
+ * dependency that all instances share, so its outage would remove the whole service.
  *
  * <p>The default phase of a lifecycle stops first, so the drain ends before the web server begins
  * its shutdown. Thread-safe.
@@ -62,7 +65,7 @@ final class TrafficGate
       PacelineProperties properties) {
     this.lifecycle = lifecycle;
     this.availability = availability;
-    this.health = health;
+    this.health = properties.health().group().isEmpty() ? Optional.empty() : health;
     this.properties = properties;
   }
 

@@ -18,7 +18,6 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -78,12 +77,15 @@ class ApplicationLifecycleTest {
   }
 
   @Test
-  void is_offered_only_while_it_accepts_traffic_and_is_healthy() {
+  void is_offered_only_while_it_accepts_traffic_and_its_health_group_is_up() {
     // The liveness state is an indicator that both generations of Actuator have.
     try (var context =
         orders(
                 "management.health.livenessstate.enabled=true",
                 "management.health.readinessstate.enabled=true",
+                "management.health.diskspace.threshold=8000000TB",
+                "management.endpoint.health.group.traffic.include=livenessState,readinessState",
+                "paceline.health.group=traffic",
                 "paceline.health.interval=100ms")
             .run()) {
       DiscoveryClient discovery = context.getBean(DiscoveryClient.class);
@@ -106,29 +108,18 @@ class ApplicationLifecycleTest {
   }
 
   @Test
-  void a_health_group_limits_the_indicators_that_decide() {
+  void a_failing_health_indicator_does_not_remove_the_application_by_default() {
     try (var context =
         orders(
                 "spring.main.web-application-type=none",
                 "management.endpoints.jmx.exposure.include=health",
                 "spring.jmx.enabled=true",
                 "paceline.registration.port=9090",
-                "management.health.diskspace.threshold=8000000TB",
-                "management.endpoint.health.group.traffic.include=ping",
-                "paceline.health.group=traffic")
+                "management.health.diskspace.threshold=8000000TB")
             .run()) {
-      assertThat(context.getBean(ApplicationHealth.class).status()).isEqualTo("DOWN");
+      assertThat(context.getBean(ApplicationHealth.class).status("diskSpace")).isEqualTo("DOWN");
       assertThat(isOffered(context.getBean(DiscoveryClient.class))).isTrue();
     }
-  }
-
-  @Test
-  void a_registry_that_is_down_does_not_make_the_application_unhealthy() {
-    Map<String, String> registry = Map.of("discoveryComposite", "DOWN", "db", "UP");
-    Map<String, String> both = Map.of("consul", "DOWN", "db", "OUT_OF_SERVICE");
-
-    assertThat(ApplicationHealth.withoutRegistries("DOWN", registry, it -> it)).isEqualTo("UP");
-    assertThat(ApplicationHealth.withoutRegistries("DOWN", both, it -> it)).isEqualTo("DOWN");
   }
 
   @Test

@@ -43,6 +43,12 @@ class SpringApplicationTest {
     Heartbeats heartbeats() {
       return new Heartbeats();
     }
+
+    /** Paceline recognizes a gateway's discovery locator by this name. */
+    @Bean
+    String discoveryClientRouteDefinitionLocator() {
+      return "locator";
+    }
   }
 
   static final class Heartbeats {
@@ -144,7 +150,7 @@ class SpringApplicationTest {
   }
 
   @Test
-  void heartbeats_report_service_changes_and_health_reports_members() {
+  void heartbeats_report_new_services_but_not_each_instance_and_health_reports_members() {
     ConfigurableApplicationContext shop = start("shop");
     AtomicInteger heard = shop.getBean(Heartbeats.class).heard;
     await("the first heartbeat").until(() -> heard.get() > 0);
@@ -154,11 +160,13 @@ class SpringApplicationTest {
     awaitInstances(shop, "orders", 1);
     int before = heard.get();
     PacelineServiceRegistry registry = orders.getBean(PacelineServiceRegistry.class);
-    registry.register(
-        PacelineRegistration.of(
-            io.paceline.catalog.ServiceInstance.builder("admin").port(1).build(), "127.0.0.1"));
+    for (int port = 1; port <= 10; port++) {
+      var admin = io.paceline.catalog.ServiceInstance.builder("admin").id("admin-" + port);
+      registry.register(PacelineRegistration.of(admin.port(port).build(), "127.0.0.1"));
+      awaitInstances(shop, "admin", port);
+    }
     await("a heartbeat for admin").until(() -> heard.get() > before);
-    awaitInstances(shop, "admin", 1);
+    assertThat(heard).hasValueLessThan(before + 5);
 
     assertThat(health(shop)).contains("\"status\":\"UP\"", "\"up\":2", "\"services\":3");
     shop.close();

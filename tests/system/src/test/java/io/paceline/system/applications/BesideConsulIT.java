@@ -54,7 +54,6 @@ class BesideConsulIT {
         "spring.cloud.consul.discovery.hostname=localhost",
         "spring.cloud.consul.discovery.query-passing=true",
         "spring.cloud.consul.discovery.health-check-interval=1s",
-        "paceline.health.interval=100ms", // Consul's indicator is DOWN after the kill
         property);
   }
 }

@@ -1,0 +1,51 @@
+package io.paceline.spring.aot;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.spring.PacelineLifecycle;
+import io.paceline.testing.Ports;
+import org.springframework.aot.AotDetector;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.cloud.client.loadbalancer.LoadBalanced;
+import org.springframework.context.annotation.Bean;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.reactive.function.client.WebClient;
+
+/** Calls itself by name. Like a user's application, it is outside the adapter's package. */
+@EnableAutoConfiguration
+@RestController
+public class AheadOfTimeApplication {
+  @Bean
+  @LoadBalanced
+  RestClient.Builder blocking() {
+    return RestClient.builder();
+  }
+
+  @Bean
+  @LoadBalanced
+  WebClient.Builder reactive() {
+    return WebClient.builder();
+  }
+
+  @PostMapping("/")
+  void order() {}
+
+  /** Spring's own balancer would fail every second POST, at the instance that is down. */
+  public static void main(String[] args) {
+    try (var context = SpringApplication.run(AheadOfTimeApplication.class, args)) {
+      context
+          .getBean(PacelineLifecycle.class)
+          .paceline()
+          .register(ServiceInstance.builder("orders").id("down").port(Ports.free()).build());
+      RestClient blocking = context.getBean("blocking", RestClient.Builder.class).build();
+      WebClient reactive = context.getBean("reactive", WebClient.Builder.class).build();
+      for (int i = 0; i < 4; i++) {
+        blocking.post().uri("http://orders/").body("order").retrieve().toBodilessEntity();
+        reactive.post().uri("http://orders/").retrieve().toBodilessEntity().block();
+      }
+      System.out.println("called with generated code: " + AotDetector.useGeneratedArtifacts());
+    }
+  }
+}
