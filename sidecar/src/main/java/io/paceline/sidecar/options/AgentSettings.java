@@ -170,7 +170,7 @@ public final class AgentSettings {
               "Security",
               "check-allow",
               list("CIDR", ",", Cidr::parse),
-              "address blocks that health checks may connect to")
+              "address blocks that health checks may connect to, besides this host")
           .byDefault("this host only");
 
   public static final Setting<Path> CONFIG =

@@ -26,8 +26,8 @@ public final class CheckTargets {
   }
 
   /**
-   * The addresses in these blocks. An empty list means all addresses of this host, because
-   * applications also register checks on their non-loopback addresses.
+   * The addresses in these blocks, and all addresses of this host, because applications also
+   * register checks on their non-loopback addresses.
    */
   public static CheckTargets of(List<Cidr> blocks) {
     return new CheckTargets(blocks);
@@ -35,9 +35,7 @@ public final class CheckTargets {
 
   /** Whether a check may connect to this address. */
   public boolean admits(InetAddress address) {
-    return blocks.isEmpty()
-        ? isOfThisHost(address)
-        : blocks.stream().anyMatch(block -> block.contains(address));
+    return blocks.stream().anyMatch(block -> block.contains(address)) || isOfThisHost(address);
   }
 
   /** Asks the operating system each time, because a host's addresses change while it runs. */
@@ -53,8 +51,7 @@ public final class CheckTargets {
 
   @Override
   public String toString() {
-    return blocks.isEmpty()
-        ? "addresses of this host"
-        : blocks.stream().map(Cidr::toString).collect(Collectors.joining(", "));
+    return "addresses of this host"
+        + blocks.stream().map(block -> ", " + block).collect(Collectors.joining());
   }
 }

@@ -2,20 +2,34 @@ package io.paceline.http.server;
 
 import io.netty.util.NetUtil;
 import io.paceline.catalog.HostAndPort;
+import io.paceline.gossip.host.LocalAddress;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Prevents DNS rebinding, where a web page's name is pointed at this server and sent as {@code
- * Host}. It admits only the listen address and, on loopback, the loopback names. The port is
- * ignored, because a tunnel may change it.
+ * Host}. The port is ignored, because a tunnel may change it.
+ *
+ * <p>It admits the listen address, and {@code localhost} if the server listens there. A server that
+ * other hosts can reach also admits the name of its own host, and the names that containers use for
+ * each other. A web site cannot register those in public DNS. A device on the local network might
+ * answer for them, so a server on loopback does not admit them.
  */
 final class HostGuard {
+  /** A single label as in Compose, {@code host.docker.internal}, or a Kubernetes service. */
+  private static final Pattern PRIVATE_NAME =
+      Pattern.compile(
+          "[\\w-]+|[\\w.-]+\\.(internal|svc|svc\\.cluster\\.local)\\.?", Pattern.CASE_INSENSITIVE);
+
   private final InetAddress own;
+  private final Optional<String> ownName;
 
   HostGuard(InetSocketAddress own) {
     this.own = own.getAddress();
+    this.ownName = this.own.isLoopbackAddress() ? Optional.empty() : LocalAddress.hostName();
   }
 
   boolean admits(@Nullable String hostHeader) {
@@ -27,7 +41,11 @@ final class HostGuard {
       return own.isLoopbackAddress() || own.isAnyLocalAddress();
     }
     byte[] literal = NetUtil.createByteArrayFromIpAddressString(host); // never asks DNS
-    return literal != null && admits(literal);
+    if (literal != null) {
+      return admits(literal);
+    }
+    return ownName.filter(host::equalsIgnoreCase).isPresent()
+        || (!own.isLoopbackAddress() && PRIVATE_NAME.matcher(host).matches());
   }
 
   /** An IP address cannot be rebound, but only our own is expected. */

@@ -149,6 +149,7 @@ class CheckDefinitionsTest {
   @Promise("T8")
   void the_operator_configures_the_allowed_targets() {
     CheckTargets targets = CheckTargets.of(List.of(Cidr.parse("10.0.0.0/8")));
+    assertThat(targets.admits(InetAddress.getLoopbackAddress())).isTrue();
     String json = "{'Name':'a','TCP':'10.0.0.1:22','Interval':'1s'}".replace('\'', '"');
     assertThat(
             CheckDefinitions.alone(

@@ -56,11 +56,41 @@ class HostGuardTest {
   }
 
   @Test
-  void server_on_another_address_admits_that_address_only() {
+  void server_on_another_address_admits_no_other_address() {
     HostGuard guard = guard(10, 0, 0, 1);
     assertThat(guard.admits("10.0.0.1:8500")).isTrue();
     assertThat(guard.admits("localhost")).isFalse();
     assertThat(guard.admits("10.0.0.2")).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "consul:8500",
+        "Shop_agent-1",
+        "host.docker.internal",
+        "paceline.infra.svc",
+        "paceline.infra.svc.cluster.local.:8500"
+      })
+  void names_of_containers_are_admitted_except_on_loopback(String host) {
+    assertThat(guard(0, 0, 0, 0).admits(host)).isTrue();
+    assertThat(loopback.admits(host)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "evil.example",
+        "consul.evil.example",
+        "a.internal.evil.example",
+        "evil.notinternal",
+        "evil.local",
+        "ai.",
+        ""
+      })
+  @Promise("T2")
+  void server_on_all_addresses_rejects_the_names_that_a_web_page_can_have(String host) {
+    assertThat(guard(0, 0, 0, 0).admits(host)).isFalse();
   }
 
   private static HostGuard guard(int... ip) {
