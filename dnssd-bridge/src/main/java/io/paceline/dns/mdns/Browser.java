@@ -205,7 +205,7 @@ final class Browser {
     }
 
     String host = BrowserCache.hostOf(srv);
-    if (srv.getPort() == 0 || !host.endsWith(".local.")) {
+    if (!host.endsWith(".local.")) {
       return null;
     }
     List<RecordKey> addressKeys =

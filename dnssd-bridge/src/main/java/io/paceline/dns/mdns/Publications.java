@@ -127,7 +127,7 @@ final class Publications {
     String service = Names.lowerCase(instance.service());
     require(instances.size() < INSTANCES_MAX, "the link has " + INSTANCES_MAX + " instances");
     require(TYPE_LABEL.matcher(service).matches(), "its service name is no valid service type");
-    require(instance.port() != 0, "it has no port");
+
     Name type =
         requireNonNull(new ServiceType(service, instance.transport()).in(Publication.LOCAL));
     // RFC 6762 section 16: names are compared by their bytes, so they must be precomposed.

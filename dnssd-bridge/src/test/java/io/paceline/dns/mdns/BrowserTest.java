@@ -319,4 +319,10 @@ class BrowserTest implements MdnsOutbox {
     announceMany(0, 1);
     assertThat(instancesAt(0)).hasSize(2);
   }
+
+  @Test
+  void an_instance_without_a_port_is_imported() throws IOException {
+    announce(POINTER, SERVICE.replace("631", "0"), TEXT, ADDRESS);
+    assertThat(instancesAt(100)).containsExactly("a 10.9.0.7:0");
+  }
 }

@@ -106,12 +106,12 @@ class PublicationsTest {
     Map<String, String> text = new HashMap<>();
     List.of("a", "b", "c", "d", "e").forEach(key -> text.put(key, "x".repeat(238)));
     add(OWN, web("text").attributes(text));
-    add(OWN, web("port").port(0));
+
     add(OWN, web("type").service("a_b"));
     add(OWN, web("loopback").address("127.0.0.1"));
     assertThat(targets()).isEmpty();
     assertThat(publications().rejected())
-        .containsOnlyKeys("text", "port", "type", "loopback")
+        .containsOnlyKeys("text", "type", "loopback")
         .containsEntry("text", "its TXT record has 1205 bytes; the limit is 1200");
   }
 
@@ -133,5 +133,11 @@ class PublicationsTest {
   @Test
   void host_name_is_derived_from_the_node() {
     assertThat(Publications.hostName("my.host")).hasToString("paceline-my-host.local.");
+  }
+
+  @Test
+  void an_instance_without_a_port_is_published() {
+    add(OWN, web("info").port(0));
+    assertThat(targets()).containsExactly("info h.local.");
   }
 }
