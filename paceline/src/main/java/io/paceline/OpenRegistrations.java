@@ -5,16 +5,14 @@ import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.RegistryDraft;
+import io.paceline.catalog.registry.local.RequestedInstances;
 import io.paceline.common.concurrent.Futures;
-import io.paceline.common.validation.Names;
 import io.paceline.wiring.ConsulIntegration;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -40,7 +38,7 @@ final class OpenRegistrations {
   private final Optional<ConsulIntegration> consul;
 
   // Guarded by this. Changes are submitted under the lock, and the registry keeps their order.
-  private final Map<String, ServiceRegistration> byId = new HashMap<>();
+  private final RequestedInstances<ServiceRegistration> open;
 
   /**
    * Creates an empty set. The supplier {@code shown} returns a future that completes when the
@@ -53,24 +51,18 @@ final class OpenRegistrations {
     this.registry = registry;
     this.shown = shown;
     this.consul = consul;
+    this.open = new RequestedInstances<>(registry, ServiceRegistration::instance);
   }
 
   synchronized ServiceRegistration register(String service, int port) {
-    forgetDeregistered();
-    ServiceInstance.Builder instance = ServiceInstance.builder(service).port(port);
-    for (ServiceRegistration open : byId.values()) {
-      if (open.instance().equals(instance.id(open.id()).build())) {
-        return register(open.instance(), List.of());
-      }
-    }
-    return register(instance.id(freeId(service)).build(), List.of());
+    return register(open.instanceFor(service, port), List.of());
   }
 
   synchronized ServiceRegistration register(ServiceInstance instance, List<HealthCheck> checks) {
-    forgetDeregistered();
+    ServiceRegistration replaced = open.get(instance.id()).orElse(null);
     await(registry.register(instance, checks).thenCompose(published -> shown.get()));
     ServiceRegistration registration = new ServiceRegistration(this, instance);
-    ServiceRegistration replaced = byId.put(instance.id(), registration);
+    open.put(registration);
     boolean hasDefaultId = instance.id().equals(instance.service());
     if (replaced != null && hasDefaultId && replaced.instance().port() != instance.port()) {
       LOG.warn(
@@ -81,44 +73,6 @@ final class OpenRegistrations {
           replaced.instance().port());
     }
     return registration;
-  }
-
-  /**
-   * Forgets the registrations whose instances are gone. An application may deregister an instance
-   * by its ID, and never close its registration.
-   */
-  private void forgetDeregistered() {
-    byId.keySet().removeIf(id -> registry.service(id).isEmpty());
-  }
-
-  /**
-   * Returns an unused ID. IDs are numbered instead of derived from the port, so that after a
-   * restart on other ports, the new instances replace those that a crash has left in Consul.
-   */
-  private String freeId(String service) {
-    String id = service;
-    for (int number = 2; isTaken(id, service); number++) {
-      id = service + "-" + number;
-    }
-    return id;
-  }
-
-  /**
-   * Returns whether an ID is in use, ignoring case, because Consul cannot hold two IDs that differ
-   * only in case.
-   */
-  private boolean isTaken(String id, String service) {
-    return byId.containsKey(id)
-        || belongsToAnother(id, service)
-        || registry.registrations().stream()
-            .anyMatch(other -> Names.equal(other.id(), id) && !other.id().equals(id));
-  }
-
-  private boolean belongsToAnother(String id, String service) {
-    return registry
-        .service(id)
-        .filter(it -> !Names.equal(it.instance().service(), service))
-        .isPresent();
   }
 
   CompletableFuture<Void> acceptedByConsul(ServiceRegistration registration) {
@@ -155,7 +109,7 @@ final class OpenRegistrations {
       } catch (IllegalStateException closed) {
         // The instance has ended with its member.
       }
-      byId.remove(registration.id(), registration);
+      open.remove(registration);
     }
   }
 
@@ -165,7 +119,7 @@ final class OpenRegistrations {
    */
   private synchronized CompletableFuture<Boolean> changeIfOpen(
       ServiceRegistration registration, Consumer<RegistryDraft> change) {
-    if (!registration.equals(byId.get(registration.id()))) {
+    if (!open.get(registration.id()).equals(Optional.of(registration))) {
       return CompletableFuture.completedFuture(false);
     }
     return registry.change(

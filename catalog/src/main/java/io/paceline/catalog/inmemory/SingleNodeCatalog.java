@@ -9,12 +9,11 @@ import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.registry.local.LocalRegistry;
 import io.paceline.catalog.registry.local.MemoryOwner;
 import io.paceline.catalog.registry.local.Prober;
+import io.paceline.catalog.registry.local.RequestedInstances;
 import io.paceline.catalog.source.MemorySource;
 import io.paceline.common.validation.Arguments;
 import io.paceline.common.validation.Names;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -26,8 +25,7 @@ final class SingleNodeCatalog extends CatalogFront implements InMemoryCatalog {
   private final NodeEntry node;
   private final LocalRegistry registry;
 
-  /** The instances by ID, without the fields that the registry adds. Guarded by itself. */
-  private final Map<String, ServiceInstance> requested = new HashMap<>();
+  private final RequestedInstances<ServiceInstance> requested; // guarded by itself
 
   private SingleNodeCatalog(NodeEntry node, MemorySource source) {
     super(source);
@@ -35,6 +33,7 @@ final class SingleNodeCatalog extends CatalogFront implements InMemoryCatalog {
     var owner = new MemoryOwner(node, source, () -> this, SingleNodeCatalog::requireLocal);
     Prober noNetwork = (probe, timeout) -> CompletableFuture.completedFuture(NOT_RUN);
     this.registry = LocalRegistry.of(node.name(), owner, noNetwork);
+    this.requested = new RequestedInstances<>(registry, instance -> instance);
     subscribe();
   }
 
@@ -61,38 +60,18 @@ final class SingleNodeCatalog extends CatalogFront implements InMemoryCatalog {
   @Override
   public String register(String service, int port) {
     Arguments.require(port != 0, "port", port, "be the one that the server has bound");
-    ServiceInstance.Builder instance = ServiceInstance.builder(service).port(port);
     synchronized (requested) {
-      forgetDeregistered();
-      for (ServiceInstance other : requested.values()) {
-        if (other.equals(instance.id(other.id()).build())) {
-          return register(other);
-        }
-      }
-      String id = service;
-      for (int number = 2; isTaken(id); number++) {
-        id = service + "-" + number;
-      }
-      return register(instance.id(id).build());
+      return register(requested.instanceFor(service, port));
     }
   }
 
   @Override
   public String register(ServiceInstance instance, HealthCheck... checks) {
     synchronized (requested) {
-      forgetDeregistered();
       join(registry.register(instance, List.of(checks)));
-      requested.put(instance.id(), instance);
+      requested.put(instance);
     }
     return instance.id();
-  }
-
-  private boolean isTaken(String id) {
-    return registry.registrations().stream().anyMatch(other -> Names.equal(other.id(), id));
-  }
-
-  private void forgetDeregistered() {
-    requested.keySet().removeIf(id -> registry.service(id).isEmpty());
   }
 
   @Override
