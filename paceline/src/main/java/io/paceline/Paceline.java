@@ -25,6 +25,7 @@ import io.paceline.settings.Setting;
 import io.paceline.settings.SettingValues;
 import io.paceline.settings.Settings;
 import io.paceline.settings.Variables;
+import io.paceline.wiring.ConsulDatacenter;
 import io.paceline.wiring.PacelineInternals;
 import io.paceline.wiring.PacelineRuntime;
 import java.io.IOException;
@@ -166,7 +167,10 @@ public final class Paceline implements AutoCloseable {
     return runtime.address();
   }
 
-  /** Returns the name of this member's datacenter. */
+  /**
+   * Returns the name of this member's datacenter. A process that uses Consul without gossip and DNS
+   * learns it from the first instance that it reads.
+   */
   public String datacenter() {
     return runtime.datacenter();
   }
@@ -314,8 +318,8 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Sets the datacenter, which must be a single DNS label. With Consul, use the servers'
-     * datacenter. Default: dc1.
+     * Sets the datacenter, which must be a single DNS label. With Consul, it must be that of the
+     * servers. Default: theirs, or dc1 without Consul.
      */
     public Builder dc(String name) {
       return set(Settings.DC, name);
@@ -741,12 +745,15 @@ public final class Paceline implements AutoCloseable {
       RequiredLibraries.requireHostResolver();
       return new Paceline(
           new PacelineRuntime(
-              Resolver.resolve(values, custom), values.portCount(Settings.DNS), shutdownHook));
+              ConsulDatacenter.resolve(values, custom),
+              values.portCount(Settings.DNS),
+              shutdownHook));
     }
 
     /**
      * Starts the member, and blocks until the ports are bound. It joins the seeds and reaches
-     * Consul in the background. After a failure, no port is bound and no thread runs.
+     * Consul in the background. With gossip, DNS or {@link #dc}, it first waits up to 5 seconds for
+     * the datacenter of the Consul servers. After a failure, no port is bound and no thread runs.
      *
      * @throws java.net.BindException naming the address that could not be bound
      * @throws IOException if the key file, the data directory or a TLS file cannot be used

@@ -184,7 +184,7 @@ class ConsulInteropTest {
   }
 
   @Test
-  void many_services_arrive_by_transactions() throws Exception {
+  void many_services_arrive() throws Exception {
     try (NodeRegistration registration = NodeRegistration.start(servers, config())) {
       CompletableFuture<?>[] all = new CompletableFuture<?>[100];
       for (int i = 0; i < all.length; i++) {

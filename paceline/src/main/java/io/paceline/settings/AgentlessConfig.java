@@ -13,6 +13,8 @@ import java.util.Map;
  * @param shared the services that have instances in both catalogs
  * @param register whether the member registers its services, and reports dead peers
  * @param sessionTtl the TTL of the session that shows that the member is running
+ * @param needsDatacenter whether the member's datacenter must be that of the servers. It need not
+ *     if it is not configured, and neither gossip nor DNS uses it
  */
 public record AgentlessConfig(
     ClientConfig servers,
@@ -21,6 +23,7 @@ public record AgentlessConfig(
     SharedServices shared,
     boolean register,
     Duration sessionTtl,
+    boolean needsDatacenter,
     Map<String, String> nodeMeta,
     Map<String, String> taggedAddresses) {
 

@@ -63,11 +63,11 @@ public final class Resolver {
   private final String datacenter;
   private final PartBuilders builders;
 
-  private Resolver(SettingValues values, Customizations custom) {
+  private Resolver(SettingValues values, Customizations custom, String defaultDatacenter) {
     this.values = values;
     this.custom = custom;
     name = values.get(Settings.NODE).orElseGet(() -> defaultName(UUID.randomUUID()));
-    datacenter = values.get(Settings.DC).orElse(Settings.DEFAULT_DATACENTER);
+    datacenter = values.get(Settings.DC).orElse(defaultDatacenter);
     builders = new PartBuilders(name);
   }
 
@@ -80,7 +80,13 @@ public final class Resolver {
    */
   public static MemberConfig resolve(SettingValues values, Customizations custom)
       throws IOException {
-    return new Resolver(values, custom).member();
+    return resolve(values, custom, Settings.DEFAULT_DATACENTER);
+  }
+
+  /** Resolves the settings with the datacenter to use if they name none. */
+  public static MemberConfig resolve(
+      SettingValues values, Customizations custom, String defaultDatacenter) throws IOException {
+    return new Resolver(values, custom, defaultDatacenter).member();
   }
 
   private MemberConfig member() throws IOException {
@@ -380,6 +386,7 @@ public final class Resolver {
                 Settings.CONSUL_MERGE, () -> SharedServices.of(values.list(Settings.CONSUL_MERGE))),
             values.get(Settings.CONSUL_REGISTER).orElse(true),
             values.naming(Settings.CONSUL_SESSION_TTL, this::sessionTtl),
+            asksForGossip() || values.has(Settings.DNS) || values.has(Settings.DC),
             values.naming(Settings.CONSUL_NODE_META, this::nodeMeta),
             values.get(Settings.CONSUL_TAGGED_ADDRESS).orElse(Map.of())));
   }

@@ -106,8 +106,8 @@ public final class Settings {
 
   public static final Setting<String> DC =
       cluster("dc", NAME, "name of this member's datacenter")
-          .details("It must be one DNS label.")
-          .byDefault(DEFAULT_DATACENTER)
+          .details("It must be one DNS label. With --consul, it must be that of the servers.")
+          .byDefault("that of the Consul servers, or " + DEFAULT_DATACENTER)
           .sets((to, name) -> to.gossip.tag("dc", requireLabel(name)));
 
   public static final Setting<Path> DATA_DIR =
@@ -309,7 +309,7 @@ public final class Settings {
           .details(
               "The member calls the servers directly, so the host needs no Consul agent. It uses"
                   + " TLS if the address begins with 'https://', or if a TLS setting for Consul is"
-                  + " given. --dc must be the datacenter of these servers.");
+                  + " given.");
 
   public static final Setting<Path> CONSUL_TOKEN_FILE =
       consul("consul-token-file", FILE, "file with the member's ACL token for Consul")

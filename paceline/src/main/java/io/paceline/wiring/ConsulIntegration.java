@@ -2,13 +2,10 @@ package io.paceline.wiring;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.catalog.NodeEntry;
-import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.source.CatalogSource;
-import io.paceline.common.concurrent.SharedThreads;
-import io.paceline.common.validation.Names;
+import io.paceline.consul.client.DatacenterCheck;
 import io.paceline.consul.client.ServerDiscovery;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.cluster.Cluster;
@@ -56,6 +53,7 @@ public final class ConsulIntegration {
   private final boolean exported;
   private final CompletableFuture<Void> nodeWanted = new CompletableFuture<>();
   private final CompletableFuture<Void> nodeRegistered = new CompletableFuture<>();
+  private final CompletableFuture<String> wrongDatacenter = new CompletableFuture<>();
 
   private volatile Optional<NodeRegistration> registration = Optional.empty();
   private volatile Optional<RegistrySync> sync = Optional.empty();
@@ -85,6 +83,10 @@ public final class ConsulIntegration {
     this.parts = parts;
 
     servers = parts.add(ConsulConnection.of(config.servers()));
+    if (config.needsDatacenter()) {
+      servers.group().require(new DatacenterCheck(datacenter, this::onWrongDatacenter));
+      ConsulDatacenter.remember(settings);
+    }
     parts.add(ServerDiscovery.start(servers.group()));
     ownNode = describeNode(node);
     members.registry().addAcknowledger(this::acknowledged);
@@ -95,28 +97,20 @@ public final class ConsulIntegration {
         config.showsConsul() ? Optional.of(servers.startCatalog(config.reads())) : Optional.empty();
     merged = settings.gossip().flatMap(this::besideGossip);
     exported = merged.isPresent() && settings.wan().orElseThrow().isCandidate();
-    if (node.isPresent()) {
-      catalog.ifPresent(this::checkDatacenter);
+  }
+
+  private void onWrongDatacenter(String problem) {
+    if (wrongDatacenter.complete(problem)) {
+      log.error("not using Consul until this member is restarted: {}", problem);
     }
   }
 
-  /** Warns if the first node that is read from Consul shows that the datacenter is set wrongly. */
-  private void checkDatacenter(CatalogFront consul) {
-    CompletableFuture<NodeEntry> first = new CompletableFuture<>();
-    Subscription watch =
-        consul.watchLoaded(
-            snapshot -> snapshot.nodes().stream().findAny().ifPresent(first::complete),
-            SharedThreads.EXECUTOR);
-    first.thenAccept(
-        node -> {
-          watch.close();
-          if (!Names.equal(node.datacenter(), datacenter)) {
-            log.warn(
-                "DNS and HTTP omit Consul's services, because this member's datacenter is {}; set dc to Consul's datacenter, {}",
-                datacenter,
-                node.datacenter());
-          }
-        });
+  /**
+   * Returns a future that completes with an error message if the servers, which were unreachable at
+   * startup, turn out to be in another datacenter.
+   */
+  public CompletableFuture<String> wrongDatacenter() {
+    return wrongDatacenter.copy();
   }
 
   private Optional<CatalogSource> besideGossip(GossipConfig gossip) {

@@ -212,7 +212,12 @@ public final class PacelineRuntime implements AutoCloseable {
   }
 
   public String datacenter() {
-    return datacenter;
+    // A process that does not need the servers' datacenter has not waited for it.
+    return consul
+        .filter(own -> !own.config().needsDatacenter())
+        .flatMap(own -> catalog.snapshot().nodes().stream().findAny())
+        .map(NodeEntry::datacenter)
+        .orElse(datacenter);
   }
 
   public Optional<GossipNode> gossip() {

@@ -62,6 +62,7 @@ public final class ServerGroup implements AutoCloseable {
 
   private final List<Runnable> switchListeners = new CopyOnWriteArrayList<>();
   private final Set<CompletableFuture<?>> submitted = ConcurrentHashMap.newKeySet();
+  private volatile @Nullable DatacenterCheck datacenterCheck;
   private volatile boolean closed;
 
   private final LongAdder requests = new LongAdder();
@@ -268,6 +269,22 @@ public final class ServerGroup implements AutoCloseable {
    * driver's thread.
    */
   public Pending<ConsulResponse> sendTo(ConsulAddress server, ConsulRequest request) {
+    DatacenterCheck check = datacenterCheck;
+    if (check == null || check.isConfirmed()) {
+      return sendUnchecked(server, request);
+    }
+    Duration deadline = request.waitsForChange() ? requestDeadline() : request.deadline();
+    return sendUnchecked(server, DatacenterCheck.request(deadline))
+        .map(check::verify)
+        .then(done -> sendUnchecked(server, request));
+  }
+
+  /** Makes all later requests depend on the check, except those that are passed through. */
+  public void require(DatacenterCheck check) {
+    datacenterCheck = check;
+  }
+
+  private Pending<ConsulResponse> sendUnchecked(ConsulAddress server, ConsulRequest request) {
     requests.increment();
     long sentAt = driver.nanoTime();
     return driver

@@ -227,6 +227,11 @@ public record CheckJson(
     return with(Times.of(check));
   }
 
+  /** Consul shows an unset time of a node's check as zero, and that of a service's as empty. */
+  private String timeText(String time) {
+    return time.isEmpty() && isOfNode() ? "0s" : time;
+  }
+
   private CheckJson with(Times times) {
     return new CheckJson(
         node,
@@ -239,8 +244,8 @@ public record CheckJson(
         serviceName,
         serviceTags,
         type,
-        times.interval(),
-        times.timeout(),
+        timeText(times.interval()),
+        timeText(times.timeout()),
         exposedPort,
         definition,
         createIndex,

@@ -1,11 +1,10 @@
 package io.paceline.consul.read;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonParseException;
-import com.google.gson.JsonPrimitive;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.DatacenterCheck;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.settings.ConsulAddress;
@@ -61,21 +60,13 @@ final class AllServices implements CatalogPart {
     return new Result(response.headers(), dump.entries(), dump.nodes());
   }
 
-  /** Finds the datacenter's name, which the dump lacks. A server lists its own datacenter first. */
+  /** Finds the datacenter's name, which the dump lacks. */
   private Pending<String> findDatacenter(ConsulAddress server) {
     if (!datacenter.isEmpty()) {
       return Pending.of(datacenter);
     }
     return servers
-        .sendTo(server, ConsulRequest.get(servers.requestDeadline(), "catalog", "datacenters"))
-        .map(
-            response -> {
-              if (response.json() instanceof JsonArray all
-                  && !all.isEmpty()
-                  && all.get(0) instanceof JsonPrimitive own) {
-                datacenter = own.getAsString();
-              }
-              return datacenter;
-            });
+        .sendTo(server, DatacenterCheck.request(servers.requestDeadline()))
+        .map(response -> datacenter = DatacenterCheck.parse(response));
   }
 }

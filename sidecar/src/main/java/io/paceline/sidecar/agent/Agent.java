@@ -8,6 +8,7 @@ import io.paceline.catalog.snapshot.Origin;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.LoggedTask;
 import io.paceline.common.concurrent.NativeImage;
+import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.dns.server.UnicastServer;
 import io.paceline.gossip.cluster.Metric;
@@ -144,6 +145,14 @@ public final class Agent implements AutoCloseable {
       followAddresses(options);
       ProcessSignal.HUP.handle(() -> Futures.logFailure(files.reload()));
       paceline.activate();
+      paceline
+          .consul()
+          .ifPresent(
+              consul ->
+                  Futures.logFailure(
+                      consul
+                          .wrongDatacenter()
+                          .thenComposeAsync(problem -> leave(), SharedThreads.EXECUTOR)));
     } catch (IOException | RuntimeException e) {
       parts.close();
       pods.close(); // it is a part only once there is a registry
@@ -389,6 +398,11 @@ public final class Agent implements AutoCloseable {
   /** Absent unless the agent can be a gateway. */
   public Optional<InetSocketAddress> wanAddress() {
     return paceline.wan().address();
+  }
+
+  /** The error, if the agent has left because the Consul servers are in another datacenter. */
+  public Optional<String> wrongDatacenter() {
+    return paceline.consul().map(consul -> consul.wrongDatacenter().getNow(null));
   }
 
   /** The process that keeps the agent's name, if the agent ended for that reason. */

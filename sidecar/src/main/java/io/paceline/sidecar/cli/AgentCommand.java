@@ -45,6 +45,7 @@ final class AgentCommand implements Callable<Integer> {
     if (!signal.wasReceived()) {
       agent.close();
       requireName(agent);
+      requireDatacenter(agent);
     }
     return ExitCode.OK.status();
   }
@@ -80,6 +81,16 @@ final class AgentCommand implements Callable<Integer> {
           ExitCode.NAME_TAKEN,
           "the name \"%s\" belongs to the process at %s: stop that process, or give this agent another name with --node"
               .formatted(agent.name(), DisplayText.of(winner.get())));
+    }
+  }
+
+  /** Fails with a status on which a supervisor restarts the agent, which then asks the servers. */
+  private static void requireDatacenter(Agent agent) throws CommandFailure {
+    Optional<String> problem = agent.wrongDatacenter();
+    if (problem.isPresent()) {
+      throw new CommandFailure(
+          ExitCode.UNAVAILABLE,
+          problem.get() + "; start the agent again, with their datacenter or none in --dc");
     }
   }
 }

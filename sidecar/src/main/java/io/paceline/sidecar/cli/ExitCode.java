@@ -9,7 +9,8 @@ enum ExitCode {
       3,
       "Something is not available now, and a later attempt may succeed: a port or the"
           + " data directory is in use, a port is privileged, this host does not have the"
-          + " address, or the agent ran out of memory."),
+          + " address, the agent ran out of memory, or it had assumed the wrong datacenter"
+          + " while the Consul servers were down."),
   BAD_KEY(4, "A key, token or TLS file is missing, invalid, or readable by other users."),
   AGENT_UNREACHABLE(5, "No agent can be reached at the HTTP address."),
   REFUSED(6, "The agent rejected the request. The message says why."),

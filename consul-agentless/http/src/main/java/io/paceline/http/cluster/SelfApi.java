@@ -111,7 +111,9 @@ public final class SelfApi {
             agent.datacenter(),
             agent.datacenter(),
             self.name(),
-            /* nodeId= */ "",
+            /* nodeId= */ "node".equals(self.tags().get("role"))
+                ? self.tags().getOrDefault("id", "")
+                : "",
             /* revision= */ "",
             view.isServer(),
             ConsulMemberView.VERSION,

@@ -1,0 +1,63 @@
+package io.paceline.consul.client;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonPrimitive;
+import io.paceline.common.validation.Names;
+import io.paceline.consul.client.Pending.Done;
+import io.paceline.consul.status.ConsulException;
+import io.paceline.consul.status.ConsulException.Kind;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/**
+ * Holds a client's requests back until a server has confirmed its datacenter. A process that
+ * assumes another datacenter would report that Consul's services do not exist. With this check, it
+ * writes nothing, and those services stay unknown. It belongs to the driver's thread.
+ */
+public final class DatacenterCheck {
+  private final String expected;
+  private final Consumer<String> onMismatch;
+  private boolean confirmed;
+
+  /** Creates a check that passes the error message of each mismatch to the listener. */
+  public DatacenterCheck(String expected, Consumer<String> onMismatch) {
+    this.expected = expected;
+    this.onMismatch = onMismatch;
+  }
+
+  /** Returns the request for a server's datacenter. It needs neither a token nor a leader. */
+  public static ConsulRequest request(Duration deadline) {
+    return ConsulRequest.get(deadline, "catalog", "datacenters");
+  }
+
+  /** Returns the datacenter in the response to {@link #request}. A server lists its own first. */
+  public static String parse(ConsulResponse response) throws ConsulException {
+    if (response.json() instanceof JsonArray all
+        && !all.isEmpty()
+        && all.get(0) instanceof JsonPrimitive own
+        && own.getAsString().matches("[A-Za-z0-9_-]{1,63}")) {
+      return own.getAsString();
+    }
+    throw new ConsulException(Kind.BAD_RESPONSE, "the response is not a list of datacenters");
+  }
+
+  /** Returns the error message for a mismatch. */
+  public static String mismatch(String own, String ofServers) {
+    return "this member's datacenter is %s, but that of the Consul servers is %s"
+        .formatted(own, ofServers);
+  }
+
+  boolean isConfirmed() {
+    return confirmed;
+  }
+
+  Done verify(ConsulResponse response) throws ConsulException {
+    String found = parse(response);
+    if (!Names.equal(found, expected)) {
+      onMismatch.accept(mismatch(expected, found));
+      throw new ConsulException(Kind.BAD_RESPONSE, mismatch(expected, found));
+    }
+    confirmed = true;
+    return Done.DONE;
+  }
+}

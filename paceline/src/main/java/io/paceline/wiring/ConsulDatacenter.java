@@ -1,0 +1,98 @@
+package io.paceline.wiring;
+
+import io.paceline.common.concurrent.SharedThreads;
+import io.paceline.common.validation.Names;
+import io.paceline.consul.client.DatacenterCheck;
+import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.embedded.ConsulConnection;
+import io.paceline.gossip.embedded.GossipConfig;
+import io.paceline.settings.AgentlessConfig;
+import io.paceline.settings.Customizations;
+import io.paceline.settings.MemberConfig;
+import io.paceline.settings.Resolver;
+import io.paceline.settings.SettingValues;
+import io.paceline.settings.Settings;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes a member's datacenter from the Consul servers before it starts, because it cannot change
+ * afterwards.
+ *
+ * <p>A member must also start while the servers are down. It then assumes the datacenter of its
+ * previous run, or the default, and {@link DatacenterCheck} verifies that when they return.
+ */
+public final class ConsulDatacenter {
+  private static final Logger log = LoggerFactory.getLogger(ConsulDatacenter.class);
+
+  private static final Duration WAIT_PER_SERVER = Duration.ofSeconds(2);
+
+  /** The longest delay of a start. It allows failover past two servers that hang. */
+  private static final Duration WAIT_MAX = Duration.ofSeconds(5);
+
+  private ConsulDatacenter() {}
+
+  /**
+   * Resolves the settings as {@link Resolver} does, with the servers' datacenter as the default.
+   *
+   * @throws IllegalArgumentException if the settings name another datacenter than the servers do
+   */
+  public static MemberConfig resolve(SettingValues values, Customizations custom)
+      throws IOException {
+    MemberConfig given = Resolver.resolve(values, custom);
+    Optional<String> ofServers =
+        given.consul().filter(AgentlessConfig::needsDatacenter).flatMap(ConsulDatacenter::ask);
+    String byDefault = ofServers.or(() -> remembered(given)).orElse(given.datacenter());
+    MemberConfig config =
+        byDefault.equals(given.datacenter()) ? given : Resolver.resolve(values, custom, byDefault);
+    if (ofServers.isPresent() && !Names.equal(ofServers.get(), config.datacenter())) {
+      throw new IllegalArgumentException(
+          DatacenterCheck.mismatch(config.datacenter(), ofServers.get())
+              + "; correct or remove "
+              + values.name(Settings.DC));
+    }
+    return config;
+  }
+
+  private static Optional<String> ask(AgentlessConfig consul) {
+    try (ConsulConnection connection = ConsulConnection.of(consul.servers())) {
+      ServerGroup servers = connection.group();
+      CompletableFuture<String> answer =
+          servers.submit(
+              () ->
+                  servers
+                      .send(DatacenterCheck.request(WAIT_PER_SERVER))
+                      .map(DatacenterCheck::parse));
+      return Optional.of(SharedThreads.failAfter(WAIT_MAX, answer).join());
+    } catch (CompletionException e) {
+      log.info(
+          "could not ask the Consul servers for their datacenter; verifying it when they respond");
+      return Optional.empty();
+    }
+  }
+
+  /** Stores the datacenter for the next start. The member must have locked its data directory. */
+  static void remember(MemberConfig config) {
+    if (!config.datacenter().equals(remembered(config).orElse(Settings.DEFAULT_DATACENTER))) {
+      file(config).ifPresent(file -> file.write(Set.of(config.datacenter())));
+    }
+  }
+
+  private static Optional<String> remembered(MemberConfig config) {
+    return file(config).flatMap(StoredNames::read).flatMap(names -> names.stream().findFirst());
+  }
+
+  private static Optional<StoredNames> file(MemberConfig config) {
+    return config
+        .gossip()
+        .filter(gossip -> config.consul().isPresent())
+        .flatMap(GossipConfig::dataDir)
+        .map(data -> new StoredNames(data.resolve("consul-datacenter")));
+  }
+}

@@ -1,0 +1,77 @@
+package io.paceline.sidecar.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.sidecar.cli.Agents;
+import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Http;
+import io.paceline.testing.Interop;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Agents beside a real Consul server whose datacenter does not have the default name. */
+@Interop
+class DatacenterInteropTest {
+  private static ConsulProcess consul;
+
+  @BeforeAll
+  static void start() throws IOException {
+    consul = ConsulProcess.startDev("-datacenter=prod");
+  }
+
+  @AfterAll
+  static void stop() {
+    if (consul != null) {
+      consul.close();
+    }
+  }
+
+  @Test
+  void agent_takes_the_datacenter_from_the_servers_and_remembers_it_for_an_outage(
+      @TempDir Path data) throws Exception {
+    try (Agent agent = Agents.start("a", "--data-dir " + data + " --consul " + consul.http())) {
+      await().until(() -> get(agent, "health/service/consul").body().contains("srv1"));
+    }
+    try (Agent agent = Agents.start("a", "--data-dir " + data + " --consul 127.0.0.1:1")) {
+      assertThat(get(agent, "agent/self").body()).contains("\"Datacenter\":\"prod\"");
+    }
+  }
+
+  @Test
+  void another_datacenter_stops_the_start() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Agents.start("b", "--dc dc1 --consul " + consul.http()))
+        .withMessageContainingAll("dc1", "prod", "--dc");
+  }
+
+  @Test
+  void agent_that_has_guessed_wrong_during_an_outage_leaves_without_a_write_or_a_false_answer()
+      throws Exception {
+    consul.pause();
+    try (Agent agent = Agents.start("c", "--consul " + consul.http())) {
+      consul.resume();
+      await()
+          .until(
+              () -> {
+                assertThat(get(agent, "health/service/consul").statusCode()).isEqualTo(500);
+                return agent.wrongDatacenter().isPresent();
+              });
+      assertThat(consul.get("/v1/catalog/nodes")).doesNotContain("paceline-c");
+      agent.awaitLeft();
+    } finally {
+      consul.resume();
+    }
+  }
+
+  private static HttpResponse<String> get(Agent agent, String path) throws Exception {
+    return Http.send(
+        "GET", "http://127.0.0.1:" + agent.httpAddress().getPort() + "/v1/" + path, "");
+  }
+}
