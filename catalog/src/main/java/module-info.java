@@ -56,6 +56,7 @@ module io.paceline.catalog {
       io.paceline.gossip,
       io.paceline.probes;
   exports io.paceline.catalog.registry.probe to
+      io.paceline.http,
       io.paceline.kubernetes,
       io.paceline.probes;
   exports io.paceline.catalog.snapshot to

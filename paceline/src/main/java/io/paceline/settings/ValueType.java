@@ -94,7 +94,7 @@ public record ValueType<T>(
   }
 
   /** Returns the value of these texts. An empty element of a list is kept, and rejected later. */
-  T parse(List<String> texts) {
+  public T parse(List<String> texts) {
     return parser.apply(
         separator.isEmpty()
             ? texts

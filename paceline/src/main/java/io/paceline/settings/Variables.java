@@ -1,6 +1,11 @@
 package io.paceline.settings;
 
+import io.paceline.catalog.HostAndPort;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.settings.ConsulToken;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +27,21 @@ public final class Variables {
           "PACELINE_(JAR|JAVA|HTTP_(ADDR|CA_FILE|TOKEN_FILE)"
               + "|(\\w+_)?(SERVICE_HOST|SERVICE_PORT\\w*|PORT|PORT_\\d+_\\w+))");
 
+  /** Sorted, so that {@code CONSUL_CACERT} takes precedence over {@code CONSUL_CAPATH}. */
+  private static final SortedMap<String, Setting<?>> CONSUL_TLS =
+      new TreeMap<>(
+          Map.of(
+              "CONSUL_CACERT",
+              Settings.CONSUL_CA_FILE,
+              "CONSUL_CAPATH",
+              Settings.CONSUL_CA_FILE,
+              "CONSUL_CLIENT_CERT",
+              Settings.CONSUL_CERT_FILE,
+              "CONSUL_CLIENT_KEY",
+              Settings.CONSUL_KEY_FILE,
+              "CONSUL_TLS_SERVER_NAME",
+              Settings.CONSUL_TLS_SERVER_NAME));
+
   private Variables() {}
 
   /**
@@ -41,7 +61,7 @@ public final class Variables {
       nonEmpty(environment.get(setting.variable()))
           .ifPresent(text -> values.parse(setting, List.of(text), setting.variable()));
     }
-    readConsulToken(environment::get, values);
+    readConsul(environment::get, values);
   }
 
   /**
@@ -56,12 +76,28 @@ public final class Variables {
     return List.copyOf(unknown.keySet());
   }
 
-  /** Takes the token from Consul's own variables, if there are servers and no token is given. */
-  public static void readConsulToken(
+  /** Takes the token and the TLS settings that are not given from Consul's own variables. */
+  public static void readConsul(
       Function<String, @Nullable String> environment, SettingValues values) {
-    if (!values.has(Settings.CONSUL)
-        || values.has(Settings.CONSUL_TOKEN)
-        || values.has(Settings.CONSUL_TOKEN_FILE)) {
+    if (!values.has(Settings.CONSUL)) {
+      return;
+    }
+    List<String> servers =
+        values.list(Settings.CONSUL).stream()
+            .map(
+                server ->
+                    withConsulAuth(withConsulScheme(server, environment), environment, values))
+            .toList();
+    values.parse(Settings.CONSUL, servers, values.name(Settings.CONSUL));
+    // As for Consul's commands, these variables do not turn TLS on.
+    if (servers.stream().anyMatch(server -> server.startsWith("https://"))) {
+      CONSUL_TLS.forEach(
+          (variable, setting) ->
+              nonEmpty(environment.apply(variable))
+                  .filter(text -> !values.has(setting))
+                  .ifPresent(text -> values.parse(setting, List.of(text), variable)));
+    }
+    if (values.has(Settings.CONSUL_TOKEN) || values.has(Settings.CONSUL_TOKEN_FILE)) {
       return;
     }
     Optional<String> file = nonEmpty(environment.apply("CONSUL_HTTP_TOKEN_FILE"));
@@ -71,6 +107,31 @@ public final class Variables {
       nonEmpty(environment.apply("CONSUL_HTTP_TOKEN"))
           .ifPresent(token -> values.set(Settings.CONSUL_TOKEN, ConsulToken.of(token)));
     }
+  }
+
+  /** Makes an address without a scheme an HTTPS URL if {@code CONSUL_HTTP_SSL} is true. */
+  public static String withConsulScheme(
+      String address, Function<String, @Nullable String> environment) {
+    boolean tls = nonEmpty(environment.apply("CONSUL_HTTP_SSL")).orElse("").matches("(?i)1|t|true");
+    return tls && !address.contains("://")
+        ? "https://" + HostAndPort.parse(address, ConsulAddress.HTTPS_PORT)
+        : address;
+  }
+
+  /** Adds the credentials of {@code CONSUL_HTTP_AUTH} to an address that has none. */
+  private static String withConsulAuth(
+      String address, Function<String, @Nullable String> environment, SettingValues values) {
+    Optional<String> auth = nonEmpty(environment.apply("CONSUL_HTTP_AUTH"));
+    if (auth.isEmpty() || address.contains("@")) {
+      return address;
+    }
+    boolean tls = CONSUL_TLS.values().stream().anyMatch(values::has);
+    String url = ClientConfig.builder(List.of(address), tls).build().servers().get(0).toString();
+    String encoded =
+        URLEncoder.encode(auth.get(), StandardCharsets.UTF_8)
+            .replace("+", "%20")
+            .replace("%3A", ":");
+    return url.replaceFirst("://", "://" + encoded + "@");
   }
 
   private static Optional<String> nonEmpty(@Nullable String value) {

@@ -152,7 +152,8 @@ public final class PacelineRuntime implements AutoCloseable {
     return shown;
   }
 
-  private UnicastServer startDns(DnsConfig config, int ports) throws IOException {
+  /** Starts a DNS server on the first free one of so many ports. It is closed with this runtime. */
+  public UnicastServer startDns(DnsConfig config, int ports) throws IOException {
     DnsConfig.Builder own = config.toBuilder().dc(datacenter).node(name());
     node.ifPresent(member -> own.roundTrips(member::roundTrips));
     return servers.add(

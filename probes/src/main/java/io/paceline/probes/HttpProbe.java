@@ -34,7 +34,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 
 /**
  * Passes if the response is 2xx; 429 is a warning, as in Consul, and anything else critical. The
@@ -44,9 +43,6 @@ final class HttpProbe {
   private static final int TOO_MANY_REQUESTS = 429;
   private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
   private static final Set<String> METHODS_WITH_BODY = Set.of("POST", "PUT", "PATCH");
-
-  /** Characters that servers leave unescaped in a location, and that {@link URI} rejects. */
-  private static final Pattern UNSAFE = Pattern.compile("[ \"<>\\\\^`{|}]");
 
   private static final int REDIRECTS_MAX = 10; // as in Consul
   private static final int DISCARD_MILLIS_MAX = 100;
@@ -162,10 +158,7 @@ final class HttpProbe {
    */
   private static HttpCheckRequest redirected(HttpCheckRequest from, int status, String header) {
     URI uri = from.uri();
-    String location =
-        UNSAFE
-            .matcher(new String(header.getBytes(ISO_8859_1), UTF_8))
-            .replaceAll(found -> "%%%02X".formatted((int) found.group().charAt(0)));
+    String location = new String(header.getBytes(ISO_8859_1), UTF_8);
     // URI.resolve follows RFC 2396, which drops the last segment before a bare query
     URI reference =
         HttpCheckRequest.parse(location.startsWith("?") ? path(uri) + location : location);

@@ -149,7 +149,7 @@ final class QuarkusNode {
             setting ->
                 text(setting.property())
                     .ifPresent(text -> values.parse(setting, List.of(text), setting.property())));
-    Variables.readConsulToken(System::getenv, values);
+    Variables.readConsul(System::getenv, values);
     return values;
   }
 

@@ -45,7 +45,7 @@ final class MemberProperties {
           .filter(texts -> !texts.equals(List.of("")))
           .ifPresent(texts -> values.parse(setting, texts, setting.property()));
     }
-    Variables.readConsulToken(environment::getProperty, values);
+    Variables.readConsul(environment::getProperty, values);
     return values;
   }
 

@@ -123,7 +123,8 @@ public abstract class HealthCheck {
    * while it runs. It is interrupted after the timeout, and is not called again until it returns.
    */
   public static Builder callback(Callable<CheckResult> callback) {
-    return builder("callback", new CheckSource.Callback()).callback(callback);
+    String type = callback instanceof CheckSource.Script ? "script" : "callback";
+    return builder(type, new CheckSource.Callback()).callback(callback);
   }
 
   private static Builder builder(String type, CheckSource source) {

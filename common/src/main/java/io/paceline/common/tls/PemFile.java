@@ -13,6 +13,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The content of a PEM file (RFC 7468) at one moment. */
 record PemFile(Path path, String text) {
@@ -21,7 +22,21 @@ record PemFile(Path path, String text) {
 
   private static final String BEGIN = "-----BEGIN CERTIFICATE-----";
 
+  /** Reads a file, or all files in a directory, such as that of Consul's {@code ca_path}. */
   static PemFile read(Path path) throws IOException {
+    if (!Files.isDirectory(path)) {
+      return readFile(path);
+    }
+    StringBuilder text = new StringBuilder();
+    try (Stream<Path> files = Files.list(path)) {
+      for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+        text.append(readFile(file).text).append('\n');
+      }
+    }
+    return new PemFile(path, text.toString());
+  }
+
+  private static PemFile readFile(Path path) throws IOException {
     try (InputStream in = Files.newInputStream(path)) {
       byte[] bytes = in.readNBytes(BYTES_MAX);
       if (in.read() >= 0) {

@@ -35,7 +35,8 @@ public @interface Unsupported {
     SERVICE_KIND(MESH.reason),
     SIDECAR(MESH.reason),
     SCRIPT(
-        "this agent runs no scripts and no Docker checks, because its API must not start programs"),
+        "scripts run only from the \"args\" of a check in an agent's local files;"
+            + " for Docker, run 'docker exec' there"),
     OS_SERVICE("this agent does not check Windows services"),
     UNIX_SOCKET("services and checks need a host and a port, not a Unix socket"),
     PORTS("an instance has one port; register one instance for each"),

@@ -2,9 +2,7 @@ package io.paceline.sidecar.agent;
 
 import io.paceline.Paceline;
 import io.paceline.catalog.registry.local.ManagedRegistry;
-import io.paceline.catalog.registry.local.OriginRegistry;
 import io.paceline.catalog.server.ListenException;
-import io.paceline.catalog.snapshot.Origin;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.LoggedTask;
 import io.paceline.common.concurrent.NativeImage;
@@ -18,7 +16,6 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.transport.Faults;
 import io.paceline.http.HttpApi;
 import io.paceline.http.access.Right;
-import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.proxy.ConsulAcls;
 import io.paceline.http.proxy.PassThrough;
 import io.paceline.http.proxy.SessionNode;
@@ -99,6 +96,15 @@ public final class Agent implements AutoCloseable {
   private Agent(AgentOptions options) throws IOException {
     CheckedOptions checked = CheckedOptions.of(options);
     restartGrace = checked.restartGrace();
+    options.consulWarnings().forEach(log::warn);
+    Optional<ServiceDirectory> definitions = ServiceDirectory.of(options);
+    if (options.get(AgentSettings.CONSUL_CONFIG_DIR).isPresent()) {
+      // Like Consul, do not take over the node with only some of its services or checks.
+      definitions.ifPresent(ServiceDirectory::read);
+    }
+    if (options.guessesServers()) {
+      ServerGuess.verify(checked.member());
+    }
 
     pods = new AgentPods(checked.pods());
     try {
@@ -112,12 +118,10 @@ public final class Agent implements AutoCloseable {
       certificates = parts.add(new CertificateMonitor(options.files().certificates()));
       Optional<Path> data = options.get(Settings.DATA_DIR);
       Optional<DefinedServices> defined =
-          serviceDirectory(options)
-              .map(from -> parts.add(DefinedServices.start(from, paceline.registry(), data)));
+          definitions.map(
+              from -> parts.add(DefinedServices.start(from, paceline.registry(), data)));
       if (defined.isEmpty()) {
-        // No file defines the services that an earlier run with --service-dir has stored.
-        Futures.logFailure(
-            new OriginRegistry(paceline.registry(), Origin.Kind.FILE).deregisterRestored());
+        DefinedServices.removeRestored(paceline.registry(), data);
       }
       files = parts.add(new AgentFiles(options, defined));
       metricsApi =
@@ -141,6 +145,7 @@ public final class Agent implements AutoCloseable {
                   address -> serveHttp(address, security)));
       listening.complete(http);
       owner.publishEarly(http.address());
+      serveMoreAddresses(checked, owner);
       metricsServer = serveMetrics(checked.metricsBind());
       followAddresses(options);
       ProcessSignal.HUP.handle(() -> Futures.logFailure(files.reload()));
@@ -178,18 +183,16 @@ public final class Agent implements AutoCloseable {
    * a start only reports: an invalid file of services or tokens, and the dates of a certificate.
    */
   public static void check(AgentOptions options) throws IOException {
-    CheckedOptions.of(options);
-    serviceDirectory(options).ifPresent(ServiceDirectory::read);
+    CheckedOptions checked = CheckedOptions.of(options);
+    ServiceDirectory.of(options).ifPresent(ServiceDirectory::read);
     List<String> secretErrors = options.files().reloadSecrets();
     if (!secretErrors.isEmpty()) {
       throw new KeyFileException(secretErrors.get(0));
     }
     options.checkCertificateDates();
-  }
-
-  private static Optional<ServiceDirectory> serviceDirectory(AgentOptions options) {
-    CheckTargets targets = options.checkTargets();
-    return options.get(AgentSettings.SERVICE_DIR).map(path -> new ServiceDirectory(path, targets));
+    if (options.guessesServers()) {
+      ServerGuess.verify(checked.member());
+    }
   }
 
   private LivenessApi liveness() {
@@ -205,6 +208,16 @@ public final class Agent implements AutoCloseable {
       throws IOException {
     return HttpServer.start(
         address, httpMetrics.counting(api), security, httpFaults, paceline.catalog().heap());
+  }
+
+  private void serveMoreAddresses(CheckedOptions checked, OwnerToken owner) throws IOException {
+    for (Map.Entry<InetSocketAddress, HttpSecurity> more : checked.moreHttp().entrySet()) {
+      parts.add(serveHttp(more.getKey(), more.getValue().withTokens(owner::identify)));
+    }
+    for (InetSocketAddress address : checked.moreDns()) {
+      paceline.startDns(
+          checked.member().dns().orElseThrow().toBuilder().bind(address).eventLoops(1).build(), 1);
+    }
   }
 
   private Optional<HttpServer> serveMetrics(Optional<InetSocketAddress> address)

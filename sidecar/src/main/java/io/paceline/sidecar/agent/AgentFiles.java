@@ -71,22 +71,22 @@ final class AgentFiles implements AutoCloseable {
 
   /** Reads all files now, and logs the outcome. */
   CompletableFuture<ReloadReport> reload() {
-    return services
-        .map(DefinedServices::reload)
-        .orElseGet(() -> CompletableFuture.completedFuture(List.of()))
-        .thenApplyAsync(serviceErrors -> reloadOthers(), thread);
+    return CompletableFuture.supplyAsync(this::reloadAll, thread);
   }
 
-  private ReloadReport reloadOthers() {
+  private ReloadReport reloadAll() {
     List<String> outcome = new ArrayList<>();
     services.ifPresent(defined -> outcome.add("read the service files"));
     if (options.files().hasSecrets()) {
       readSecrets();
       outcome.add("read the token files");
     }
-    if (options.get(AgentSettings.CONFIG).isPresent()) {
+    if (options.get(AgentSettings.CONFIG).isPresent()
+        || options.get(AgentSettings.CONSUL_CONFIG_DIR).isPresent()) {
       readConfig(outcome);
     }
+    // The services come last, because the configuration may have a new token for them.
+    services.ifPresent(defined -> defined.reload().join());
     if (outcome.isEmpty() && configErrors.isEmpty()) {
       outcome.add("nothing to reload: there is no --config, --service-dir or file of tokens");
     }
@@ -120,6 +120,7 @@ final class AgentFiles implements AutoCloseable {
       AgentOptions.Changes changes = options.apply(next);
       configErrors = List.of();
       outcome.add("read the configuration file");
+      outcome.addAll(next.consulWarnings());
       changes.applied().forEach(name -> outcome.add("applied the new " + name));
       changes
           .needRestart()

@@ -9,6 +9,8 @@ import io.paceline.sidecar.options.AgentOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -19,6 +21,8 @@ record CheckedOptions(
     MemberConfig member,
     InetSocketAddress httpBind,
     HttpSecurity httpSecurity,
+    Map<InetSocketAddress, HttpSecurity> moreHttp,
+    List<InetSocketAddress> moreDns,
     Optional<InetSocketAddress> metricsBind,
     CheckTargets checkTargets,
     ConsulToken defaultToken,
@@ -27,10 +31,13 @@ record CheckedOptions(
   static CheckedOptions of(AgentOptions options) throws IOException {
     MemberConfig member = options.member();
     InetSocketAddress http = options.httpAddress();
+    HttpSecurity security = options.httpSecurity(http.getAddress());
     return new CheckedOptions(
         member,
         http,
-        options.httpSecurity(http.getAddress()),
+        security,
+        options.moreHttpListeners(security),
+        options.moreDnsAddresses(),
         options.metricsAddress(),
         options.checkTargets(),
         options.defaultToken(),

@@ -1,17 +1,21 @@
 package io.paceline.sidecar.agent;
 
+import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.OriginRegistry;
+import io.paceline.catalog.registry.local.RegisteredCheck;
+import io.paceline.catalog.registry.local.RegisteredService;
 import io.paceline.catalog.snapshot.Origin;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.LoggingScheduler;
 import io.paceline.common.concurrent.OwnedThreads;
 import io.paceline.http.registration.Registration;
+import io.paceline.sidecar.agent.ServiceDirectory.Definitions;
 import io.paceline.wiring.StoredNames;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -60,8 +64,7 @@ final class DefinedServices implements AutoCloseable {
       ServiceDirectory directory, ManagedRegistry registry, Optional<Path> dataDirectory) {
     this.directory = directory;
     this.registry = new OriginRegistry(registry, Origin.Kind.FILE);
-    this.storedCheckIds =
-        dataDirectory.map(data -> new StoredNames(data.resolve("service-file-checks")));
+    this.storedCheckIds = storedCheckIds(dataDirectory);
   }
 
   /**
@@ -103,7 +106,7 @@ final class DefinedServices implements AutoCloseable {
         seen = now;
         retryAtNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(RETRY_SECONDS);
         List<String> mistakes = new ArrayList<>();
-        Map<String, Registration> defined = directory.reread(mistakes);
+        Definitions defined = directory.reread(mistakes);
         logNew(mistakes, "keeping the previous services of this file");
         apply(defined, mistakes.isEmpty());
         mistakes.addAll(failures);
@@ -129,24 +132,33 @@ final class DefinedServices implements AutoCloseable {
    * Makes the registry match the definitions. A service that was restored from the data directory
    * may belong to a file that has been invalid since the start, so it stays until all are valid.
    */
-  private void apply(Map<String, Registration> defined, boolean allFilesValid) {
+  private void apply(Definitions all, boolean allFilesValid) {
+    Map<String, Registration> defined = all.services();
     failures.clear();
     registry.instances().stream()
         .map(ServiceInstance::id)
         .filter(id -> !defined.containsKey(id) && (allFilesValid || serviceIds.contains(id)))
         .forEach(id -> await("deregister", id, registry.deregister(id)));
+    if (allFilesValid) {
+      await(
+          "remove",
+          "checks of the node",
+          removeNodeChecks(registry.registry(), checkIds, all.nodeChecks()));
+    }
     defined.forEach(this::register);
+    all.nodeChecks().forEach(this::registerNodeCheck);
     serviceIds = defined.keySet();
-    rememberChecks(defined.values(), allFilesValid && failures.isEmpty());
+    rememberChecks(all, allFilesValid && failures.isEmpty());
   }
 
   /**
    * Stores the IDs of the checks that came from files. Former IDs are kept until the registry
    * matches the files, because their checks may still be registered.
    */
-  private void rememberChecks(Collection<Registration> defined, boolean registryMatches) {
+  private void rememberChecks(Definitions defined, boolean registryMatches) {
     Set<String> known = new LinkedHashSet<>(registryMatches ? Set.of() : checkIds);
-    defined.stream().flatMap(Registration::checkIds).forEach(known::add);
+    defined.nodeChecks().forEach(check -> known.add(check.id()));
+    defined.services().values().stream().flatMap(Registration::checkIds).forEach(known::add);
     checkIds = known;
     storedCheckIds.ifPresent(names -> names.write(known));
   }
@@ -160,6 +172,57 @@ final class DefinedServices implements AutoCloseable {
               return null;
             });
     await("register", id, change);
+  }
+
+  private void registerNodeCheck(HealthCheck check) {
+    CompletableFuture<Void> change =
+        registry.change(
+            draft -> {
+              RegisteredService node = draft.service(RegisteredService.NODE).orElseThrow();
+              Registration.requireOwnId(draft, RegisteredCheck.of(node.key(), check));
+              draft.putCheck(node.key(), Registration.runningOr(check, node));
+              return null;
+            });
+    await("register", "check " + check.id(), change);
+  }
+
+  /** Removes those checks of the node that came from files, except for the wanted ones. */
+  private static CompletableFuture<Void> removeNodeChecks(
+      ManagedRegistry registry, Set<String> fromFiles, List<HealthCheck> wanted) {
+    List<String> ids =
+        registry.nodeChecks().stream()
+            .map(CheckReport::id)
+            .filter(
+                id ->
+                    fromFiles.contains(id)
+                        && wanted.stream().noneMatch(check -> check.id().equals(id)))
+            .toList();
+    return ids.isEmpty()
+        ? Futures.DONE
+        : registry.change(
+            draft -> {
+              ids.forEach(id -> Registration.removeCheck(draft, id));
+              return null;
+            });
+  }
+
+  /** Removes what the files of an earlier run have defined, for an agent that now has no files. */
+  static void removeRestored(ManagedRegistry registry, Optional<Path> dataDirectory) {
+    Futures.logFailure(new OriginRegistry(registry, Origin.Kind.FILE).deregisterRestored());
+    storedCheckIds(dataDirectory)
+        .ifPresent(
+            stored ->
+                stored
+                    .read()
+                    .ifPresent(
+                        ids ->
+                            Futures.logFailure(
+                                removeNodeChecks(registry, ids, List.of())
+                                    .thenRun(() -> stored.write(Set.of())))));
+  }
+
+  private static Optional<StoredNames> storedCheckIds(Optional<Path> dataDirectory) {
+    return dataDirectory.map(data -> new StoredNames(data.resolve("service-file-checks")));
   }
 
   private void await(String what, String id, CompletableFuture<?> change) {

@@ -5,18 +5,32 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.local.RegisteredCheck;
+import io.paceline.consul.json.CheckTypeJson;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.ServiceDefinitionJson;
+import io.paceline.consul.json.UnsupportedFieldException;
 import io.paceline.http.checks.CheckTargets;
+import io.paceline.http.registration.CheckDefinitions;
 import io.paceline.http.registration.Registration;
 import io.paceline.http.routing.HttpProblem;
+import io.paceline.sidecar.options.ConsulKeys;
 import io.paceline.sidecar.options.SimilarName;
-import io.paceline.sidecar.options.YamlFile;
+import io.paceline.sidecar.options.SourceFile;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
@@ -25,85 +39,156 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
 /**
- * Reads a JSON or YAML file of service definitions in Consul's format: one {@code service} or a
- * list of {@code services}. The fields are those of an HTTP registration.
+ * Reads the services and checks in a file of Consul's format. Their fields are those of an HTTP
+ * registration, with the differences that Consul makes for files: a service may have a token, a
+ * check may have a script, and a list of one element may stand for that element.
  */
 final class DefinitionFile {
-  private final YamlFile file;
-  private final CheckTargets targets;
+  /** The fields whose values are lists, and {@code header}, whose entries are. */
+  private static final Pattern LISTS = Pattern.compile("(?i)tags|ports|header\\..*");
 
-  private DefinitionFile(Path file, CheckTargets targets) {
-    this.file = new YamlFile(file);
+  /**
+   * What a file defines.
+   *
+   * @param checks those outside of a service's definition
+   * @param settings the other keys, which configure a Consul agent
+   */
+  record Content(List<Registration> services, List<RegisteredCheck> checks, List<String> settings) {
+    static final Content EMPTY = new Content(List.of(), List.of(), List.of());
+  }
+
+  private final SourceFile file;
+  private final CheckTargets targets;
+  private final boolean runsScripts;
+
+  DefinitionFile(Path file, CheckTargets targets, boolean runsScripts) {
+    this.file = new SourceFile(file);
     this.targets = targets;
+    this.runsScripts = runsScripts;
   }
 
   /**
    * Returns the file's definitions.
    *
-   * @param targets addresses that checks may connect to
    * @throws IllegalArgumentException naming the file, line and column of an error
    */
-  static List<Registration> read(Path file, CheckTargets targets) {
-    return new DefinitionFile(file, targets).services();
-  }
-
-  private List<Registration> services() {
+  Content read() {
     Node root = file.read("definition file");
     if (!(root instanceof MappingNode mapping)) {
       throw file.invalid(root, "the file must have the key \"service\" or \"services\"");
     }
-    List<Registration> services = new ArrayList<>();
+    List<String> settings = new ArrayList<>();
     for (NodeTuple entry : mapping.getValue()) {
-      switch (key(entry)) {
-        case "service" -> services.add(service(entry.getValueNode()));
-        case "services" -> {
-          if (!(entry.getValueNode() instanceof SequenceNode list)) {
-            throw file.invalid(entry.getValueNode(), "\"services\" takes a list");
-          }
-          list.getValue().forEach(one -> services.add(service(one)));
-        }
-        default ->
-            throw file.invalid(
-                entry.getKeyNode(),
-                SimilarName.unknownKey(key(entry), List.of("service", "services")));
+      String key = file.key(entry).toLowerCase(Locale.ROOT);
+      if (!ConsulKeys.contains(key)) {
+        throw file.invalid(entry.getKeyNode(), SimilarName.unknownKey(key, ConsulKeys.DEFINITIONS));
       }
+      settings.add(key);
     }
-    return services;
+    settings.removeAll(ConsulKeys.DEFINITIONS);
+    return new Content(
+        blocks(mapping, "service").stream().map(this::service).toList(),
+        blocks(mapping, "check").stream()
+            .map(
+                node ->
+                    check(node, (json, script) -> CheckDefinitions.inFile(json, targets, script)))
+            .toList(),
+        settings);
   }
 
-  private Registration service(Node node) {
-    if (!(node instanceof MappingNode mapping)) {
-      throw file.invalid(node, "a service must be a mapping");
+  /**
+   * Returns the blocks under a key's plural and then its singular, which is Consul's order in a
+   * file.
+   */
+  private List<MappingNode> blocks(MappingNode parent, String singular) {
+    List<MappingNode> blocks = new ArrayList<>();
+    for (Node node : values(parent, singular + "s", singular)) {
+      if (!(node instanceof MappingNode block)) {
+        throw file.invalid(node, "a " + singular + " must be a mapping");
+      }
+      if (!block.getValue().isEmpty()) {
+        blocks.add(block);
+      }
     }
-    JsonObject fields = object(mapping);
+    return blocks;
+  }
+
+  private List<Node> values(MappingNode parent, String... keys) {
+    return Stream.of(keys)
+        .flatMap(
+            key ->
+                parent.getValue().stream().filter(entry -> file.key(entry).equalsIgnoreCase(key)))
+        .flatMap(entry -> SourceFile.elements(entry.getValueNode()).stream())
+        .toList();
+  }
+
+  private List<String> strings(MappingNode parent, String... keys) {
+    List<String> strings = new ArrayList<>();
+    for (Node node : values(parent, keys)) {
+      if (!(node instanceof ScalarNode scalar)) {
+        throw file.invalid(node, keys[0] + " must be a string");
+      }
+      strings.add(scalar.getValue());
+    }
+    return strings;
+  }
+
+  private Registration service(MappingNode node) {
+    ServiceInstance instance =
+        decode(node, "checks?", ServiceDefinitionJson.class, ServiceDefinitionJson::toInstance);
+    List<MappingNode> blocks = blocks(node, "check");
+    List<HealthCheck> checks = new ArrayList<>();
+    for (MappingNode block : blocks) {
+      String id =
+          "service:" + instance.id() + (blocks.size() == 1 ? "" : ":" + (checks.size() + 1));
+      checks.add(
+          check(
+              block,
+              (json, script) -> CheckDefinitions.ofService(json, instance, id, targets, script)));
+    }
+    String token = String.join(" ", strings(node, "token"));
+    return located(
+        node, () -> new Registration(instance, checks, Optional.empty()).withToken(token));
+  }
+
+  private <T> T check(
+      MappingNode node, BiFunction<CheckTypeJson, @Nullable ScriptCheck, T> factory) {
+    List<String> command = strings(node, "args", "scriptargs");
+    if (!command.isEmpty() && !runsScripts) {
+      throw file.invalid(node, "script checks are disabled; give --enable-local-script-checks");
+    }
+    ScriptCheck script = command.isEmpty() ? null : new ScriptCheck(command);
+    return decode(node, "(script)?args", CheckTypeJson.class, json -> factory.apply(json, script));
+  }
+
+  /** Binds a block to a record, without the fields that match a regular expression. */
+  private <J extends Record, T> T decode(
+      MappingNode node, String omitted, Class<J> type, Function<J, T> convert) {
+    JsonObject fields = object("", node);
+    fields.keySet().removeIf(name -> name.matches("(?i)" + omitted));
+    return located(node, () -> convert.apply(ConsulJson.readRequest(fields, type)));
+  }
+
+  /** Adds the location to an error of the step. */
+  private <T> T located(MappingNode node, Supplier<T> step) {
     try {
-      return Registration.of(ConsulJson.readRequest(fields, ServiceDefinitionJson.class), targets)
-          .withToken(token(fields));
+      return step.get();
     } catch (HttpProblem | IllegalArgumentException e) {
       String what = String.valueOf(e.getMessage());
+      String remedy =
+          e instanceof UnsupportedFieldException
+              ? "; remove the field, or keep Consul on this host"
+              : "";
       throw file.invalid(
-          offendingNode(mapping, what), what.replaceFirst("^Request decode failed: (json: )?", ""));
+          offendingNode(node, what),
+          what.replaceFirst("^Request decode failed: (json: )?", "") + remedy);
     }
-  }
-
-  /** Returns the service's ACL token. As in Consul, only a file has it as a field. */
-  private static String token(JsonObject service) {
-    for (String name : service.keySet()) {
-      JsonElement value = service.get(name);
-      if (name.equalsIgnoreCase("token") && !value.isJsonNull()) {
-        if (!value.isJsonPrimitive()) {
-          throw new IllegalArgumentException(name + " must be a string");
-        }
-        return value.getAsString();
-      }
-    }
-    return "";
   }
 
   /** The field named in an error message, or else the whole service. */
   private Node offendingNode(MappingNode service, String sentence) {
     for (NodeTuple entry : service.getValue()) {
-      String name = key(entry);
+      String name = file.key(entry);
       if (sentence.contains('"' + name + '"')
           || sentence.contains(name + " ")
           || startsWith(sentence, name)) {
@@ -113,28 +198,29 @@ final class DefinitionFile {
     return service;
   }
 
-  private JsonObject object(MappingNode mapping) {
+  private JsonObject object(String prefix, MappingNode mapping) {
     JsonObject object = new JsonObject();
     for (NodeTuple entry : mapping.getValue()) {
-      if (object.has(key(entry))) {
-        throw file.invalid(entry.getKeyNode(), "duplicate key \"" + key(entry) + "\"");
+      String key = file.key(entry);
+      if (object.has(key)) {
+        throw file.invalid(entry.getKeyNode(), "duplicate key \"" + key + "\"");
       }
-      object.add(key(entry), value(entry.getValueNode()));
+      object.add(key, value(prefix + key, entry.getValueNode()));
     }
     return object;
   }
 
-  private JsonElement value(Node node) {
+  private JsonElement value(String path, Node node) {
     if (node.isTwoStepsConstruction()) { // SnakeYAML marks a cycle of aliases in this way.
       throw file.invalid(node, "a value must not contain an alias of itself");
     }
     if (node instanceof MappingNode mapping) {
-      return object(mapping);
+      return object(path + ".", mapping);
     }
     if (node instanceof SequenceNode list) {
       JsonArray array = new JsonArray();
-      list.getValue().forEach(element -> array.add(value(element)));
-      return array;
+      list.getValue().forEach(element -> array.add(value(path, element)));
+      return array.size() == 1 && !LISTS.matcher(path).matches() ? array.get(0) : array;
     }
     return node instanceof ScalarNode scalar ? scalar(scalar) : JsonNull.INSTANCE;
   }
@@ -158,13 +244,6 @@ final class DefinitionFile {
       }
     }
     return new JsonPrimitive(text);
-  }
-
-  private String key(NodeTuple entry) {
-    if (entry.getKeyNode() instanceof ScalarNode scalar) {
-      return scalar.getValue();
-    }
-    throw file.invalid(entry.getKeyNode(), "a key must be a string");
   }
 
   /** Returns whether a message begins with the name of a field, as Consul spells it. */

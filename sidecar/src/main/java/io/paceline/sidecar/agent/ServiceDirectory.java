@@ -1,93 +1,167 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.common.files.FileProblem;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.local.RegisteredCheck;
+import io.paceline.catalog.registry.local.RegisteredService;
+import io.paceline.consul.settings.ConsulToken;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.registration.Registration;
+import io.paceline.sidecar.agent.DefinitionFile.Content;
+import io.paceline.sidecar.options.AgentOptions;
+import io.paceline.sidecar.options.AgentSettings;
+import io.paceline.sidecar.options.SourceFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Reads a directory's {@code *.json}, {@code *.yaml} and {@code *.yml} files in name order, without
- * subdirectories. It remembers each file's last valid definitions, so an invalid file keeps its
- * services. Not thread-safe.
+ * Reads the definitions in {@code --consul-config-dir} and {@code --service-dir}, each in name
+ * order and without subdirectories. It remembers each file's last valid definitions, so an invalid
+ * file keeps its services. Not thread-safe.
  */
 final class ServiceDirectory {
-  private final Path directory;
-  private final CheckTargets targets;
-  private Map<Path, List<Registration>> byFile = new TreeMap<>();
+  private static final Logger log = LoggerFactory.getLogger(ServiceDirectory.class);
+  private static final Pattern OWN_FILES = Pattern.compile("[^.].*\\.(json|hcl|ya?ml)");
 
-  ServiceDirectory(Path directory, CheckTargets targets) {
-    this.directory = directory;
-    this.targets = targets;
+  /** The services by ID, each with all of its checks, and the checks of the node. */
+  record Definitions(Map<String, Registration> services, List<HealthCheck> nodeChecks) {}
+
+  private final Optional<Path> ofConsul;
+  private final Optional<Path> own;
+  private final CheckTargets targets;
+  private final boolean runsScripts;
+  private final ConsulToken defaultToken;
+  private Map<Path, Content> byFile = Map.of();
+
+  private ServiceDirectory(AgentOptions options) {
+    ofConsul = options.get(AgentSettings.CONSUL_CONFIG_DIR);
+    own = options.get(AgentSettings.SERVICE_DIR);
+    targets = options.checkTargets();
+    runsScripts = options.get(AgentSettings.SCRIPT_CHECKS).isPresent();
+    defaultToken = options.serviceToken();
+  }
+
+  /** Returns the reader, or empty if the options name no directory. */
+  static Optional<ServiceDirectory> of(AgentOptions options) {
+    return Optional.of(new ServiceDirectory(options))
+        .filter(reader -> reader.ofConsul.isPresent() || reader.own.isPresent());
   }
 
   /**
-   * Reads all definitions, by ID. Nothing changes on failure.
+   * Reads all definitions.
    *
    * @throws IllegalArgumentException naming the file, line and column of an error
    */
-  Map<String, Registration> read() {
+  Definitions read() {
     List<String> mistakes = new ArrayList<>();
-    Map<Path, List<Registration>> before = byFile;
-    Map<String, Registration> all = reread(mistakes);
+    Definitions all = reread(mistakes);
     if (!mistakes.isEmpty()) {
-      byFile = before;
       throw new IllegalArgumentException(mistakes.get(0));
     }
     return all;
   }
 
   /**
-   * The current definitions, by ID. An invalid file keeps its previous definitions.
+   * Returns the current definitions. An invalid file keeps its previous ones.
    *
    * @param mistakes receives each error
    */
-  Map<String, Registration> reread(List<String> mistakes) {
-    Map<Path, List<Registration>> now = new TreeMap<>();
-    Map<String, Registration> all = new LinkedHashMap<>();
+  Definitions reread(List<String> mistakes) {
+    Map<Path, Content> now = new LinkedHashMap<>();
+    Map<String, Registration> services = new LinkedHashMap<>();
     for (Path file : files()) {
-      List<Registration> definitions = byFile.getOrDefault(file, List.of());
-      if (definitions.isEmpty() && isEmpty(file)) {
-        continue; // Consul accepts an empty file; one that had services is probably being written
-      }
+      Content content = byFile.getOrDefault(file, Content.EMPTY);
       try {
-        List<Registration> read = DefinitionFile.read(file, targets);
-        requireOwnIds(file, read, all);
-        definitions = read;
+        content = readFile(file, content, services.keySet());
       } catch (IllegalArgumentException e) {
         mistakes.add(String.valueOf(e.getMessage()));
       }
-      now.put(file, definitions);
-      definitions.forEach(one -> all.putIfAbsent(one.instance().id(), one));
+      now.put(file, content);
+      content.services().forEach(one -> services.put(one.instance().id(), one));
     }
     byFile = now;
-    return all;
+    return withChecks(services, mistakes);
   }
 
-  private static boolean isEmpty(Path file) {
-    try {
-      return Files.size(file) == 0;
-    } catch (IOException e) {
-      return false; // Reading the file reports the problem.
+  private Content readFile(Path file, Content before, Set<String> takenIds) {
+    if (file.toFile().length() == 0) {
+      // Consul accepts an empty file, but one that had definitions is probably being written.
+      if (before.services().isEmpty() && before.checks().isEmpty()) {
+        return before;
+      }
+      throw new IllegalArgumentException(
+          file + " must have content; delete it to remove its definitions");
     }
-  }
-
-  private static void requireOwnIds(
-      Path file, List<Registration> read, Map<String, Registration> earlier) {
-    Map<String, Registration> known = new LinkedHashMap<>(earlier);
-    for (Registration one : read) {
-      if (known.put(one.instance().id(), one) != null) {
+    Content content = new DefinitionFile(file, targets, runsScripts).read();
+    if (ofConsul.filter(path -> path.equals(file) || path.equals(file.getParent())).isPresent()) {
+      return content; // Its settings are applied, and the last definition of an ID wins.
+    }
+    Set<String> ids = new HashSet<>(takenIds);
+    for (Registration one : content.services()) {
+      if (!ids.add(one.instance().id())) {
         throw new IllegalArgumentException(
             file + ": service id \"" + one.instance().id() + "\" is defined twice");
       }
     }
+    if (!before.settings().containsAll(content.settings())) {
+      log.warn(
+          "{}: ignoring {}; give --consul-config-dir instead of --service-dir to apply Consul's settings",
+          file,
+          content.settings());
+    }
+    return content;
+  }
+
+  /**
+   * Gives each check to its owner. As in Consul, standalone checks come last, and the last check
+   * with an ID wins.
+   */
+  private Definitions withChecks(Map<String, Registration> services, List<String> mistakes) {
+    List<RegisteredCheck> all = new ArrayList<>();
+    services.forEach(
+        (id, service) -> service.checks().forEach(check -> all.add(RegisteredCheck.of(id, check))));
+    for (Map.Entry<Path, Content> file : byFile.entrySet()) {
+      for (RegisteredCheck check : file.getValue().checks()) {
+        if (check.serviceId().equals(RegisteredService.NODE)
+            || services.containsKey(check.serviceId())) {
+          all.add(check);
+        } else {
+          mistakes.add(
+              "%s: check \"%s\" belongs to the service ID \"%s\"; define that service in a file too"
+                  .formatted(file.getKey(), check.id(), check.serviceId()));
+        }
+      }
+    }
+    Map<String, RegisteredCheck> byId = new LinkedHashMap<>();
+    for (RegisteredCheck check : all) {
+      if (byId.put(check.id(), check) != null) {
+        log.warn("check ID \"{}\" is defined twice; only the last definition runs", check.id());
+      }
+    }
+    Function<String, List<HealthCheck>> checksOf =
+        owner ->
+            byId.values().stream()
+                .filter(check -> check.serviceId().equals(owner))
+                .map(RegisteredCheck::check)
+                .toList();
+    services.replaceAll(
+        (id, service) -> new Registration(service.instance(), checksOf.apply(id), service.token()));
+    services.replaceAll(
+        (id, service) ->
+            service.token().isPresent() ? service : service.withToken(defaultToken.secret()));
+    return new Definitions(services, checksOf.apply(RegisteredService.NODE));
   }
 
   /** Changes when a file is added, removed or modified. */
@@ -104,22 +178,13 @@ final class ServiceDirectory {
     return text.toString();
   }
 
-  private List<Path> files() {
-    try (Stream<Path> entries = Files.list(directory)) {
-      return entries.filter(ServiceDirectory::isDefinition).sorted().toList();
-    } catch (IOException e) {
-      throw new IllegalArgumentException(
-          "could not read service directory "
-              + directory
-              + ": "
-              + FileProblem.describe(directory, e),
-          e);
-    }
-  }
-
-  private static boolean isDefinition(Path file) {
-    String name = file.getFileName().toString();
-    boolean named = name.endsWith(".json") || name.endsWith(".yaml") || name.endsWith(".yml");
-    return named && !name.startsWith(".") && Files.isRegularFile(file);
+  private Set<Path> files() {
+    Set<Path> files = new LinkedHashSet<>();
+    ofConsul.ifPresent(
+        path ->
+            files.addAll(
+                SourceFile.list("Consul's configuration directory", path, SourceFile.OF_CONSUL)));
+    own.ifPresent(path -> files.addAll(SourceFile.list("service directory", path, OWN_FILES)));
+    return files;
   }
 }

@@ -1,7 +1,9 @@
 package io.paceline.sidecar.cli;
 
+import io.paceline.common.files.FileProblem;
 import io.paceline.common.validation.DisplayText;
 import io.paceline.consul.settings.ConsulAddress;
+import io.paceline.consul.settings.ConsulToken;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.secrets.KeyFileException;
 import io.paceline.secrets.SecretFile;
@@ -22,7 +24,7 @@ final class AgentConnection {
       paramLabel = "[https://]HOST[:PORT]",
       description =
           "HTTP address of the agent (default: $PACELINE_HTTP_ADDR, the address in"
-              + " '/etc/paceline/paceline.yaml', or "
+              + " '/etc/paceline/paceline.yaml', $CONSUL_HTTP_ADDR, or "
               + AgentSettings.HTTP_ADDRESS
               + ")",
       defaultValue = "${env:PACELINE_HTTP_ADDR}")
@@ -52,18 +54,34 @@ final class AgentConnection {
   AgentClient client() throws CommandFailure {
     Optional<HostAgent> local =
         address == null ? HostAgent.find(System.getenv()) : Optional.empty();
-    ConsulAddress target =
-        parse(
-            local
-                .map(AgentConnection::url)
-                .orElse(Objects.requireNonNullElse(address, AgentSettings.HTTP_ADDRESS)));
-    Optional<Path> certificate = local.flatMap(HostAgent::certificate);
+    if (local.isPresent()) {
+      return client(url(local.get()), local.get().certificate());
+    }
+    Optional<String> ofConsul =
+        address == null ? HostAgent.consulAddress(System.getenv()) : Optional.empty();
+    if (ofConsul.isPresent()) {
+      AgentClient client = client(ofConsul.get(), Optional.empty());
+      // The variable may name a Consul server, which 'paceline leave' must not stop.
+      if (client.find("/healthz").isPresent()) {
+        return client;
+      }
+    }
+    return client(
+        Objects.requireNonNullElse(address, AgentSettings.HTTP_ADDRESS), Optional.empty());
+  }
+
+  private AgentClient client(String url, Optional<Path> certificate) throws CommandFailure {
+    ConsulAddress target = parse(url);
     Optional<AgentTrust> trust = Optional.empty();
     try {
       if (certificate.isPresent()) {
         trust = Optional.of(AgentTrust.ofCertificate(certificate.get()));
       } else if (caFile != null) {
         trust = Optional.of(AgentTrust.ofAuthority(caFile));
+      } else if (target.tls()) {
+        Optional<Path> ca =
+            variable("CONSUL_CACERT").or(() -> variable("CONSUL_CAPATH")).map(Path::of);
+        trust = Optional.of(AgentTrust.ofAuthority(ca.orElse(null)));
       }
     } catch (IOException e) {
       String option =
@@ -89,7 +107,7 @@ final class AgentConnection {
 
   private String token() throws CommandFailure {
     if (tokenFile == null) {
-      return "";
+      return consulToken();
     }
     try {
       String secret = SecretFile.read("token file", tokenFile).strip();
@@ -100,6 +118,25 @@ final class AgentConnection {
     } catch (KeyFileException e) {
       throw new CommandFailure(ExitCode.BAD_KEY, String.valueOf(e.getMessage()));
     }
+  }
+
+  private static String consulToken() throws CommandFailure {
+    Optional<Path> file = variable("CONSUL_HTTP_TOKEN_FILE").map(Path::of);
+    try {
+      String secret =
+          file.isPresent()
+              ? SecretFile.readText(file.get())
+              : variable("CONSUL_HTTP_TOKEN").orElse("");
+      return secret.isBlank() ? "" : ConsulToken.of(secret.strip()).secret();
+    } catch (IOException e) {
+      throw new CommandFailure(
+          ExitCode.BAD_KEY,
+          "CONSUL_HTTP_TOKEN_FILE: " + FileProblem.describe(file.orElseThrow(), e));
+    }
+  }
+
+  private static Optional<String> variable(String name) {
+    return Optional.ofNullable(System.getenv(name)).filter(text -> !text.isEmpty());
   }
 
   boolean json() {

@@ -13,14 +13,16 @@ import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
 
 /** How a command verifies the certificate of an agent that speaks HTTPS. */
 record AgentTrust(SSLSocketFactory sockets, HostnameVerifier names) {
-  /** Trusts a certificate that this authority has issued for the agent's address. */
-  static AgentTrust ofAuthority(Path file) throws IOException {
-    return new AgentTrust(
-        PemTls.client(file).context().getSocketFactory(),
-        HttpsURLConnection.getDefaultHostnameVerifier());
+  /**
+   * Trusts a certificate that this authority, or else one of the JVM's, has issued for the agent's
+   * address.
+   */
+  static AgentTrust ofAuthority(@Nullable Path file) throws IOException {
+    return new AgentTrust(sockets(file), HttpsURLConnection.getDefaultHostnameVerifier());
   }
 
   /**
@@ -28,13 +30,24 @@ record AgentTrust(SSLSocketFactory sockets, HostnameVerifier names) {
    * loopback address at which the command connects.
    */
   static AgentTrust ofCertificate(Path file) throws IOException {
-    SSLSocketFactory sockets = PemTls.client(file).context().getSocketFactory();
+    SSLSocketFactory sockets = sockets(file);
     try (InputStream pem = Files.newInputStream(file)) {
       Certificate own = CertificateFactory.getInstance("X.509").generateCertificate(pem);
       return new AgentTrust(sockets, (host, session) -> presents(session, own));
     } catch (CertificateException e) {
       throw new IOException(file + " does not begin with a certificate", e);
     }
+  }
+
+  /** An agent with Consul's {@code verify_incoming} needs the same certificate as Consul's did. */
+  private static SSLSocketFactory sockets(@Nullable Path trusted) throws IOException {
+    String certificate = System.getenv().getOrDefault("CONSUL_CLIENT_CERT", "");
+    String key = System.getenv().getOrDefault("CONSUL_CLIENT_KEY", "");
+    PemTls tls =
+        certificate.isEmpty() || key.isEmpty()
+            ? PemTls.client(trusted)
+            : PemTls.mutual(trusted, Path.of(certificate), Path.of(key));
+    return tls.context().getSocketFactory();
   }
 
   private static boolean presents(SSLSession session, Certificate expected) {

@@ -14,15 +14,15 @@ import picocli.CommandLine.Spec;
 
 /**
  * Takes the options of an agent, checks them as the agent would, and prints the effective
- * configuration with the origin of each value. Secrets are in files, and only their names are
- * shown.
+ * configuration with the origin of each value. It shows no secrets.
  */
 @Command(
     name = "validate",
     description = {
       "Check the options of an agent without starting it.",
       "It takes the same options as 'paceline agent', and prints each given option with"
-          + " the source of its value."
+          + " the source of its value. It lists each key of Consul's configuration as applied,"
+          + " irrelevant or unsupported."
     })
 final class ValidateCommand implements Callable<Integer> {
   @Mixin private final AgentOptions options = new AgentOptions();
@@ -32,8 +32,10 @@ final class ValidateCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     OptionSources sources = options.read(System.getenv());
     options.configureLog();
-    Agent.check(options);
     PrintWriter out = spec.commandLine().getOut();
+    out.print(sources.consulReport());
+    out.flush();
+    Agent.check(options);
     out.print(sources.yaml(options.get(Settings.NODE).orElseThrow()));
     out.flush();
     return ExitCode.OK.status();

@@ -48,6 +48,7 @@ final class AgentHelp {
         Settings.KEY_FILE,
         Settings.DNS,
         Settings.CONSUL,
+        AgentSettings.CONSUL_CONFIG_DIR,
         Settings.WAN_JOIN,
         Settings.WAN_EXPORT,
         Settings.WAN_CA_FILE,

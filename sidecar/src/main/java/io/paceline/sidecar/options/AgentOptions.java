@@ -35,11 +35,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -69,6 +73,20 @@ public final class AgentOptions {
   /** Keeps the HTTP ports, from 8500, below the DNS ports, from 8600. */
   private static final int AGENTS_PER_HOST_MAX = Settings.DNS_PORT - AgentSettings.HTTP_PORT;
 
+  /** The settings that a reload applies. */
+  private static final Set<Setting<?>> RELOADED =
+      Set.of(
+          AgentSettings.LOG_LEVEL,
+          AgentSettings.LOG_FORMAT,
+          Settings.CONSUL_TOKEN,
+          AgentSettings.DEFAULT_TOKEN,
+          AgentSettings.SERVICE_TOKEN);
+
+  /** Variables of Consul's commands and of its container image that the agent does not read. */
+  private static final Pattern UNREAD_VARIABLES =
+      Pattern.compile(
+          "CONSUL_(HTTP_SSL_VERIFY|NAMESPACE|PARTITION|LOCAL_CONFIG|(BIND|CLIENT)_(INTERFACE|ADDRESS))");
+
   @Option(
       names = {"-h", "--help", AgentHelp.HELP_ALL},
       usageHelp = true)
@@ -77,7 +95,8 @@ public final class AgentOptions {
   private final SettingValues values = new SettingValues(Setting::flag);
   private CommandSpec command = CommandSpec.create();
   private Map<String, String> environment = Map.of();
-  private final Map<Setting<?>, List<String>> inEffect = new HashMap<>();
+  private final Map<Setting<?>, List<String>> inEffect = new ConcurrentHashMap<>();
+  private Optional<ConsulSettings> consul = Optional.empty();
 
   /** Called by picocli with the command that has these options. */
   @Spec(Spec.Target.MIXEE)
@@ -97,7 +116,11 @@ public final class AgentOptions {
     OptionSources sources = new OptionSources(command, variables);
     sources.parseInto(values);
     inEffect.putAll(sources.texts());
-    Variables.readConsulToken(variables::get, values);
+    consul = Optional.of(sources.consul());
+    Variables.readConsul(variables::get, values);
+    if (values.has(Settings.CONSUL) && !values.has(Settings.CONSUL_TOKEN_FILE)) {
+      values.set(Settings.CONSUL_TOKEN, reloaded(Settings.CONSUL_TOKEN));
+    }
     if (!values.has(Settings.NODE)) {
       values.set(Settings.NODE, hostName());
     }
@@ -107,6 +130,35 @@ public final class AgentOptions {
       }
     }
     return sources;
+  }
+
+  /** Returns a token from Consul's keys, which follows reloads. It is thread-safe. */
+  private ConsulToken reloaded(Setting<ConsulToken> setting) {
+    ConsulToken otherwise =
+        get(setting).filter(token -> !inEffect.containsKey(setting)).orElse(ConsulToken.NONE);
+    return ConsulToken.following(
+        () ->
+            inEffect.getOrDefault(setting, List.of()).stream()
+                .findFirst()
+                .map(ConsulToken::of)
+                .orElse(otherwise));
+  }
+
+  /** Returns the token of those services in files that have none of their own. */
+  public ConsulToken serviceToken() {
+    return reloaded(AgentSettings.SERVICE_TOKEN);
+  }
+
+  /**
+   * Returns whether the addresses of the Consul servers are only a guess from {@code retry_join}.
+   */
+  public boolean guessesServers() {
+    return consul.orElseThrow().texts().containsKey(Settings.CONSUL);
+  }
+
+  /** Returns a warning for each of Consul's settings that the agent runs without. */
+  public List<String> consulWarnings() {
+    return consul.orElseThrow().messages(ConsulKeys.Use.UNSUPPORTED);
   }
 
   /**
@@ -139,16 +191,19 @@ public final class AgentOptions {
     return next;
   }
 
-  /** Takes the level and the format of the log from the options of the next start. */
+  /** Takes the log settings and Consul's tokens from the options of the next start. */
   public Changes apply(AgentOptions next) {
     List<String> applied = new ArrayList<>();
     List<String> needRestart = new ArrayList<>();
-    for (Setting<?> setting : AgentSettings.all()) {
+    Set<Setting<?>> settings = new LinkedHashSet<>(AgentSettings.all());
+    settings.addAll(inEffect.keySet());
+    settings.addAll(next.inEffect.keySet());
+    for (Setting<?> setting : settings) {
       List<String> texts = next.inEffect.getOrDefault(setting, List.of());
       if (texts.equals(inEffect.getOrDefault(setting, List.of()))) {
         continue;
       }
-      if (setting.equals(AgentSettings.LOG_LEVEL) || setting.equals(AgentSettings.LOG_FORMAT)) {
+      if (RELOADED.contains(setting)) {
         inEffect.put(setting, texts);
         applied.add(setting.name());
       } else {
@@ -191,6 +246,7 @@ public final class AgentOptions {
 
   /** Checks the settings of gossip, DNS and Consul, and returns their configurations. */
   public MemberConfig member() throws IOException {
+    consul.orElseThrow().requireUsable();
     Customizations custom = new Customizations();
     custom.gossip.add(this::asAgent);
     return Resolver.resolve(values, custom);
@@ -212,7 +268,13 @@ public final class AgentOptions {
   /** Sets the level and the format of the process's log, and warns of mistyped variables there. */
   public void configureLog() {
     setStderr(values);
-    for (String variable : Variables.unknown(environment, AgentSettings.all())) {
+    List<String> ignored = new ArrayList<>(Variables.unknown(environment, AgentSettings.all()));
+    if (values.has(Settings.CONSUL)) {
+      environment.keySet().stream()
+          .filter(UNREAD_VARIABLES.asMatchPredicate())
+          .forEach(ignored::add);
+    }
+    for (String variable : ignored) {
       LoggerFactory.getLogger(AgentOptions.class)
           .warn("ignoring the environment variable {}: the agent has no such option", variable);
     }
@@ -252,12 +314,39 @@ public final class AgentOptions {
   /** Consul's token for HTTP requests that have none. */
   public ConsulToken defaultToken() throws IOException {
     Setting<Path> file = AgentSettings.CONSUL_DEFAULT_TOKEN_FILE;
-    return values.has(file) ? files().followToken(file, required(file)) : ConsulToken.NONE;
+    return values.has(file)
+        ? files().followToken(file, required(file))
+        : reloaded(AgentSettings.DEFAULT_TOKEN);
   }
 
   public InetSocketAddress httpAddress() throws IOException {
     return values.localAddress(
         AgentSettings.HTTP, required(AgentSettings.HTTP), AgentSettings.HTTP_PORT);
+  }
+
+  /** Returns the further addresses for DNS that Consul's keys ask for. */
+  public List<InetSocketAddress> moreDnsAddresses() throws IOException {
+    List<InetSocketAddress> addresses = new ArrayList<>();
+    for (String text : values.list(AgentSettings.MORE_DNS)) {
+      addresses.add(values.localAddress(Settings.DNS, text, 0));
+    }
+    return addresses;
+  }
+
+  /**
+   * Returns the further HTTP listeners that Consul's keys ask for, with the tokens of the first.
+   */
+  public Map<InetSocketAddress, HttpSecurity> moreHttpListeners(HttpSecurity first)
+      throws IOException {
+    Map<InetSocketAddress, HttpSecurity> listeners = new LinkedHashMap<>();
+    for (String text : values.list(AgentSettings.MORE_HTTP)) {
+      InetSocketAddress address = values.localAddress(AgentSettings.HTTP, text, 0);
+      listeners.put(
+          address,
+          new HttpSecurity(
+              first.tokens(), anonymousRights(address.getAddress()), httpCertificate(text)));
+    }
+    return listeners;
   }
 
   /** Returns the address of {@code --metrics}, if it is given. */
@@ -273,7 +362,7 @@ public final class AgentOptions {
    * tokens is unusable from the start, no token is valid.
    */
   public HttpSecurity httpSecurity(InetAddress ip) throws IOException {
-    Optional<PemTls> tls = httpCertificate();
+    Optional<PemTls> tls = httpCertificate(required(AgentSettings.HTTP));
     Rights anonymous = anonymousRights(ip);
     if (!values.has(AgentSettings.HTTP_TOKENS)) {
       return new HttpSecurity(HttpTokens.NONE::identify, anonymous, tls);
@@ -313,7 +402,10 @@ public final class AgentOptions {
     return warnings;
   }
 
-  private Optional<PemTls> httpCertificate() throws KeyFileException {
+  private Optional<PemTls> httpCertificate(String address) throws KeyFileException {
+    if (values.list(AgentSettings.HTTPS).contains(address)) {
+      return Optional.of(consulsCertificate());
+    }
     if (!values.hasAllOrNone(AgentSettings.HTTP_CERT_FILE, AgentSettings.HTTP_KEY_FILE)) {
       return Optional.empty();
     }
@@ -322,6 +414,18 @@ public final class AgentOptions {
             .read();
     files().certificates().put("http", tls);
     return Optional.of(tls);
+  }
+
+  /** The key's mode is not checked, because Consul does not check it either. */
+  private PemTls consulsCertificate() throws KeyFileException {
+    List<Path> pem = values.list(AgentSettings.HTTPS_FILES);
+    try {
+      PemTls tls = PemTls.mutual(pem.size() > 2 ? pem.get(2) : null, pem.get(0), pem.get(1));
+      files().certificates().put("http", tls);
+      return tls;
+    } catch (IOException e) {
+      throw new KeyFileException("could not use the TLS files of ports.https: " + e.getMessage());
+    }
   }
 
   private Rights anonymousRights(InetAddress ip) throws IOException {

@@ -13,6 +13,7 @@ import static io.paceline.settings.ValueType.single;
 import static io.paceline.settings.ValueType.text;
 
 import ch.qos.logback.classic.Level;
+import io.paceline.consul.settings.ConsulToken;
 import io.paceline.gossip.host.Cidr;
 import io.paceline.settings.Setting;
 import io.paceline.settings.Settings;
@@ -110,6 +111,15 @@ public final class AgentSettings {
               "serve thread dumps, heap histograms and flight recordings below '/debug/'")
           .details("This is for images that lack the tools of the JDK.");
 
+  public static final Setting<Path> CONSUL_CONFIG_DIR =
+      add(
+              "Consul",
+              "consul-config-dir",
+              DIRECTORY,
+              "replace the Consul client agent that has this configuration directory")
+          .details(
+              "The agent takes its settings, services and checks from the JSON and HCL files there, and joins the servers as with --consul-lan. Other options override the files. 'paceline validate' shows what happens to each key.");
+
   static final Setting<Path> CONSUL_DEFAULT_TOKEN_FILE =
       add(
               "Consul",
@@ -173,6 +183,15 @@ public final class AgentSettings {
               "address blocks that health checks may connect to, besides this host")
           .byDefault("this host only");
 
+  public static final Setting<Boolean> SCRIPT_CHECKS =
+      add(
+              "Security",
+              "enable-local-script-checks",
+              SWITCH,
+              "run the script checks that service files define")
+          .details(
+              "Any user who can write those files can then run programs as the agent. The HTTP API never accepts a script.");
+
   public static final Setting<Path> CONFIG =
       add("Files and logging", "config", FILE, "YAML file with any of these options");
 
@@ -196,6 +215,22 @@ public final class AgentSettings {
           .details(
               "'json' writes one object per line, with the fields '@timestamp', '@level',"
                   + " '@module', '@message' and 'stacktrace'.");
+
+  // Only Consul's keys set the following, so they have no flags.
+
+  static final Setting<List<String>> MORE_DNS = ofConsul("addresses.dns", list("ADDRESS"));
+  static final Setting<List<String>> MORE_HTTP = ofConsul("addresses.http", list("ADDRESS"));
+
+  /** Those addresses of {@link #HTTP} and {@link #MORE_HTTP} that use {@link #HTTPS_FILES}. */
+  static final Setting<List<String>> HTTPS = ofConsul("addresses.https", list("ADDRESS"));
+
+  /** The certificate, its key and, if clients need a certificate, the CA. */
+  static final Setting<List<Path>> HTTPS_FILES = ofConsul("tls.https", list("FILE", "", Path::of));
+
+  static final Setting<ConsulToken> DEFAULT_TOKEN =
+      ofConsul("acl.tokens.default", Settings.CONSUL_TOKEN.type());
+  static final Setting<ConsulToken> SERVICE_TOKEN =
+      ofConsul("token of services", Settings.CONSUL_TOKEN.type());
 
   /** The values of options that are not given. An agent always serves DNS. */
   static final Map<Setting<?>, String> DEFAULTS =
@@ -232,6 +267,10 @@ public final class AgentSettings {
     Setting<T> setting = new Setting<>(section, name, type, summary);
     ALL.add(setting);
     return setting;
+  }
+
+  private static <T> Setting<T> ofConsul(String name, ValueType<T> type) {
+    return new Setting<>("Consul", name, type, "");
   }
 
   private static Level level(String text) {

@@ -25,31 +25,40 @@ final class ConfigFile {
 
   private final Map<Setting<?>, List<String>> options = new HashMap<>();
   private final Map<Setting<?>, String> spellings = new HashMap<>();
-  private final YamlFile file;
+  private final SourceFile file;
   private final Predicate<String> isRead;
+  private final ConsulValues consul;
 
-  private ConfigFile(Path file, Predicate<String> isRead) {
-    this.file = new YamlFile(file);
+  private ConfigFile(Path file, Predicate<String> isRead, ConsulValues consul) {
+    this.consul = consul;
+    this.file = new SourceFile(file);
     this.isRead = isRead;
   }
 
   /**
    * Returns the values in the file by their settings. A key without a value is left out.
    *
+   * @param consul receives those of Consul's keys that are more than another name of a setting
    * @throws IllegalArgumentException naming the file, line and column of an error
    */
-  static Map<Setting<?>, List<String>> read(Path file) {
-    return new ConfigFile(file, key -> true).options();
+  static Map<Setting<?>, List<String>> read(Path file, ConsulValues consul) {
+    return new ConfigFile(file, key -> true, consul).options();
   }
 
   /** Returns the values of only these settings, and ignores all other keys and their errors. */
   static Map<Setting<?>, List<String>> read(Path file, List<Setting<?>> only) {
-    return new ConfigFile(file, key -> KEYS.containsKey(key) && only.contains(KEYS.get(key)))
+    return new ConfigFile(
+            file, key -> KEYS.containsKey(key) && only.contains(KEYS.get(key)), new ConsulValues())
         .options();
   }
 
   private static Map<String, Setting<?>> keys() {
-    Map<String, Setting<?>> keys = new HashMap<>(ConsulKeys.SETTINGS);
+    Map<String, Setting<?>> keys = new HashMap<>();
+    for (ConsulKeys.Row row : ConsulKeys.ROWS) {
+      if (row.use() == ConsulKeys.Use.COPIED && row.setting() != null) {
+        keys.put(row.keys().get(0), row.setting());
+      }
+    }
     AgentSettings.all().forEach(setting -> keys.put(setting.name(), setting));
     keys.remove(AgentSettings.CONFIG.name());
     return Map.copyOf(keys);
@@ -88,11 +97,22 @@ final class ConfigFile {
         throw file.invalid(place, "duplicate key \"" + key + '"' + alias);
       }
       options.put(setting, values(key, setting, value));
-    } else if (!ConsulKeys.isSection(key)) {
+    } else if (isOfConsul(key)) {
+      consul.add(file, key, value);
+    } else {
       throw file.invalid(place, SimilarName.unknownKey(key, KEYS.keySet()));
-    } else if (!value.getTag().equals(Tag.NULL)) {
-      throw file.invalid(value, "\"" + key + "\" takes a mapping");
     }
+  }
+
+  /**
+   * Returns whether this is one of Consul's keys that has a meaning in our file. A {@code data_dir}
+   * that was copied from Consul's file must not become the directory that we write.
+   */
+  private static boolean isOfConsul(String key) {
+    return ConsulKeys.isSection(key)
+        || (ConsulKeys.find(key).filter(row -> row.use() != ConsulKeys.Use.IRRELEVANT).isPresent()
+            && !ConsulKeys.DEFINITIONS.contains(key)
+            && !key.equals("data_dir"));
   }
 
   private List<String> values(String key, Setting<?> setting, Node value) {

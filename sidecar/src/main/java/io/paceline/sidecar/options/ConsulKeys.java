@@ -2,21 +2,334 @@ package io.paceline.sidecar.options;
 
 import io.paceline.settings.Setting;
 import io.paceline.settings.Settings;
+import io.paceline.settings.ValueType;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** The keys of a Consul agent's configuration that also work in our configuration file. */
-final class ConsulKeys {
-  /** Our setting for each key. A dot separates a section from a key inside it. */
-  static final Map<String, Setting<?>> SETTINGS =
-      Map.of(
-          "skip_leave_on_interrupt", AgentSettings.SKIP_LEAVE_ON_INTERRUPT,
-          "leave_on_terminate", AgentSettings.LEAVE_ON_TERMINATE,
-          "dns_config.allow_stale", Settings.DNS_ALLOW_STALE);
+/**
+ * The table of the keys in a Consul agent's configuration (Consul: {@code agent/config/config.go}),
+ * and what Paceline does with each. The reference page is generated from it.
+ */
+public final class ConsulKeys {
+  /** What happens to a key. */
+  enum Use {
+    /** The value is that of a setting. */
+    COPIED("applied"),
+    /** {@link ConsulSettings} converts the value, or combines it with others. */
+    DERIVED("applied"),
+    IRRELEVANT("irrelevant"),
+    /** The agent starts with a warning. */
+    UNSUPPORTED("unsupported"),
+    /** The agent does not start, because the key affects security or routing. */
+    REFUSED("unsupported, stops the start");
+
+    final String label;
+
+    Use(String label) {
+      this.label = label;
+    }
+  }
+
+  /**
+   * Keys that are treated alike.
+   *
+   * @param keys a dot separates a section from a key inside it
+   * @param setting the option that the keys set, or that replaces a refused key
+   * @param harmless a regular expression for the values of an unsupported key that change nothing
+   */
+  record Row(
+      Use use, List<String> keys, @Nullable Setting<?> setting, String note, String harmless) {
+    boolean isApplied() {
+      return use == Use.COPIED || use == Use.DERIVED;
+    }
+
+    /** Returns whether the value is a map, whose keys the user chooses. */
+    boolean isMap() {
+      return use == Use.COPIED
+          && setting != null
+          && setting.type().shape() == ValueType.Shape.PAIRS;
+    }
+
+    String description() {
+      return isApplied() && setting != null
+          ? setting.flag() + (note.isEmpty() ? "" : "; " + note)
+          : note;
+    }
+  }
+
+  /** The keys that define services and checks. */
+  public static final List<String> DEFINITIONS = List.of("service", "services", "check", "checks");
+
+  /** The default of {@code ports.serf_lan}. */
+  public static final int SERF_PORT = 8301;
+
+  private static final String OFF = "false|0|-1";
+
+  static final List<Row> ROWS =
+      List.of(
+          derived(
+              String.join(" ", DEFINITIONS), null, "registered, and reloaded when a file changes"),
+          copied("node_name", Settings.NODE),
+          copied("node_meta", Settings.CONSUL_NODE_META),
+          derived("node_id", null, "the node's ID in Consul"),
+          derived("datacenter", Settings.DC, ""),
+          derived(
+              "data_dir",
+              null,
+              "the node ID, the keyring and persisted tokens are read there, and nothing is written; give --data-dir to keep API registrations across restarts"),
+          derived(
+              "retry_join start_join",
+              Settings.JOIN,
+              "these hosts are also the default of --consul"),
+          derived("bind_addr serf_lan ports.serf_lan", Settings.BIND, ""),
+          derived("advertise_addr", Settings.ADVERTISE, ""),
+          copied("tagged_addresses", Settings.CONSUL_TAGGED_ADDRESS),
+          derived(
+              "advertise_addr_{ipv4,ipv6,wan,wan_ipv4,wan_ipv6}",
+              Settings.CONSUL_TAGGED_ADDRESS,
+              ""),
+          derived("encrypt disable_keyring_file", Settings.KEY_FILE, ""),
+          derived("encrypt_verify_{incoming,outgoing}", Settings.ENCRYPTION, ""),
+          copied("serf_lan_allowed_cidrs", Settings.ALLOW),
+          copied("reconnect_timeout", Settings.RECONNECT_TIMEOUT),
+          copied("skip_leave_on_interrupt", AgentSettings.SKIP_LEAVE_ON_INTERRUPT),
+          copied("leave_on_terminate", AgentSettings.LEAVE_ON_TERMINATE),
+          derived("client_addr", null, "the default addresses of --http and --dns"),
+          derived("{addresses,ports}.{http,https}", AgentSettings.HTTP, ""),
+          derived("{addresses,ports}.dns", Settings.DNS, ""),
+          derived("domain alt_domain", Settings.DNS_DOMAIN, ""),
+          derived("recursors", Settings.DNS_RECURSOR, ""),
+          copied("dns_config.allow_stale", Settings.DNS_ALLOW_STALE),
+          copied("dns_config.max_stale", Settings.DNS_MAX_STALE),
+          copied("dns_config.node_ttl", Settings.DNS_NODE_TTL),
+          copied("dns_config.service_ttl", Settings.DNS_SERVICE_TTL),
+          copied("dns_config.only_passing", Settings.DNS_ONLY_PASSING),
+          derived("dns_config.soa.min_ttl", Settings.DNS_NEGATIVE_TTL, ""),
+          derived(
+              "acl.tokens.agent acl_agent_token",
+              Settings.CONSUL_TOKEN_FILE,
+              "DNS and catalog reads use this token too"),
+          derived("acl.tokens.default acl_token", AgentSettings.CONSUL_DEFAULT_TOKEN_FILE, ""),
+          derived(
+              "acl.tokens.config_file_service_registration",
+              null,
+              "the token of services that have none"),
+          derived(
+              "acl.enable_token_persistence",
+              null,
+              "the tokens that Consul has persisted take precedence"),
+          derived(
+              "{,tls.defaults.,tls.internal_rpc.,tls.https.}{ca_file,ca_path,cert_file,key_file}",
+              null,
+              "used for HTTPS, to the servers and on ports.https"),
+          derived(
+              "{,tls.defaults.,tls.internal_rpc.}{verify_outgoing,verify_server_hostname}",
+              null,
+              "if true, the servers are called over HTTPS, unless --consul begins with http://"),
+          derived(
+              "{,tls.defaults.,tls.https.}verify_incoming verify_incoming_https",
+              null,
+              "if true, ports.https requires a client certificate"),
+          derived(
+              "enable_local_script_checks enable_script_checks",
+              AgentSettings.SCRIPT_CHECKS,
+              "the HTTP API never accepts a script"),
+          derived("log_level", AgentSettings.LOG_LEVEL, ""),
+          derived("log_json", AgentSettings.LOG_FORMAT, ""),
+          refused(
+              "server bootstrap bootstrap_expect",
+              OFF,
+              null,
+              "Paceline replaces only client agents; keep Consul on this host"),
+          refused(
+              "auto_encrypt.tls",
+              OFF,
+              Settings.CONSUL_CERT_FILE,
+              "create a certificate with 'consul tls cert create -client', and give --consul-cert-file and --consul-key-file"),
+          refused(
+              "auto_config.enabled",
+              OFF,
+              null,
+              "put the gossip key, the tokens and the certificates into the files"),
+          refused("segment partition", "default", null, "keep Consul Enterprise on this host"),
+          refused("audit.enabled", OFF, null, "audit the requests at the servers"),
+          refused(
+              "http_config.{block_endpoints,allow_write_http_from}",
+              "",
+              AgentSettings.HTTP_ANONYMOUS,
+              "restrict the API with --http-anonymous and --http-tokens"),
+          refused(
+              "translate_wan_addrs",
+              OFF,
+              null,
+              "set it on the servers, which answer for other datacenters"),
+          refused(
+              "enable_agent_tls_for_checks",
+              OFF,
+              null,
+              "checks use the JVM's trust store and no client certificate; use a script check where they need one"),
+          refused(
+              "acl.down_policy acl_down_policy",
+              "(extend|async)-cache",
+              null,
+              "cached ACL decisions last through an outage; use extend-cache"),
+          refused(
+              "{,tls.defaults.,tls.internal_rpc.,tls.https.}{tls_min_version,tls_cipher_suites}",
+              "tls1[012]|TLSv1_[012]|TLS_AUTO",
+              null,
+              "TLS 1.2 and 1.3 are enabled; restrict them with the JVM's jdk.tls.disabledAlgorithms"),
+          unsupported(
+              "connect.enabled ports.{grpc,grpc_tls}",
+              OFF,
+              "Paceline has no service mesh, and rejects proxies and sidecars; keep Consul on hosts that run them"),
+          unsupported("watches", "", "run each handler with 'consul watch' against this agent"),
+          unsupported("telemetry", OFF, "scrape /metrics, which has Paceline's metrics"),
+          unsupported(
+              "ui ui_{config,dir,content_path}",
+              OFF,
+              "the agent serves its own status page; use Consul's UI at a server"),
+          unsupported(
+              "log_file log_rotate_{bytes,duration,max_files} enable_syslog pid_file",
+              OFF,
+              "the agent logs to standard error and writes no PID file; leave both to its supervisor"),
+          unsupported("enable_debug", OFF, "give --diagnostics"),
+          unsupported("disable_remote_exec", "true", "use SSH instead of 'consul exec'"),
+          unsupported(
+              "disable_host_node_id",
+              "true",
+              "set node_id, unless Consul has stored the ID in data_dir"),
+          unsupported("gossip_lan", "", "choose the timing with --profile"),
+          unsupported("retry_max", OFF, "the agent retries indefinitely; monitor /readyz"),
+          unsupported("advertise_reconnect_timeout", "", "give --tag rc_tm=TIME"),
+          unsupported(
+              "discovery_max_stale", "", "give --consul-consistency and --consul-max-stale"),
+          unsupported(
+              "dns_config.{a_record_limit,udp_answer_limit}",
+              OFF,
+              "give --dns-record-limit, which applies to all types of records"),
+          unsupported(
+              "dns_config.{enable_truncate,enable_additional_node_meta_txt}",
+              "true",
+              "this cannot be turned off; limit responses with --dns-record-limit"),
+          unsupported(
+              "dns_config.{disable_compression,recursor_strategy,recursor_timeout,soa.refresh,soa.retry,soa.expire}",
+              "false|sequential",
+              "this is fixed; put a DNS forwarder in front of the agent to change it"),
+          unsupported(
+              "http_config.{response_headers,max_header_bytes} limits.{http_max_conns_per_client,https_handshake_timeout} {default,max}_query_time disable_http_unprintable_char_filter",
+              OFF,
+              "the HTTP server has its own headers and limits; put a proxy in front of it to change them"),
+          unsupported(
+              "check_output_max_size discard_check_output check_update_interval",
+              OFF,
+              "the first 512 bytes of a check's output are published; keep secrets out of it"),
+          unsupported(
+              "acl.tokens.{agent_recovery,agent_master} acl_agent_master_token",
+              "",
+              "run 'paceline' commands as the agent's user, or give --http-tokens"),
+          unsupported(
+              "acl.tokens.dns",
+              "",
+              "DNS uses the agent token; give that token the same read permissions"),
+          unsupported(
+              "acl.{token_ttl,policy_ttl,role_ttl} acl_ttl",
+              "30s",
+              "ACL decisions are cached for 30 s; allow for that when you revoke a token"),
+          irrelevant(
+              "acl.{enabled,default_policy,enable_key_list_policy} acl_{datacenter,default_policy,enable_key_list_policy}",
+              "the servers make all ACL decisions"),
+          irrelevant(
+              """
+              acl.{enable_token_replication,msp_disable_bootstrap} acl_{master,replication}_token
+              acl.tokens.{initial_management,master,replication,managed_service_provider} autopilot
+              enable_acl_replication cloud config_entries gossip_wan peering ports.{server,serf_wan}
+              primary_{datacenter,gateways,gateways_interval} non_voting_server read_replica segments
+              raft_{boltdb,logstore,protocol,snapshot_interval,snapshot_threshold,trailing_logs}
+              {reconnect_timeout,retry_interval,retry_join,retry_max,start_join}_wan reporting
+              serf_wan_allowed_cidrs server_rejoin_age_max session_ttl_min snapshot_agent
+              serf_wan verify_incoming_rpc tls.internal_rpc.verify_incoming
+              """,
+              "only servers use it"),
+          irrelevant(
+              """
+              addresses.{grpc,grpc_tls} audit auto_config auto_encrypt connect locality tls.grpc xds
+              enable_{central_service_config,xds_load_balancing} ports.{proxy,sidecar,expose}_{min,max}_port
+              dns_config.prefer_namespace syslog_facility tls.https.verify_outgoing unix_sockets
+              """,
+              "it only tunes a feature that Paceline lacks"),
+          irrelevant(
+              """
+              auto_reload_config cache disable_{anonymous_signature,coordinates,update_check} limits
+              dns_config.{use_cache,cache_max_age} experiments http_config.use_cache license_path
+              performance protocol rejoin_after_leave retry_interval rpc server_name
+              tls_prefer_server_cipher_suites use_streaming_backend
+              """,
+              "it tunes the internals of a Consul agent"));
+
+  static final Map<String, Row> BY_KEY =
+      ROWS.stream()
+          .flatMap(row -> row.keys.stream().map(key -> Map.entry(key, row)))
+          .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
 
   private ConsulKeys() {}
 
+  /** Returns the row of a key, or that of the map or the unused section that contains it. */
+  static Optional<Row> find(String key) {
+    int dot = key.lastIndexOf('.');
+    return BY_KEY.containsKey(key) || dot < 0
+        ? Optional.ofNullable(BY_KEY.get(key))
+        : find(key.substring(0, dot)).filter(row -> row.isMap() || !row.isApplied());
+  }
+
   /** Returns whether the key contains other keys, as {@code dns_config} does. */
   static boolean isSection(String key) {
-    return SETTINGS.keySet().stream().anyMatch(path -> path.startsWith(key + "."));
+    return BY_KEY.keySet().stream().anyMatch(path -> path.startsWith(key + "."));
+  }
+
+  /** Returns whether Consul has this key or section. */
+  public static boolean contains(String key) {
+    return find(key).isPresent() || isSection(key);
+  }
+
+  private static Row copied(String key, Setting<?> setting) {
+    return new Row(Use.COPIED, List.of(key), setting, "", "");
+  }
+
+  private static Row derived(String keys, @Nullable Setting<?> setting, String note) {
+    return new Row(Use.DERIVED, expand(keys), setting, note, "");
+  }
+
+  private static Row refused(
+      String keys, String harmless, @Nullable Setting<?> replacement, String remedy) {
+    return new Row(Use.REFUSED, expand(keys), replacement, remedy, harmless);
+  }
+
+  private static Row unsupported(String keys, String harmless, String remedy) {
+    return new Row(Use.UNSUPPORTED, expand(keys), null, remedy, harmless);
+  }
+
+  private static Row irrelevant(String keys, String reason) {
+    return new Row(Use.IRRELEVANT, expand(keys), null, reason, "");
+  }
+
+  /** Splits a text into keys, and expands their braces as a shell does. */
+  private static List<String> expand(String text) {
+    List<String> keys = new ArrayList<>();
+    for (String word : text.strip().replace('\n', ' ').split(" ", -1)) {
+      int open = word.indexOf('{');
+      int close = word.indexOf('}');
+      if (open < 0) {
+        keys.add(word);
+        continue;
+      }
+      for (String option : word.substring(open + 1, close).split(",", -1)) {
+        keys.addAll(expand(word.substring(0, open) + option + word.substring(close + 1)));
+      }
+    }
+    return keys;
   }
 }

@@ -1,15 +1,21 @@
 package io.paceline.sidecar.options;
 
+import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.host.LocalAddress;
+import io.paceline.http.checks.CheckTargets;
 import io.paceline.settings.Setting;
+import io.paceline.settings.Variables;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * How a command reaches the agent of this host, according to the agent's configuration file. So the
@@ -34,7 +40,11 @@ public record HostAgent(InetSocketAddress address, Optional<Path> certificate) {
     }
     try {
       Map<Setting<?>, List<String>> file =
-          ConfigFile.read(config, List.of(AgentSettings.HTTP, AgentSettings.HTTP_CERT_FILE));
+          new HashMap<>(
+              ConfigFile.read(config, List.of(AgentSettings.HTTP, AgentSettings.HTTP_CERT_FILE)));
+      if (!file.containsKey(AgentSettings.HTTP)) {
+        addConsulsAddress(config, file);
+      }
       String bind = first(file, AgentSettings.HTTP).orElse(AgentSettings.HTTP_ADDRESS);
       InetSocketAddress address =
           LocalAddress.parse(bind, LocalAddress.loopback(AgentSettings.HTTP_PORT));
@@ -45,6 +55,46 @@ public record HostAgent(InetSocketAddress address, Optional<Path> certificate) {
           new HostAgent(address, first(file, AgentSettings.HTTP_CERT_FILE).map(Path::of)));
     } catch (IOException | IllegalArgumentException e) {
       return Optional.empty();
+    }
+  }
+
+  /** Adds the address and the certificate that follow from Consul's keys, if they are readable. */
+  private static void addConsulsAddress(Path config, Map<Setting<?>, List<String>> file) {
+    try {
+      file.putAll(
+          new OptionSources(
+                  CommandSpec.create(), Map.of(AgentSettings.CONFIG.variable(), config.toString()))
+              .texts());
+    } catch (IllegalArgumentException e) {
+      return; // The agent reports the error, and probably has the default address.
+    }
+    if (file.containsKey(AgentSettings.HTTPS_FILES)
+        && first(file, AgentSettings.HTTP).equals(first(file, AgentSettings.HTTPS))) {
+      file.put(AgentSettings.HTTP_CERT_FILE, file.get(AgentSettings.HTTPS_FILES));
+    }
+  }
+
+  /** Returns the address in {@code CONSUL_HTTP_ADDR}, unless it is a Unix socket. */
+  public static Optional<String> consulAddress(Map<String, String> environment) {
+    return Optional.ofNullable(environment.get("CONSUL_HTTP_ADDR"))
+        .filter(address -> !address.isEmpty() && !address.startsWith("unix:"))
+        .map(address -> Variables.withConsulScheme(address, environment::get));
+  }
+
+  /** Returns whether a connection to the target would arrive at a listener of this host. */
+  static boolean reaches(HostAndPort target, String listener, int defaultPort) {
+    try {
+      InetSocketAddress own = LocalAddress.parse(listener, LocalAddress.loopback(defaultPort));
+      if (own.getPort() != target.port()) {
+        return false;
+      }
+      return Stream.of(InetAddress.getAllByName(target.host()))
+          .allMatch(
+              own.getAddress().isAnyLocalAddress()
+                  ? CheckTargets.THIS_HOST::admits
+                  : own.getAddress()::equals);
+    } catch (IOException | IllegalArgumentException e) {
+      return false;
     }
   }
 

@@ -1,32 +1,39 @@
 package io.paceline.sidecar.options;
 
+import io.paceline.catalog.HostAndPort;
+import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.settings.Setting;
 import io.paceline.settings.SettingValues;
+import io.paceline.settings.Settings;
 import io.paceline.settings.ValueType;
 import io.paceline.settings.ValueType.Shape;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * The options that are given, and where. Flags override the environment, which overrides the file.
- * Each option comes from one source; lists are not merged.
+ * The options that are given, and where. Flags override the environment, which overrides the file,
+ * which overrides Consul's directory. Each option comes from one source; lists are not merged.
  */
 public final class OptionSources {
   private enum Source {
     FLAG,
     ENVIRONMENT,
-    FILE
+    FILE,
+    CONSUL
   }
 
   private record Given(Setting<?> setting, List<String> texts, Source source) {}
 
-  private final List<Given> given;
+  private final Map<Setting<?>, Given> given = new LinkedHashMap<>();
+  private final ConsulSettings consul;
 
   /**
    * Finds the options of a command that has parsed its flags.
@@ -34,14 +41,53 @@ public final class OptionSources {
    * @throws IllegalArgumentException naming the location of an error in the file
    */
   OptionSources(CommandSpec command, Map<String, String> environment) {
+    ConsulValues keys = new ConsulValues();
     Map<Setting<?>, List<String>> file =
         find(AgentSettings.CONFIG, command, environment, Map.of())
-            .map(config -> ConfigFile.read(Path.of(config.texts().get(0))))
+            .map(config -> ConfigFile.read(Path.of(config.texts().get(0)), keys))
             .orElse(Map.of());
-    given =
-        AgentSettings.all().stream()
-            .flatMap(setting -> find(setting, command, environment, file).stream())
-            .toList();
+    for (Setting<?> setting : AgentSettings.all()) {
+      find(setting, command, environment, file).ifPresent(one -> given.put(setting, one));
+    }
+    Given directory = given.get(AgentSettings.CONSUL_CONFIG_DIR);
+    if (directory != null) {
+      keys.inherit(ConsulValues.read(ValueType.DIRECTORY.parse(directory.texts())));
+    }
+    HostAgent.consulAddress(environment)
+        .filter(url -> !namesLocalAgent(url, keys))
+        .ifPresent(
+            url ->
+                given.putIfAbsent(
+                    Settings.CONSUL, new Given(Settings.CONSUL, List.of(url), Source.ENVIRONMENT)));
+    consul = new ConsulSettings(keys, texts());
+    consul
+        .texts()
+        .forEach((setting, texts) -> given.put(setting, new Given(setting, texts, Source.CONSUL)));
+  }
+
+  /**
+   * On a host with an agent, {@code CONSUL_HTTP_ADDR} usually names that agent, and not a server.
+   */
+  private boolean namesLocalAgent(String url, ConsulValues keys) {
+    ConsulAddress address = ConsulAddress.parse(url);
+    HostAndPort target = HostAndPort.of(address.host(), address.port());
+    return Stream.concat(
+            Stream.of(
+                ":" + keys.text("ports.http").orElse("8500"),
+                ":" + keys.text("ports.https").orElse("8501")),
+            texts().getOrDefault(AgentSettings.HTTP, List.of()).stream())
+        .anyMatch(own -> HostAgent.reaches(target, own, AgentSettings.HTTP_PORT));
+  }
+
+  ConsulSettings consul() {
+    return consul;
+  }
+
+  /** Returns a YAML comment for each of Consul's keys that says what happens to it. */
+  public String consulReport() {
+    return consul.findings().stream()
+        .map(one -> "# " + one.key() + ": " + one.use().label + ": " + one.note() + "\n")
+        .collect(Collectors.joining());
   }
 
   /**
@@ -68,7 +114,8 @@ public final class OptionSources {
       Map<String, String> environment,
       Map<Setting<?>, List<String>> file) {
     // picocli gives a switch without a value the text "true".
-    List<String> flags = command.findOption(setting.flag()).originalStringValues();
+    OptionSpec flag = command.findOption(setting.flag());
+    List<String> flags = flag == null ? List.of() : flag.originalStringValues();
     if (!flags.isEmpty()) {
       return Optional.of(new Given(setting, List.copyOf(flags), Source.FLAG));
     }
@@ -80,21 +127,26 @@ public final class OptionSources {
 
   /** Returns the texts of the given options. */
   Map<Setting<?>, List<String>> texts() {
-    return given.stream().collect(Collectors.toMap(Given::setting, Given::texts));
+    return given.values().stream().collect(Collectors.toMap(Given::setting, Given::texts));
   }
 
   /** Parses the defaults and the given options. An error names the flag, whatever its source. */
   void parseInto(SettingValues values) {
     AgentSettings.DEFAULTS.forEach(
         (setting, text) -> values.parse(setting, List.of(text), setting.flag()));
-    given.forEach(one -> values.parse(one.setting(), one.texts(), one.setting().flag()));
+    for (Given one : given.values()) {
+      String origin = one.source() == Source.CONSUL ? " (from Consul's configuration)" : "";
+      values.parse(one.setting(), one.texts(), one.setting().flag() + origin);
+    }
   }
 
   /** The options as a configuration file, each with its source in a comment. */
   public String yaml(String node) {
     StringBuilder text = new StringBuilder("# node: ").append(quoted(node)).append('\n');
-    for (Given one : given) {
-      if (!one.setting().equals(AgentSettings.CONFIG)) {
+    for (Given one : given.values()) {
+      // Secrets are not among the options.
+      if (AgentSettings.all().contains(one.setting())
+          && !one.setting().equals(AgentSettings.CONFIG)) {
         text.append(one.setting().name()).append(": ").append(yamlValue(one));
         text.append("  # ").append(one.source().name().toLowerCase(Locale.ROOT)).append('\n');
       }
@@ -103,7 +155,8 @@ public final class OptionSources {
   }
 
   private static String yamlValue(Given one) {
-    List<String> quoted = one.texts().stream().map(OptionSources::quoted).toList();
+    List<String> quoted =
+        one.texts().stream().map(text -> quoted(text.replaceAll("(://)[^/]*@", "$1***@"))).toList();
     return switch (one.setting().type().shape()) {
       case SWITCH -> one.texts().get(0);
       case SINGLE -> quoted.get(0);

@@ -9,12 +9,13 @@ import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.registry.local.RegisteredCheck;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
-import io.paceline.http.checks.CheckTargets;
+import io.paceline.sidecar.cli.Agents;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,7 +37,8 @@ class DefinedServicesTest {
         files.resolve("web.yaml"), "{service: {name: web, port: 80, check: {id: up, ttl: 1h}}}");
     node = DefaultGossipNode.start(GossipConfig.lan("a").bind("127.0.0.1", 0).build());
     registry = node.registry();
-    ServiceDirectory directory = new ServiceDirectory(files, CheckTargets.THIS_HOST);
+    ServiceDirectory directory =
+        ServiceDirectory.of(Agents.options("--service-dir " + files)).orElseThrow();
     defined = DefinedServices.start(directory, registry, Optional.empty());
     reload();
   }
@@ -73,6 +75,18 @@ class DefinedServicesTest {
     reload();
     assertThat(registry.registrations()).extracting(ServiceInstance::port).containsExactly(80);
     assertThat(registry.checks()).containsOnlyKeys("up", "other");
+  }
+
+  @Test
+  void a_node_check_keeps_running_at_a_reload_and_ends_with_its_file() throws IOException {
+    Path file = Files.writeString(files.resolve("node.yaml"), "check: {id: disk, ttl: 1h}");
+    reload();
+    HealthCheck running = Objects.requireNonNull(registry.checks().get("disk")).check();
+    reload();
+    assertThat(Objects.requireNonNull(registry.checks().get("disk")).check()).isSameAs(running);
+    Files.delete(file);
+    reload();
+    assertThat(registry.checks()).containsOnlyKeys("up");
   }
 
   @Test
@@ -124,7 +138,9 @@ class DefinedServicesTest {
     defined.close();
     defined =
         DefinedServices.start(
-            new ServiceDirectory(files, CheckTargets.THIS_HOST), registry, Optional.of(data));
+            ServiceDirectory.of(Agents.options("--service-dir " + files)).orElseThrow(),
+            registry,
+            Optional.of(data));
   }
 
   @Test

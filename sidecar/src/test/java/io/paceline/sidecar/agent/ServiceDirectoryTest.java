@@ -3,8 +3,9 @@ package io.paceline.sidecar.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.http.checks.CheckTargets;
+import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.http.registration.Registration;
+import io.paceline.sidecar.cli.Agents;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ class ServiceDirectoryTest {
 
   @BeforeEach
   void open() {
-    directory = new ServiceDirectory(files, CheckTargets.THIS_HOST);
+    directory = ServiceDirectory.of(Agents.options("--service-dir " + files)).orElseThrow();
   }
 
   @Test
@@ -47,7 +48,7 @@ class ServiceDirectoryTest {
             checks: [{tcp: "127.0.0.1:5432", interval: 10s}]
         """);
     write("ignored.txt", "zork");
-    Map<String, Registration> read = directory.read();
+    Map<String, Registration> read = directory.read().services();
     assertThat(read.keySet()).containsExactly("w1", "w2", "db");
     Registration json = service(read, "w1");
     assertThat(json.instance().toBuilder().id("w2").build())
@@ -58,11 +59,34 @@ class ServiceDirectoryTest {
   }
 
   @Test
+  void consuls_forms_of_a_definition_are_read() throws IOException {
+    write(
+        "a.hcl",
+        """
+        node_name = "reported, and not applied"
+        checks = [{id = "node", ttl = "1m"}, {name = "beside", service_id = "web", ttl = "1m"}]
+        """);
+    write(
+        "b.json",
+        """
+        {"service": [{"name": "web", "port": [80], "tags": ["a"], "meta": [{"tags": "b"}],
+          "check": [{"http": "http:\\/\\/[::1]/a b[0]?q={x|y}%", "header": [{"A": ["b"]}], "interval": "1s"}],
+          "checks": [{"ttl": "1m"}]}]}
+        """);
+    ServiceDirectory.Definitions read = directory.read();
+    assertThat(read.nodeChecks()).extracting(HealthCheck::id).containsExactly("node");
+    Registration web = service(read.services(), "web");
+    assertThat(web.checkIds()).containsExactly("service:web:1", "service:web:2", "beside");
+    assertThat(web.checks().get(1).definition().orElseThrow())
+        .containsEntry("url", "http://[::1]/a%20b%5B0%5D?q=%7Bx%7Cy%7D%25");
+  }
+
+  @Test
   void an_empty_file_is_an_error_only_if_it_had_services() throws IOException {
     write("a.yaml", "");
-    assertThat(directory.read()).isEmpty();
+    assertThat(directory.read().services()).isEmpty();
     write("a.yaml", "{service: {name: web}}");
-    assertThat(directory.read()).containsOnlyKeys("web");
+    assertThat(directory.read().services()).containsOnlyKeys("web");
     write("a.yaml", "");
     assertThatThrownBy(directory::read).hasMessageContaining("must have");
   }
@@ -82,7 +106,7 @@ class ServiceDirectoryTest {
         "{service: {name: web, name: api}}           | :1:23: duplicate key \"name\"",
         "{zork: 1}                                   | :1:2: unknown key \"zork\"",
         "[]                                          | must have the key \"service\" or \"services\"",
-        "{services: {name: web}}                     | takes a list",
+        "{services: web}                             | must be a mapping",
         "{services: [{name: web}, {name: web}]}      | service id \"web\" is defined twice",
         "{service: {name: w, check: {args: [sh]}}}   | script"
       })
@@ -105,13 +129,13 @@ class ServiceDirectoryTest {
     assertThat(directory.fingerprint()).isNotEqualTo(before);
 
     List<String> mistakes = new ArrayList<>();
-    Map<String, Registration> now = directory.reread(mistakes);
+    Map<String, Registration> now = directory.reread(mistakes).services();
     assertThat(mistakes).singleElement().asString().contains("a.yaml:");
     assertThat(service(now, "web").instance().port()).isEqualTo(80);
     assertThat(service(now, "api").instance().port()).isEqualTo(82);
 
     Files.delete(files.resolve("a.yaml"));
-    assertThat(directory.reread(mistakes).keySet()).containsExactly("api");
+    assertThat(directory.reread(mistakes).services().keySet()).containsExactly("api");
   }
 
   @Test
@@ -119,7 +143,8 @@ class ServiceDirectoryTest {
     write("a.yaml", "service: {name: web, port: 80}");
     write("b.yaml", "service: {name: web, port: 81}");
     List<String> mistakes = new ArrayList<>();
-    assertThat(service(directory.reread(mistakes), "web").instance().port()).isEqualTo(80);
+    assertThat(service(directory.reread(mistakes).services(), "web").instance().port())
+        .isEqualTo(80);
     assertThat(mistakes)
         .singleElement()
         .asString()

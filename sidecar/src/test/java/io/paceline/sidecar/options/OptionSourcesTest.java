@@ -115,7 +115,7 @@ class OptionSourcesTest {
           data_dir: a           | did you mean "data-dir"?
           dataDir: a            | did you mean "data-dir"?
           join_wan: a           | did you mean "wan-join"?
-          dns_config: {max_stale: 1s} | :1:14: unknown key "dns_config.max_stale"; did you mean "dns-max-stale"?
+          dns_config: {negative_ttl: 1s} | :1:14: unknown key "dns_config.negative_ttl"; did you mean "dns-negative-ttl"?
           dns_config: {alow_stale: true} | did you mean "dns-allow-stale"?
           dns_config: true      | :1:13: "dns_config" takes a mapping
           dns-allow-stale: true\\ndns_config.allow_stale: false | the same option as "dns-allow-stale"

@@ -26,7 +26,7 @@ public record StoredService(
     implements RegisteredService {
   private static final String NOT_CHECKED = "not checked since the restart";
   private static final Set<String> LOCAL_TYPES =
-      Set.of("ttl", "http", "tcp", "udp", "grpc", "h2ping", "alias", "callback");
+      Set.of("ttl", "http", "tcp", "udp", "grpc", "h2ping", "alias", "callback", "script");
 
   /** Copies the checks and their times. */
   public StoredService {

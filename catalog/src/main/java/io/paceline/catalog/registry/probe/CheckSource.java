@@ -14,6 +14,9 @@ public sealed interface CheckSource
   /** Application code returns the results. Such a check has no definition. */
   record Callback() implements CheckSource {}
 
+  /** Marks a callback that runs a program. Its check has the type {@code script}, as in Consul. */
+  interface Script {}
+
   /**
    * The results follow the health of another instance, or of a node.
    *

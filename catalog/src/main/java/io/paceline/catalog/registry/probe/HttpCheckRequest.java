@@ -15,6 +15,10 @@ import java.util.regex.Pattern;
 public record HttpCheckRequest(String method, URI uri, Map<String, String> headers, String body) {
   private static final Pattern TOKEN = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
 
+  /** Characters that Go and browsers accept in a URL, and that {@link URI} rejects. */
+  private static final Pattern UNSAFE =
+      Pattern.compile("[ \"<>\\\\^`{|}]|%(?!\\p{XDigit}{2})|(?<=[^/:]/[^?]{0,999})[\\[\\]]");
+
   /** Checks that nothing can add lines to the request. */
   public HttpCheckRequest {
     requireToken("method", method);
@@ -37,10 +41,12 @@ public record HttpCheckRequest(String method, URI uri, Map<String, String> heade
     }
   }
 
-  /** Returns the URL in ASCII. */
+  /** Returns the URL in ASCII, with unsafe characters percent-encoded. */
   public static URI parse(String url) {
+    String safe =
+        UNSAFE.matcher(url).replaceAll(found -> "%%%02X".formatted((int) found.group().charAt(0)));
     try {
-      return new URI(new URI(url).toASCIIString());
+      return new URI(new URI(safe).toASCIIString());
     } catch (URISyntaxException e) {
       throw new IllegalArgumentException(
           "invalid URL: " + e.getReason() + " at index " + e.getIndex());

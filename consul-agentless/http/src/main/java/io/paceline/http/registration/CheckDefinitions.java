@@ -6,8 +6,10 @@ import io.netty.util.NetUtil;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.local.RegisteredCheck;
+import io.paceline.catalog.registry.probe.HttpCheckRequest;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.CheckTypeJson;
 import io.paceline.consul.json.Unsupported.Feature;
@@ -15,12 +17,13 @@ import io.paceline.consul.json.UnsupportedFieldException;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.routing.HttpProblem;
 import java.net.InetAddress;
-import java.net.URI;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns Consul's definition of a check into one that the registry runs, with Consul's defaults and
@@ -29,12 +32,19 @@ import java.util.Optional;
 public final class CheckDefinitions {
   private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
   private static final Duration REAP_MIN = Duration.ofMinutes(1); // as in Consul
+  private static final Duration SCRIPT_TIMEOUT = Duration.ofSeconds(30); // as in Consul
 
   private final CheckTypeJson json;
   private final String url;
   private final CheckTargets targets;
+  private final @Nullable Callable<CheckResult> script;
 
-  private CheckDefinitions(CheckTypeJson json, String url, CheckTargets targets) {
+  private CheckDefinitions(
+      CheckTypeJson json,
+      String url,
+      CheckTargets targets,
+      @Nullable Callable<CheckResult> script) {
+    this.script = script;
     this.json = json;
     this.url = url;
     this.targets = targets;
@@ -44,14 +54,20 @@ public final class CheckDefinitions {
    * A check inside a service registration. A URL that is only a path is completed with the address
    * and port of the service: Quarkus 3.33 registers {@code /q/health/live}, and does not start if
    * that is rejected.
+   *
+   * @param script runs the program of a check in a local file; a request never has one
    */
-  static HealthCheck ofService(
-      CheckTypeJson json, ServiceInstance service, String idDefault, CheckTargets targets) {
+  public static HealthCheck ofService(
+      CheckTypeJson json,
+      ServiceInstance service,
+      String idDefault,
+      CheckTargets targets,
+      @Nullable Callable<CheckResult> script) {
     String url = json.http();
     if (url.startsWith("/") && service.port() > 0) {
       url = "http://" + HostAndPort.of(service.address().orElse("localhost"), service.port()) + url;
     }
-    return new CheckDefinitions(json, url, targets)
+    return new CheckDefinitions(json, url, targets, script)
         .check(idDefault, "Service '" + service.service() + "' check");
   }
 
@@ -60,9 +76,15 @@ public final class CheckDefinitions {
     if (json.name().isEmpty()) {
       throw new HttpProblem(400, "Missing check name");
     }
+    return inFile(json, targets, null);
+  }
+
+  /** A standalone check in a local file, where it may have a script and needs no name. */
+  public static RegisteredCheck inFile(
+      CheckTypeJson json, CheckTargets targets, @Nullable Callable<CheckResult> script) {
     return RegisteredCheck.of(
         json.serviceId(),
-        new CheckDefinitions(json, json.http(), targets).check(json.name(), json.name()));
+        new CheckDefinitions(json, json.http(), targets, script).check(json.name(), json.name()));
   }
 
   private HealthCheck check(String idDefault, String nameDefault) {
@@ -102,10 +124,11 @@ public final class CheckDefinitions {
           json.interval().compareTo(Duration.ZERO) > 0,
           "Interval must be > 0 for Script, HTTP, H2PING, TCP, UDP or OSService checks");
       require(!alias, "Interval cannot be set for Alias checks");
+      Duration timeout = script == null ? CheckTypeJson.TIMEOUT_DEFAULT : SCRIPT_TIMEOUT;
       return probing
           .get()
           .interval(atLeast(INTERVAL_MIN, json.interval()))
-          .timeout(json.timeout().isZero() ? CheckTypeJson.TIMEOUT_DEFAULT : json.timeout());
+          .timeout(json.timeout().isZero() ? timeout : json.timeout());
     }
     if (alias) {
       require(json.ttl().isZero(), "TTL must be not be set for Alias checks");
@@ -136,7 +159,7 @@ public final class CheckDefinitions {
       HostAndPort at = target("H2PING", json.h2ping());
       return Optional.of(withTls(tls, HealthCheck.h2ping(at.host(), at.port())));
     }
-    return Optional.empty();
+    return Optional.ofNullable(script).map(HealthCheck::callback);
   }
 
   private HealthCheck.Builder httpCheck() {
@@ -152,7 +175,7 @@ public final class CheckDefinitions {
                 json.method().isEmpty() ? "GET" : json.method().toUpperCase(Locale.ROOT),
                 json.body())
             .followRedirects(!json.disableRedirects());
-    Optional.ofNullable(URI.create(url).getHost()).ifPresent(this::requireAllowed);
+    Optional.ofNullable(HttpCheckRequest.parse(url).getHost()).ifPresent(this::requireAllowed);
     return withTls(true, check);
   }
 

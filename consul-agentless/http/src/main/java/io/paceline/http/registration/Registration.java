@@ -37,7 +37,8 @@ public record Registration(
     for (CheckTypeJson type : types) {
       String number = types.size() == 1 ? "" : ":" + (checks.size() + 1);
       checks.add(
-          CheckDefinitions.ofService(type, instance, "service:" + instance.id() + number, targets));
+          CheckDefinitions.ofService(
+              type, instance, "service:" + instance.id() + number, targets, null));
     }
     return new Registration(instance, checks, Optional.empty());
   }
@@ -85,12 +86,16 @@ public record Registration(
     if (instance.drainingUntil().isPresent()) {
       present.instance().drainingUntil().ifPresent(described::drainingUntil);
     }
-    // The registry restarts a TTL unless it gets the object that is running.
-    List<HealthCheck> kept = new ArrayList<>(checks);
-    for (HealthCheck running : present.checks()) {
-      kept.replaceAll(check -> check.definition().equals(running.definition()) ? running : check);
-    }
+    List<HealthCheck> kept = checks.stream().map(check -> runningOr(check, present)).toList();
     return new Registration(described.build(), kept, token);
+  }
+
+  /**
+   * Returns the owner's check with the same definition, or else the given one. The registry
+   * restarts a TTL or a callback unless it gets the object that is running.
+   */
+  public static HealthCheck runningOr(HealthCheck check, RegisteredService owner) {
+    return owner.checks().stream().filter(check::equals).findFirst().orElse(check);
   }
 
   /** The IDs of the listed checks. */

@@ -68,7 +68,8 @@ class CheckDefinitionsTest {
             CheckTypeJson.class),
         ServiceInstance.builder("web").address(address).port(8080).build(),
         "service:web",
-        CheckTargets.THIS_HOST);
+        CheckTargets.THIS_HOST,
+        null);
   }
 
   @Test
@@ -94,8 +95,8 @@ class CheckDefinitionsTest {
           400 | {'Name':'a','TCP':'/etc/passwd','Interval':'1s'}          | is not HOST:PORT
           400 | {'Name':'a','AliasService':'b','TTL':'1s'}                | for Alias checks
           400 | {'Name':'a','TTL':'1s','FailuresBeforeWarning':2}         | can't be higher
-          501 | {'Name':'a','Args':['/bin/sh','-c','id'],'Interval':'1s'} | runs no scripts
-          501 | {'Name':'a','Script':'false','Interval':'1s'}             | runs no scripts
+          501 | {'Name':'a','Args':['/bin/sh','-c','id'],'Interval':'1s'} | scripts run only from
+          501 | {'Name':'a','Script':'false','Interval':'1s'}             | scripts run only from
           501 | {'Name':'a','DockerContainerID':'x','Interval':'1s'}      | no Docker checks
           501 | {'Name':'a','GRPC':'unix:///run/a.sock','Interval':'1s'}  | not a Unix socket
           403 | {'Name':'a','UDP':'10.0.0.1:53','Interval':'1s'}          | --check-allow

@@ -1,0 +1,59 @@
+package io.paceline.sidecar.agent;
+
+import io.paceline.catalog.HostAndPort;
+import io.paceline.consul.client.ConsulRequest;
+import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.status.ConsulException;
+import io.paceline.settings.MemberConfig;
+import io.paceline.sidecar.options.ConsulKeys;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tests the guess that the hosts of {@code retry_join} serve Consul's HTTP API. A Consul client
+ * never calls that API, so it often listens only on loopback.
+ */
+final class ServerGuess {
+  private static final Logger log = LoggerFactory.getLogger(ServerGuess.class);
+  private static final int CONNECT_MILLIS = 1000;
+
+  private ServerGuess() {}
+
+  /**
+   * Blocks for one request. If the seeds are down as well, it only logs the error, because a client
+   * may start before its servers.
+   *
+   * @throws BindException if a seed is up but no HTTP API responds
+   */
+  static void verify(MemberConfig member) throws BindException {
+    try (ServerGroup servers = ServerGroup.of(member.consul().orElseThrow().servers())) {
+      servers.call(ConsulRequest.get(servers.requestDeadline(), "catalog", "datacenters"));
+    } catch (ConsulException e) {
+      if (e.kind() == ConsulException.Kind.SERVER_ERROR
+          || e.kind() == ConsulException.Kind.RATE_LIMITED) {
+        return; // The address is right.
+      }
+      String problem =
+          "could not reach Consul's HTTP API at the hosts of retry_join; give its address with --consul URL: "
+              + e.getMessage();
+      if (member.gossip().orElseThrow().join().stream().anyMatch(ServerGuess::isUp)) {
+        throw new BindException(problem);
+      }
+      log.error("{}; the agent keeps trying, because those hosts may be down", problem);
+    }
+  }
+
+  private static boolean isUp(String seed) {
+    HostAndPort address = HostAndPort.parse(seed, ConsulKeys.SERF_PORT);
+    try (Socket socket = new Socket()) {
+      socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MILLIS);
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+}

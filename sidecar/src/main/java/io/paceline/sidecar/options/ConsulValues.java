@@ -1,0 +1,142 @@
+package io.paceline.sidecar.options;
+
+import io.paceline.settings.Setting;
+import io.paceline.sidecar.options.ConsulKeys.Row;
+import io.paceline.sidecar.options.ConsulKeys.Use;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+
+/**
+ * The values of Consul's keys, merged from several files as Consul merges them: lists add up, and
+ * otherwise the last file wins, key by key. Not thread-safe.
+ */
+final class ConsulValues {
+  /** What happens to a key that a file sets. It never has the value, which may be a secret. */
+  record Finding(String key, Use use, String note) {}
+
+  /** By dotted key. Each entry of a map has a key of its own. */
+  private final Map<String, List<String>> values = new TreeMap<>();
+
+  /**
+   * Reads a configuration directory of Consul.
+   *
+   * @throws IllegalArgumentException naming the file, line and column of an error
+   */
+  static ConsulValues read(Path directory) {
+    ConsulValues all = new ConsulValues();
+    for (Path path :
+        SourceFile.list("Consul's configuration directory", directory, SourceFile.OF_CONSUL)) {
+      SourceFile file = new SourceFile(path);
+      if (file.read("Consul's configuration file") instanceof MappingNode root) {
+        all.addMembers(file, "", root);
+      }
+    }
+    return all;
+  }
+
+  private void addMembers(SourceFile file, String section, MappingNode members) {
+    boolean isMap = ConsulKeys.find(section).filter(Row::isMap).isPresent();
+    for (NodeTuple member : members.getValue()) {
+      String name = file.key(member);
+      String key =
+          (section.isEmpty() ? "" : section + ".") + (isMap ? name : name.toLowerCase(Locale.ROOT));
+      if (!ConsulKeys.contains(key)) {
+        throw file.invalid(
+            member.getKeyNode(), SimilarName.unknownKey(key, ConsulKeys.BY_KEY.keySet()));
+      } else if (ConsulKeys.DEFINITIONS.contains(key)) {
+        values.put(key, List.of());
+      } else {
+        add(file, key, member.getValueNode());
+      }
+    }
+  }
+
+  /** Adds a key or a section. As in Consul, a list of one element may stand for that element. */
+  void add(SourceFile file, String key, Node node) {
+    Optional<Row> row = ConsulKeys.find(key);
+    boolean takesValue =
+        row.isPresent()
+            && !ConsulKeys.isSection(key)
+            && !(row.get().isMap() && row.get().keys().contains(key));
+    if (takesValue && node instanceof SequenceNode list && list.getValue().isEmpty()) {
+      values.putIfAbsent(key, new ArrayList<>());
+    }
+    for (Node element : SourceFile.elements(node)) {
+      if (element instanceof MappingNode members && !element.isTwoStepsConstruction()) {
+        addMembers(file, key, members);
+      } else if (takesValue && element instanceof ScalarNode scalar) {
+        if (node instanceof ScalarNode) {
+          values.remove(key);
+        }
+        values.computeIfAbsent(key, unused -> new ArrayList<>()).add(scalar.getValue());
+      } else {
+        throw file.invalid(
+            element, '"' + key + "\" takes " + (takesValue ? "a value" : "a mapping"));
+      }
+    }
+  }
+
+  /** Takes the values of those keys that have none here. */
+  void inherit(ConsulValues defaults) {
+    defaults.values.forEach(values::putIfAbsent);
+  }
+
+  /** Returns the elements of a list, without the empty ones. */
+  List<String> list(String key) {
+    return values.getOrDefault(key, List.of()).stream().filter(text -> !text.isEmpty()).toList();
+  }
+
+  /** Returns the value of the first of these keys that has one. */
+  Optional<String> text(String... keys) {
+    return Stream.of(keys)
+        .flatMap(key -> list(key).stream().reduce((a, b) -> b).stream())
+        .findFirst();
+  }
+
+  /** Like {@link #text}, for a boolean. */
+  boolean flag(boolean byDefault, String... keys) {
+    String text = text(keys).orElse(Boolean.toString(byDefault));
+    if (!text.matches("true|false")) {
+      throw new IllegalArgumentException(keys[keys.length - 1] + " must be true or false");
+    }
+    return text.equals("true");
+  }
+
+  /** Returns a modifiable copy of a map. */
+  Map<String, String> map(String key) {
+    Map<String, String> entries = new TreeMap<>();
+    values.keySet().stream()
+        .filter(entry -> entry.startsWith(key + "."))
+        .forEach(entry -> entries.put(entry.substring(key.length() + 1), text(entry).orElse("")));
+    return entries;
+  }
+
+  /** Returns a finding for each key, given the options that take precedence. */
+  List<Finding> findings(Set<Setting<?>> given) {
+    return values.keySet().stream().map(key -> finding(key, given)).toList();
+  }
+
+  private Finding finding(String key, Set<Setting<?>> given) {
+    Row row = ConsulKeys.find(key).orElseThrow();
+    Setting<?> setting = row.setting();
+    if (setting != null && given.contains(setting)) {
+      return new Finding(key, Use.IRRELEVANT, "overridden by " + setting.flag());
+    }
+    boolean isUnsupported = row.use() == Use.UNSUPPORTED || row.use() == Use.REFUSED;
+    return isUnsupported && list(key).stream().allMatch(text -> text.matches(row.harmless()))
+        ? new Finding(key, Use.IRRELEVANT, "this value asks for nothing that Paceline lacks")
+        : new Finding(key, row.use(), row.description());
+  }
+}

@@ -1,0 +1,118 @@
+package io.paceline.sidecar.options;
+
+import io.paceline.common.files.FileProblem;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.Mark;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
+
+/**
+ * A YAML, JSON or HCL file, read as a tree of nodes so that an error can name its line and column.
+ * The size and the depth are limited, and no objects are constructed.
+ */
+public final class SourceFile {
+  /** The names of the files that Consul reads in a directory. */
+  public static final Pattern OF_CONSUL = Pattern.compile(".*\\.(json|hcl)");
+
+  private static final int BYTES_MAX = 1 << 20;
+  static final int NESTING_MAX = 16;
+
+  private final Path path;
+
+  public SourceFile(Path path) {
+    this.path = path;
+  }
+
+  /**
+   * Returns the root node, or null if a YAML file is empty.
+   *
+   * @param kind what an error calls the file, such as "configuration file"
+   * @throws IllegalArgumentException if the file cannot be read or parsed
+   */
+  public @Nullable Node read(String kind) {
+    LoaderOptions limits = new LoaderOptions();
+    limits.setNestingDepthLimit(NESTING_MAX);
+    try {
+      return OF_CONSUL.matcher(path.toString()).matches()
+          ? new HclParser(this, text()).parse()
+          : new Yaml(limits).compose(new StringReader(text()));
+    } catch (IOException e) {
+      throw new IllegalArgumentException(
+          "could not read " + kind + " " + path + ": " + FileProblem.describe(path, e), e);
+    } catch (MarkedYAMLException e) {
+      throw invalidAt(e.getProblemMark(), String.valueOf(e.getProblem()));
+    } catch (YAMLException e) {
+      throw new IllegalArgumentException(path + ": " + e.getMessage(), e);
+    }
+  }
+
+  private String text() throws IOException {
+    if (Files.size(path) > BYTES_MAX) {
+      throw new IllegalArgumentException(path + " exceeds " + BYTES_MAX + " bytes");
+    }
+    // Consul accepts any bytes, such as a comment in Latin-1.
+    return StandardCharsets.UTF_8.decode(ByteBuffer.wrap(Files.readAllBytes(path))).toString();
+  }
+
+  /**
+   * Returns the files with matching names in a directory, sorted by name. Like Consul, it also
+   * accepts a single file.
+   *
+   * @param kind what an error calls the directory
+   */
+  public static List<Path> list(String kind, Path directory, Pattern names) {
+    Predicate<Path> matches =
+        file ->
+            names.matcher(String.valueOf(file.getFileName())).matches()
+                && Files.isRegularFile(file);
+    try (Stream<Path> entries =
+        matches.test(directory) ? Stream.of(directory) : Files.list(directory)) {
+      return entries.filter(matches).sorted().toList();
+    } catch (IOException e) {
+      throw new IllegalArgumentException(
+          "could not read " + kind + " " + directory + ": " + FileProblem.describe(directory, e),
+          e);
+    }
+  }
+
+  /** Returns the elements of a list, or else the node itself. Nulls are left out. */
+  public static List<Node> elements(Node node) {
+    List<Node> all = node instanceof SequenceNode list ? list.getValue() : List.of(node);
+    return all.stream().filter(element -> !element.getTag().equals(Tag.NULL)).toList();
+  }
+
+  /** Returns the key of an entry in a mapping. */
+  public String key(NodeTuple entry) {
+    if (entry.getKeyNode() instanceof ScalarNode scalar) {
+      return scalar.getValue();
+    }
+    throw invalid(entry.getKeyNode(), "a key must be a string");
+  }
+
+  /** Returns an error that names this file, and the line and column of the node if there is one. */
+  public IllegalArgumentException invalid(@Nullable Node node, String problem) {
+    return invalidAt(node == null ? null : node.getStartMark(), problem);
+  }
+
+  IllegalArgumentException invalidAt(@Nullable Mark mark, String problem) {
+    String place = mark == null ? "" : ":" + (mark.getLine() + 1) + ":" + (mark.getColumn() + 1);
+    return new IllegalArgumentException(path + place + ": " + problem);
+  }
+}
