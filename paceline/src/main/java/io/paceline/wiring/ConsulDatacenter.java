@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class ConsulDatacenter {
   private static final Logger log = LoggerFactory.getLogger(ConsulDatacenter.class);
 
-  private static final Duration WAIT_PER_SERVER = Duration.ofSeconds(2);
+  static final Duration WAIT_PER_SERVER = Duration.ofSeconds(2);
 
   /** The longest delay of a start. It allows failover past two servers that hang. */
   private static final Duration WAIT_MAX = Duration.ofSeconds(5);

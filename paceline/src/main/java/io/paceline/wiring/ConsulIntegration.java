@@ -2,9 +2,14 @@ package io.paceline.wiring;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.catalog.snapshot.NodeChecks;
 import io.paceline.catalog.source.CatalogSource;
+import io.paceline.common.concurrent.Futures;
+import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.DatacenterCheck;
 import io.paceline.consul.client.ServerDiscovery;
 import io.paceline.consul.client.ServerGroup;
@@ -12,6 +17,7 @@ import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.config.ServiceSource;
 import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.embedded.NodeRegistration;
+import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.merge.MergedSource;
 import io.paceline.consul.read.ServiceNameStore;
 import io.paceline.consul.reap.DeadPeerReaper;
@@ -24,7 +30,10 @@ import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.settings.AgentlessConfig;
 import io.paceline.settings.MemberConfig;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -145,6 +154,42 @@ public final class ConsulIntegration {
             .<ServiceNameStore>map(file -> parts.add(new BackgroundNameStore(file)))
             .orElse(ServiceNameStore.NONE);
     return MergedSource.start(members, consul, config.shared(), cluster, names);
+  }
+
+  /**
+   * Takes over the statuses of the checks and the maintenance that a Consul agent has left on this
+   * member's node in the LAN pool. Each service would otherwise be critical until its first check.
+   * Call it before the member is activated. The future fails if no server responds.
+   */
+  public CompletableFuture<Void> inheritChecks() {
+    ServerGroup group = servers.group();
+    ConsulRequest read =
+        ConsulRequest.get(ConsulDatacenter.WAIT_PER_SERVER, "health", "node", ownNode.node());
+    return group
+        .submit(() -> group.send(read).map(response -> response.asList(CheckJson.class)))
+        .thenCompose(
+            found ->
+                registration.isPresent()
+                    ? Futures.DONE
+                    : members.registry().inherit(stillValid(found)));
+  }
+
+  /** Returns the results by service ID. Of a failed node, only the maintenance is still valid. */
+  private Map<String, List<CheckReport>> stillValid(List<CheckJson> found) {
+    boolean alive =
+        found.stream()
+            .anyMatch(
+                check ->
+                    check.checkId().equals(ownNode.livenessCheck())
+                        && check.is(HealthStatus.PASSING));
+    Map<String, List<CheckReport>> results = new HashMap<>();
+    for (CheckJson check : found) {
+      CheckReport report = NodeChecks.unmark(check.toReport());
+      if (alive || report.isMaintenance()) {
+        results.computeIfAbsent(check.serviceId(), id -> new ArrayList<>()).add(report);
+      }
+    }
+    return results;
   }
 
   /** Starts all writes to Consul, unless they are turned off or the member has left already. */

@@ -80,7 +80,7 @@ public final class TestAgent implements AutoCloseable {
         .services()
         .watchAll(
             catalog -> {
-              if (catalog.nodes().containsAll(expected)) {
+              if (expected.stream().allMatch(node -> catalog.node(node.name()).isPresent())) {
                 known.complete(null);
               }
             },

@@ -53,6 +53,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -71,6 +72,9 @@ public final class Agent implements AutoCloseable {
 
   /** A thread that runs no task for this long is stuck. Most pauses of the JVM are shorter. */
   private static final Duration STUCK_AFTER = Duration.ofSeconds(5);
+
+  /** The longest wait at startup for the service files, and for their checks in Consul. */
+  private static final Duration TAKEOVER_MAX = Duration.ofSeconds(5);
 
   private static final Logger log = LoggerFactory.getLogger(Agent.class);
 
@@ -149,6 +153,9 @@ public final class Agent implements AutoCloseable {
       metricsServer = serveMetrics(checked.metricsBind());
       followAddresses(options);
       ProcessSignal.HUP.handle(() -> Futures.logFailure(files.reload()));
+      if (options.get(Settings.CONSUL_LAN).isPresent()) {
+        paceline.consul().ifPresent(consul -> takeOver(consul, defined));
+      }
       paceline.activate();
       paceline
           .consul()
@@ -192,6 +199,19 @@ public final class Agent implements AutoCloseable {
     options.checkCertificateDates();
     if (options.guessesServers()) {
       ServerGuess.verify(checked.member());
+    }
+  }
+
+  /** Continues where a Consul agent has stopped, before peers or the servers see this agent. */
+  private static void takeOver(ConsulIntegration consul, Optional<DefinedServices> defined) {
+    CompletableFuture<?> registered = defined.isPresent() ? defined.get().reload() : Futures.DONE;
+    try {
+      SharedThreads.failAfter(TAKEOVER_MAX, registered.thenCompose(done -> consul.inheritChecks()))
+          .join();
+    } catch (CompletionException e) {
+      log.warn(
+          "could not take over check statuses and maintenance from Consul; starting without them: {}",
+          cause(e));
     }
   }
 

@@ -195,4 +195,12 @@ final class HealthChecks {
     }
     running.report(result);
   }
+
+  /** See {@link RunningCheck#inherit}. A check that does not run here is ignored. */
+  void inherit(String serviceId, CheckReport last) {
+    RunningCheck running = checksOf(serviceId).get(last.id());
+    if (running != null) {
+      running.inherit(last.status());
+    }
+  }
 }

@@ -123,6 +123,7 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
   private boolean renewalsDue;
 
   private boolean storeFailureLogged;
+  private volatile boolean hasRestored;
   private boolean closed; // guarded by this
 
   private final AtomicReference<@Nullable CompletableFuture<Acknowledgements>> allDrained =
@@ -536,6 +537,7 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
    * @return completes when every reader at this node sees the services
    */
   public CompletableFuture<Void> restore(Map<String, StoredService> stored) {
+    hasRestored = true;
     return runUntilPublished(
         () -> {
           long now = epochMillis.getAsLong();
@@ -552,6 +554,32 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
           NodeRecord.ofMember(state.nodeChecks())
               .ifPresent(record -> Futures.logFailure(owner.publishStored(List.of(record))));
         });
+  }
+
+  @Override
+  public CompletableFuture<Void> inherit(Map<String, List<CheckReport>> results) {
+    if (hasRestored) {
+      return Futures.DONE;
+    }
+
+    CompletableFuture<Void> maintenance =
+        change(
+            draft -> {
+              results.forEach((id, checks) -> continueMaintenance(draft, id, checks));
+              return null;
+            });
+    Runnable statuses =
+        () -> results.forEach((id, checks) -> checks.forEach(last -> running.inherit(id, last)));
+    return CompletableFuture.allOf(maintenance, runUntilPublished(statuses));
+  }
+
+  private static void continueMaintenance(
+      RegistryDraft draft, String id, List<CheckReport> checks) {
+    for (CheckReport check : checks) {
+      if (check.isMaintenance() && draft.service(id).isPresent()) {
+        draft.beginMaintenance(id, check.notes());
+      }
+    }
   }
 
   private void publishRestored(String id) {

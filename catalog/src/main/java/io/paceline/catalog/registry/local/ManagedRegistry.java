@@ -95,6 +95,15 @@ public interface ManagedRegistry extends ServiceRegistry {
    */
   void addAcknowledger(Supplier<CompletableFuture<Acknowledgements>> acknowledger);
 
+  /**
+   * Continues from the results of another program that has run the same checks. A check without a
+   * result takes its status from there, and maintenance goes on. Nothing happens if this registry
+   * has restored its own state.
+   *
+   * @param results by the ID of their service; those of unknown services and checks are ignored
+   */
+  CompletableFuture<Void> inherit(Map<String, List<CheckReport>> results);
+
   /** Completes when the registry's thread has run a task. It does not wait for the disk. */
   CompletableFuture<Void> ping();
 }

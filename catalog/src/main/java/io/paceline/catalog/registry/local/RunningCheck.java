@@ -102,6 +102,7 @@ final class RunningCheck {
    */
   private boolean runDue;
 
+  private boolean hasResult;
   private boolean stopped;
 
   /** Creates a check that is not started yet, with {@code last} as its initial result. */
@@ -180,6 +181,14 @@ final class RunningCheck {
     renew();
   }
 
+  /** Continues with the status that another program has left, unless there is a result already. */
+  void inherit(HealthStatus status) {
+    if (!hasResult) {
+      report(CheckResult.of(status, ""));
+      announced = null; // the first output is published at once
+    }
+  }
+
   private void set(CheckResult result) {
     HealthStatus before = state.status();
     if (state.set(result)) {
@@ -201,6 +210,7 @@ final class RunningCheck {
   }
 
   private void renew() {
+    hasResult = true;
     long validity = validityNanos(check);
     expireIn(validity);
     long lagMax = check.isTtl() ? validity / 10 : STORE_PERIOD_NANOS;
