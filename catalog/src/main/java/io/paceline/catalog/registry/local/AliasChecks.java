@@ -149,11 +149,12 @@ final class AliasChecks {
             .flatMap(view -> view.entries().stream())
             .map(ServiceEntry::instance)
             .filter(instance -> Names.equal(instance.node().orElseThrow(), node));
-    return id.isEmpty()
-        ? snapshot
-            .node(node)
-            .map(known -> atNode.flatMap(i -> i.checks().stream()).filter(CheckReport::isNodeCheck))
-        : atNode.filter(i -> i.id().equals(id)).findFirst().map(i -> i.checks().stream());
+    if (!id.isEmpty()) {
+      return atNode.filter(i -> i.id().equals(id)).findFirst().map(i -> i.checks().stream());
+    }
+    Stream<CheckReport> copies =
+        atNode.flatMap(i -> i.checks().stream()).filter(CheckReport::isNodeCheck);
+    return snapshot.node(node).map(known -> Stream.concat(known.checks().stream(), copies));
   }
 
   private static CheckResult worst(Stream<CheckReport> checks) {

@@ -115,6 +115,11 @@ class AgentRegistrationTest {
       awaitCheck("node", "passing: All checks passing.");
       put(peer, "check/pass/service:db", "");
       awaitCheck("db", "passing: All checks passing.");
+
+      put(peer, "service/deregister/db", "");
+      put(peer, "maintenance?enable=true", "");
+      awaitCheck("node", "critical: Aliased check \"Node Maintenance Mode\" failing: ");
+
       peer.node.leave().join();
       awaitCheck("node", "critical: Node b could not be found");
     }
