@@ -48,7 +48,7 @@ public interface Freshness {
   enum State {
     /** Changes are arriving, so an instance that is not shown does not exist. */
     CURRENT,
-    /** The data was current once, but some or all changes no longer arrive. */
+    /** The data is usable, but some or all changes do not arrive. */
     STALE,
     /**
      * The data was never complete, or is no longer kept. The instances that are shown may be only

@@ -21,10 +21,12 @@ import java.util.function.Predicate;
  */
 public interface ServiceCatalog {
   /**
-   * Returns a future that completes when the first complete catalog has arrived, that is, when
-   * {@link CatalogSnapshot#sourceFreshness()} is no longer unknown. It does not complete while no
-   * source is reachable, so wait for it with a timeout. Cancelling it ends only this wait. It fails
-   * with an {@link IllegalStateException} if the catalog is closed first.
+   * Returns a future that completes when the catalog can be served, that is, when {@link
+   * CatalogSnapshot#sourceFreshness()} is no longer unknown. That usually means that the first
+   * complete catalog has arrived, but a member that cannot find its peers becomes ready and stale
+   * after 20 seconds. It does not complete while the seeds reject the member, or while its agent or
+   * Consul is unreachable, so wait for it with a timeout. Cancelling it ends only this wait. It
+   * fails with an {@link IllegalStateException} if the catalog is closed first.
    */
   CompletableFuture<Void> ready();
 

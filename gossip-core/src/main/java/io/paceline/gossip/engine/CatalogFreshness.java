@@ -2,17 +2,19 @@ package io.paceline.gossip.engine;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.snapshot.Cause;
+import io.paceline.gossip.engine.ClusterSearch.State;
 import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.gossip.serf.SerfProtocol;
+import io.paceline.gossip.swim.MajorityCheck;
 import io.paceline.gossip.swim.SwimProtocol;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Determines the freshness of a member's catalog (rules F2 and F4). It is derived after every input
- * from three questions: has the node found its cluster ({@link ClusterSearch}), is it cut off from
- * it ({@link IsolationDetector}), and has it caught up with its peers' logs? If any of these shows
- * a problem, the catalog is unknown until it has been complete once, and stale from then on.
+ * from three questions: has the node found its cluster ({@link ClusterSearch}), is it isolated
+ * ({@link MajorityCheck}), and has it caught up with its peers' logs? If any of these shows a
+ * problem, the catalog is unknown until the member is ready, and stale from then on.
  */
 public final class CatalogFreshness {
   /**
@@ -21,12 +23,15 @@ public final class CatalogFreshness {
    */
   static final Duration PAUSE = Duration.ofSeconds(10);
 
+  /** After a search this long, peers may have joined through this node. */
+  private static final Duration LONG_SEARCH = Duration.ofSeconds(2);
+
   /** Why the catalog is not current. */
   private enum Problem {
     JOINING(Cause.LOADING, "joining the cluster"),
     NOT_JOINED(Cause.UNAVAILABLE, "this member has not joined its cluster yet"),
     CATCHING_UP(Cause.LOADING, "loading the catalog from peers"),
-    PEERS_IN_DOUBT(Cause.UNAVAILABLE, "the peers of this member have no current catalog either"),
+    STALLED(Cause.UNAVAILABLE, "no peer has sent this member a complete catalog"),
     ISOLATED(
         Cause.UNAVAILABLE,
         "this member has lost contact with most of its peers; if they are gone, use `paceline"
@@ -46,26 +51,19 @@ public final class CatalogFreshness {
   private final SerfProtocol serf;
   private final CatalogProtocol catalog;
   private final ClusterSearch search;
-  private final IsolationDetector isolation;
-  private final LostPeerChecks lostPeers;
 
-  private boolean wasComplete = true;
+  private boolean ready = true;
+  private boolean wasIsolated;
   private boolean stopped;
   private long lastInputNanos;
   private @Nullable Long staleSinceNanos;
 
   CatalogFreshness(
-      SwimProtocol swim,
-      SerfProtocol serf,
-      CatalogProtocol catalog,
-      ClusterSearch search,
-      IsolationDetector isolation) {
+      SwimProtocol swim, SerfProtocol serf, CatalogProtocol catalog, ClusterSearch search) {
     this.swim = swim;
     this.serf = serf;
     this.catalog = catalog;
     this.search = search;
-    this.isolation = isolation;
-    this.lostPeers = new LostPeerChecks(serf, swim, isolation);
   }
 
   void start(long nowNanos) {
@@ -74,22 +72,22 @@ public final class CatalogFreshness {
 
   /** See {@link Command.ExpectCluster}. */
   void expectCluster(long nowNanos, boolean hasSeeds, PreviousRun previous) {
-    wasComplete = false;
-    search.begin(nowNanos, hasSeeds, previous);
+    ready = false;
+    search.begin(hasSeeds, previous);
     catalog.catchUp(nowNanos);
   }
 
   /** Makes the catalog unknown again if a one-member cluster is told to join another cluster. */
   void onJoin(long nowNanos) {
-    if (wasComplete && staleSinceNanos == null && !catalog.hasCapablePeer()) {
+    if (ready && staleSinceNanos == null && !catalog.hasCapablePeer()) {
       expectCluster(nowNanos, false, PreviousRun.UNKNOWN);
     }
   }
 
   /** See {@link Command.Bootstrap}. */
-  void bootstrap() {
+  void bootstrap(long nowNanos) {
     search.end();
-    isolation.lostPeers().forEach(isolation::onGone);
+    swim.majority().accept(nowNanos);
   }
 
   /** Records that the engine has stopped, so the catalog no longer receives changes. */
@@ -98,29 +96,44 @@ public final class CatalogFreshness {
   }
 
   void afterInput(long nowNanos) {
-    int peersUp = Math.max(0, serf.membersUp() - 1);
-    boolean wasIsolated = isolation.isolatedSinceNanos() != null;
-    isolation.judge(nowNanos, peersUp);
-    lostPeers.afterInput(nowNanos);
-    boolean wasSearching = search.isSearching();
-    search.judge(nowNanos, peersUp, swim.isVerifying());
-    if (wasSearching && !search.isSearching() && search.isLong(nowNanos)) {
-      catalog.onClusterFoundLate(nowNanos);
-    }
-    Long isolatedSince = isolation.isolatedSinceNanos();
+    updateSearch(nowNanos);
+    Long isolatedSince = swim.majority().isolatedSinceNanos();
     boolean isolated = isolatedSince != null;
     if ((wasIsolated && !isolated) || nowNanos - lastInputNanos >= PAUSE.toNanos()) {
       catalog.catchUp(nowNanos);
     }
-    catalog.knowsMembers(!search.isSearching() && !isolated && !stopped);
+    catalog.knowsMembers(search.state() == State.OVER && !isolated && !stopped);
     if (!catalog.isCatchingUp()) {
-      wasComplete = true;
       search.end(); // a peer with a complete catalog has found the cluster
     }
-    Problem problem = problem(nowNanos, isolated);
-    wasComplete |= problem == Problem.PEERS_IN_DOUBT; // it knows as much as they do
-    publish(problem, isolatedSince == null ? lastInputNanos : isolatedSince);
+    ready = ready || !catalog.isCatchingUp() || hasWaitedLongEnough(nowNanos);
+    publish(problem(nowNanos, isolated), isolatedSince == null ? lastInputNanos : isolatedSince);
+    wasIsolated = isolated;
     lastInputNanos = nowNanos;
+  }
+
+  private int peersUp() {
+    return Math.max(0, serf.membersUp() - 1);
+  }
+
+  private void updateSearch(long nowNanos) {
+    if (search.state() != State.OVER) {
+      search.update(nowNanos, peersUp(), swim.isVerifying());
+      if (search.state() == State.OVER && search.isOlderThan(LONG_SEARCH, nowNanos)) {
+        catalog.onClusterFoundLate(nowNanos);
+      }
+    }
+  }
+
+  /**
+   * Returns whether to serve an incomplete catalog. A rejected member never does, so that a rollout
+   * with a wrong key stops.
+   */
+  private boolean hasWaitedLongEnough(long nowNanos) {
+    return search.isOlderThan(ClusterSearch.TIMEOUT, nowNanos)
+        && catalog.isCatchUpStalled(nowNanos)
+        && !search.isRejected(peersUp())
+        && !stopped;
   }
 
   /** Returns null if the catalog is current. */
@@ -131,31 +144,31 @@ public final class CatalogFreshness {
     if (isolated) {
       return Problem.ISOLATED;
     }
-    if (search.isSearching()) {
-      return search.isInFirstAttempts() ? Problem.JOINING : Problem.NOT_JOINED;
-    }
     if (!catalog.isCatchingUp()) {
       return null;
     }
-    return catalog.isWaitingForPeersInDoubt(nowNanos)
-        ? Problem.PEERS_IN_DOUBT
-        : Problem.CATCHING_UP;
+    return switch (search.state()) {
+      case NOT_STARTED, JOINING -> Problem.JOINING;
+      case RETRYING, REJECTED -> Problem.NOT_JOINED;
+      case OVER -> catalog.isCatchUpStalled(nowNanos) ? Problem.STALLED : Problem.CATCHING_UP;
+    };
   }
 
   private void publish(@Nullable Problem problem, long lastCurrentNanos) {
     if (problem == null) {
       staleSinceNanos = null;
       catalog.freshness(Freshness.CURRENT);
-    } else if (wasComplete) {
+      return;
+    }
+    String reason =
+        problem == Problem.NOT_JOINED ? problem.reason + search.diagnosis() : problem.reason;
+    if (ready) {
       long since = staleSinceNanos == null ? lastCurrentNanos : staleSinceNanos;
       staleSinceNanos = since;
       catalog.freshness(
-          stopped
-              ? problem.cause.stale(since, problem.reason)
-              : problem.cause.partial(since, problem.reason));
+          stopped ? problem.cause.stale(since, reason) : problem.cause.partial(since, reason));
     } else {
-      String detail = problem == Problem.NOT_JOINED ? search.diagnosis() : "";
-      catalog.freshness(problem.cause.unknown(problem.reason + detail));
+      catalog.freshness(problem.cause.unknown(reason));
     }
   }
 }

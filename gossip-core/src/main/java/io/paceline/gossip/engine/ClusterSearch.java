@@ -1,33 +1,37 @@
 package io.paceline.gossip.engine;
 
+import io.paceline.gossip.swim.MajorityCheck;
 import java.time.Duration;
 import java.util.stream.Collectors;
 
 /**
- * Decides whether a node that starts is still looking for its cluster (rule F3).
- *
- * <p>The search ends at once when a seed leads to a peer, or half of the former peers are back.
- * Having just any peer is not enough: that peer may have joined through this node, and be just as
- * cut off. So in any other case the node waits for {@link #TIMEOUT}, during which members that
- * start together find each other. While a node is alone although its seeds name other hosts, that
- * time runs only if it has evidence that its cluster has no other member. Silence is not evidence,
- * because a network partition looks the same. An operator ends that wait with {@link
- * Command.Bootstrap}.
+ * Decides whether a starting node is still looking for its cluster (rule F3). Until the search is
+ * over, the node never reports that a service doesn't exist. {@link #decide} is the whole policy.
  */
 final class ClusterSearch {
   /** The search timeout. It covers four attempts by a peer that has this node as its seed. */
   static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  private static final Duration LONG = Duration.ofSeconds(2);
+  enum State {
+    /** The node has not begun to gossip, so the timeout is not running yet. */
+    NOT_STARTED,
+    /** The first attempts to reach the seeds and the former peers are under way. */
+    JOINING,
+    /** The first attempts have failed. */
+    RETRYING,
+    /** More members reject the node than accept it. */
+    REJECTED,
+    /** The members that the node knows count as its whole cluster. */
+    OVER
+  }
 
   private final SeedJoiner seeds;
   private final Rejoiner formerPeers;
 
-  private boolean searching;
+  private State state = State.OVER;
   private boolean needsSeed;
   private PreviousRun previous = PreviousRun.UNKNOWN;
-  private long peersExpected;
-  private long sinceNanos;
+  private long startNanos;
 
   ClusterSearch(SeedJoiner seeds, Rejoiner formerPeers) {
     this.seeds = seeds;
@@ -38,29 +42,87 @@ final class ClusterSearch {
    * Starts a search. If the node needs no seed and has no former peer, the search ends when the
    * seeds have been tried once.
    */
-  void begin(long nowNanos, boolean needsSeed, PreviousRun previous) {
-    this.searching = true;
+  void begin(boolean needsSeed, PreviousRun previous) {
+    this.state = State.NOT_STARTED;
     this.needsSeed = needsSeed;
     this.previous = previous;
-    this.peersExpected = previous.peers().stream().filter(PreviousRun.Peer::mayRun).count();
-    this.sinceNanos = nowNanos;
   }
 
-  boolean isSearching() {
-    return searching;
+  void end() {
+    state = State.OVER;
   }
 
-  /** Returns whether the first attempts are about to begin, or still under way. */
-  boolean isInFirstAttempts() {
-    return (needsSeed && !seeds.hasSeeds()) || seeds.isTrying() || formerPeers.isTrying();
+  State state() {
+    return state;
+  }
+
+  /** Returns whether the latest search began at least this long ago. */
+  boolean isOlderThan(Duration age, long nowNanos) {
+    return state != State.NOT_STARTED && nowNanos - startNanos >= age.toNanos();
   }
 
   /**
-   * Returns whether the search has gone on for so long that peers may have joined through this
-   * node.
+   * Updates the state of a search that is not over, at the end of an input.
+   *
+   * @param peersUp how many peers are alive or suspect
+   * @param verifying whether new members are waiting for their first ack. The first peers to
+   *     respond may be Serf agents, which would make an empty catalog look complete
    */
-  boolean isLong(long nowNanos) {
-    return nowNanos - sinceNanos >= LONG.toNanos();
+  void update(long nowNanos, int peersUp, boolean verifying) {
+    if (state == State.NOT_STARTED) {
+      startNanos = nowNanos;
+    }
+    state = decide(nowNanos, peersUp, verifying);
+  }
+
+  private State decide(long nowNanos, int peersUp, boolean verifying) {
+    if (formerPeers.awaitsStart() || (needsSeed && !seeds.hasSeeds())) {
+      return State.NOT_STARTED;
+    }
+    if (isRejected(peersUp)) {
+      return State.REJECTED;
+    }
+    boolean timedOut = isOlderThan(TIMEOUT, nowNanos);
+    if (hasFoundCluster(nowNanos, peersUp) || hasNothingToFind()) {
+      return verifying && !timedOut ? State.JOINING : State.OVER;
+    }
+
+    if (timedOut && noOtherMemberRuns(peersUp)) {
+      return State.OVER;
+    }
+    if (peersUp > 0 && isOlderThan(MajorityCheck.HOLD, nowNanos)) {
+      return State.OVER;
+    }
+    boolean trying = seeds.isTrying() || formerPeers.isTrying();
+    return trying && !timedOut ? State.JOINING : State.RETRYING;
+  }
+
+  /** A rollout may start several members with the same wrong key, and they accept each other. */
+  boolean isRejected(int peersUp) {
+    return seeds.rejections() > peersUp;
+  }
+
+  /** Just any peer is not enough: it may have joined through this node, and be just as isolated. */
+  private boolean hasFoundCluster(long nowNanos, int peersUp) {
+    int expected = formerPeers.mayBeRunning();
+    return peersUp > 0 && (seeds.leadToPeer(nowNanos) || (expected > 0 && 2 * peersUp >= expected));
+  }
+
+  private boolean hasNothingToFind() {
+    return previous.peers().isEmpty() && !seeds.isTrying() && (!needsSeed || seeds.listOnlyLocal());
+  }
+
+  /**
+   * Returns whether the ports of the missing members are closed. Silence is not evidence, because a
+   * partition looks the same. A cluster may also run without its seeds, so closed seeds count only
+   * for a node that other members dial.
+   */
+  private boolean noOtherMemberRuns(int peersUp) {
+    if (previous.hadCluster()) {
+      return formerPeers.mayBeRunning() == 0;
+    }
+    boolean isDialed = !needsSeed || seeds.includeLocal() || peersUp > 0;
+    return isDialed && seeds.areOthersVacant();
   }
 
   /**
@@ -69,48 +131,8 @@ final class ClusterSearch {
    */
   String diagnosis() {
     return seeds.failures().stream().map(failure -> "; " + failure).collect(Collectors.joining())
-        + (seeds.isAnyRejecting()
+        + (seeds.rejections() > 0
             ? ""
             : "; if no other member runs, use `paceline bootstrap` or GossipNode.bootstrap()");
-  }
-
-  void end() {
-    searching = false;
-  }
-
-  /**
-   * Updates the verdict at the end of an input.
-   *
-   * @param peersUp how many peers are alive or suspect
-   * @param verifying whether new members are waiting for their first ack. The first peers to
-   *     respond may be Serf agents, which would make an empty catalog look complete
-   */
-  void judge(long nowNanos, int peersUp, boolean verifying) {
-    if (!searching) {
-      return;
-    }
-    boolean awaitsSeed = needsSeed && (verifying || !seeds.listOnlyLocal());
-    if (formerPeers.awaitsStart() || (awaitsSeed && peersUp == 0 && !isOnlyMember())) {
-      sinceNanos = nowNanos;
-    }
-    boolean found =
-        peersUp > 0
-            && (seeds.leadToPeer(nowNanos) || (peersExpected > 0 && 2L * peersUp >= peersExpected));
-    boolean awaitsMore = awaitsSeed || !previous.peers().isEmpty() || seeds.isTrying();
-    searching = (!found || verifying) && awaitsMore && nowNanos - sinceNanos < TIMEOUT.toNanos();
-  }
-
-  /**
-   * Returns whether there is evidence that the cluster has no other member. A node that remembers
-   * its cluster can check the former members' addresses. Any other node can rely on members dialing
-   * it, but only if it is a seed itself.
-   */
-  private boolean isOnlyMember() {
-    if (!seeds.hasSeeds() || seeds.isAnyRejecting()) {
-      return false;
-    }
-    return previous.hadCluster()
-        ? formerPeers.areAllGone()
-        : seeds.includeLocal() && seeds.areOthersVacant(previous.kind() == PreviousRun.Kind.NONE);
   }
 }

@@ -13,13 +13,10 @@ import io.paceline.gossip.cluster.QueryProgress;
 import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.Message;
-import io.paceline.gossip.message.Message.Ack;
 import io.paceline.gossip.message.Message.IndirectPing;
-import io.paceline.gossip.message.Message.Nack;
 import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.Message.UserMessage;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.replication.CatalogOutbox;
 import io.paceline.gossip.replication.CatalogPeer;
 import io.paceline.gossip.replication.CatalogProtocol;
@@ -73,7 +70,6 @@ public final class LayeredEngine implements GossipEngine {
   private final CatalogProtocol catalog;
   private final SeedJoiner seeds;
   private final Rejoiner rejoiner;
-  private final IsolationDetector isolation;
   private final RestartingPeers restarting = new RestartingPeers();
   private final CatalogFreshness freshness;
   private final DeliveryGate deliveries;
@@ -104,7 +100,6 @@ public final class LayeredEngine implements GossipEngine {
     this.random = random;
     this.out = out;
     deliveries = new DeliveryGate(out);
-    isolation = new IsolationDetector(config.swim().probe().interval());
 
     HeapAccount members = heap.open(HeapShare.MEMBERS);
     swim =
@@ -134,8 +129,7 @@ public final class LayeredEngine implements GossipEngine {
             config.name(), config.catalog(), swim.timers(), random, new CatalogOutput(), heap);
     seeds = new SeedJoiner(serf, swim, random, out);
     rejoiner = new Rejoiner(serf, swim, seeds, random);
-    freshness =
-        new CatalogFreshness(swim, serf, catalog, new ClusterSearch(seeds, rejoiner), isolation);
+    freshness = new CatalogFreshness(swim, serf, catalog, new ClusterSearch(seeds, rejoiner));
   }
 
   // ---- inputs ----
@@ -220,22 +214,7 @@ public final class LayeredEngine implements GossipEngine {
       } else {
         swim.onMessage(nowNanos, from, message);
       }
-      if (message instanceof Ack || message instanceof Nack) {
-        isolation.onResponse(nowNanos);
-      }
     }
-    onHeard(nowNanos, from);
-  }
-
-  private void onHeard(long nowNanos, PeerAddress from) {
-    SwimMember peer = isolation.isListening() ? swim.memberAt(from) : null;
-    if (peer != null && peer.state() == SwimState.ALIVE && !isLocal(peer)) {
-      isolation.onHeard(nowNanos, peer.name());
-    }
-  }
-
-  private boolean isLocal(SwimMember member) {
-    return member.name().equals(config.name());
   }
 
   private void onUserMessage(long nowNanos, @Nullable PeerAddress from, Bytes body) {
@@ -305,7 +284,7 @@ public final class LayeredEngine implements GossipEngine {
       rejoiner.remember(expect.previous());
       freshness.expectCluster(nowNanos, expect.hasSeeds(), expect.previous());
     } else if (command instanceof Command.Bootstrap) {
-      freshness.bootstrap();
+      freshness.bootstrap(nowNanos);
     } else if (command instanceof Command.Stop) {
       freshness.onStopped();
     } else if (command instanceof Command.Rejoin) {
@@ -478,16 +457,10 @@ public final class LayeredEngine implements GossipEngine {
     }
 
     @Override
-    public void onAckedOverTcp(long nowNanos, SwimMember peer) {
-      isolation.onResponse(nowNanos);
-      onHeard(nowNanos, peer.address());
-    }
-
-    @Override
     public void onJoined(long nowNanos, SwimMember member) {
       serf.onJoined(nowNanos, member);
       restarting.onUp(nowNanos, member.name(), serf.tags(member.meta()));
-      trackState(nowNanos, member);
+      swim.majority().onStateChanged(nowNanos, member);
       catalog.onMemberUp(nowNanos, peer(member));
     }
 
@@ -496,21 +469,9 @@ public final class LayeredEngine implements GossipEngine {
       serf.onUpdated(nowNanos, before, member);
       restarting.onUp(nowNanos, member.name(), serf.tags(member.meta()));
       if (before.state() != member.state()) {
-        trackState(nowNanos, member);
+        swim.majority().onStateChanged(nowNanos, member);
       }
       catalog.onMemberUp(nowNanos, peer(member));
-    }
-
-    private void trackState(long nowNanos, SwimMember member) {
-      if (isLocal(member)) {
-        return;
-      }
-      switch (member.state()) {
-        case ALIVE -> isolation.onAlive(nowNanos, member.name());
-        case SUSPECT -> isolation.onSuspect(nowNanos, member.name());
-        case DEAD -> isolation.onDead(nowNanos, member.name());
-        case LEFT -> isolation.forget(member.name());
-      }
     }
 
     private CatalogPeer peer(SwimMember member) {
@@ -525,13 +486,9 @@ public final class LayeredEngine implements GossipEngine {
     }
 
     @Override
-    public void onDeathReported(SwimMember member) {
-      isolation.forget(member.name()); // the report shows that there is contact
-    }
-
-    @Override
     public void onDown(long nowNanos, SwimMember member) {
-      trackState(nowNanos, member); // first, because the Serf layer may know that it left
+      // This comes first, because the Serf layer may know that the member has left.
+      swim.majority().onStateChanged(nowNanos, member);
       serf.onDown(nowNanos, member);
       restarting.onDown(member.name());
       catalog.onMemberDown(nowNanos, member.name());
@@ -606,7 +563,7 @@ public final class LayeredEngine implements GossipEngine {
     @Override
     public void membership(MembershipEvent event) {
       if (event instanceof MembershipEvent.Left || event instanceof MembershipEvent.Reaped) {
-        isolation.forget(event.member().name());
+        swim.majority().forget(event.member().name());
       }
       out.event(new EngineEvent.Membership(event));
     }

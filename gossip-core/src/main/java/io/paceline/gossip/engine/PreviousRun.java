@@ -14,10 +14,8 @@ public record PreviousRun(Kind kind, List<Peer> peers) {
 
   /** How the previous run ended. */
   public enum Kind {
-    /** Nothing is stored, so this may be the first start or a restart. */
+    /** No peer is stored, so this may be the first start or a restart. */
     UNKNOWN,
-    /** The node has never had a peer. */
-    NONE,
     /** The node was a member of a cluster, perhaps its last one. */
     MEMBER,
     /** The node was a member of a cluster, and has left it. */

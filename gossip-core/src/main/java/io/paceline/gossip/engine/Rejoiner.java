@@ -72,9 +72,9 @@ final class Rejoiner {
     return peer.mayRun() && !peer.address().equals(swim.local().address());
   }
 
-  /** Returns whether it is certain that no former peer is still running at its address. */
-  boolean areAllGone() {
-    return unaccounted.isEmpty();
+  /** Returns how many former peers may be running, including those that have been found. */
+  int mayBeRunning() {
+    return unaccounted.size();
   }
 
   /** Returns whether there are former peers, but the node has not begun to gossip yet. */

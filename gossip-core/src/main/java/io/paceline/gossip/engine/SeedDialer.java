@@ -72,13 +72,13 @@ final class SeedDialer {
 
   /** What the last completed dial has found at an address. */
   enum Finding {
-    /** There was no response, or no dial yet. */
+    /** There was no dial yet, or no response. A proxy without a backend closes without one. */
     SILENCE,
     /** The host has refused the connection, so no member runs there. */
     VACANCY,
     /** The process knows no other member than this node: it is this node, behind a NAT or proxy. */
     LOCAL,
-    /** A process runs there, but could not be joined, for example because it has another key. */
+    /** A process responded with an error or in an unreadable way, as one with another key does. */
     REJECTION,
     /** The process was joined. */
     PEER
@@ -306,10 +306,13 @@ final class SeedDialer {
     CloseReason reason = swim.streamFailure(target.address, target.dialedNanos);
     if (reason == CloseReason.REFUSED) {
       finish(target, Finding.VACANCY, error);
-    } else if (reason == CloseReason.CONNECT_FAILED || reason == CloseReason.TIMED_OUT) {
-      finish(target, Finding.SILENCE, error);
-    } else {
+    } else if (reason == null
+        || reason == CloseReason.MALFORMED
+        || reason == CloseReason.TOO_LARGE) {
       finish(target, Finding.REJECTION, error);
+    } else { // a dial that times out does not take a rejection back
+      finish(
+          target, target.finding == Finding.REJECTION ? Finding.REJECTION : Finding.SILENCE, error);
     }
   }
 

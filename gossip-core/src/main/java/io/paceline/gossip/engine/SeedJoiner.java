@@ -143,23 +143,22 @@ final class SeedJoiner {
     return seeds.values().stream().anyMatch(this::listsLocal);
   }
 
-  /** Returns whether a process runs at a seed's address, and cannot be joined. */
-  boolean isAnyRejecting() {
-    return seeds.values().stream().flatMap(this::findings).anyMatch(Finding.REJECTION::equals);
+  /** Returns at how many addresses of the seeds a process rejects this node. */
+  long rejections() {
+    return seeds.values().stream()
+        .flatMap(this::findings)
+        .filter(Finding.REJECTION::equals)
+        .count();
   }
 
-  /**
-   * Returns whether it is certain that no member runs at any other address of the seeds.
-   *
-   * @param firstStart whether this node has never had a peer. A silent seed then counts as a host
-   *     that is not set up yet. The exception is a list that also contains this node, such as the
-   *     endpoints of a Kubernetes service, because such a list names only members that exist
-   */
-  boolean areOthersVacant(boolean firstStart) {
+  /** Returns whether it is certain that no member runs at any other address of the seeds. */
+  boolean areOthersVacant() {
     return seeds.values().stream()
-        .filter(seed -> !firstStart || listsLocal(seed))
         .allMatch(
-            seed -> !seed.addresses.isEmpty() && findings(seed).noneMatch(Finding.SILENCE::equals));
+            seed ->
+                !seed.addresses.isEmpty()
+                    && findings(seed)
+                        .allMatch(found -> found == Finding.VACANCY || found == Finding.LOCAL));
   }
 
   private boolean listsLocal(Seed seed) {
@@ -325,10 +324,14 @@ final class SeedJoiner {
           if (seed.addresses.contains(address)) {
             int pending = (int) seed.addresses.stream().filter(dialer::isAwaited).count();
             seed.trying &= pending > 0;
-            seed.failure =
-                error.isEmpty()
-                    ? ""
-                    : "could not join " + address + ": " + DisplayText.excerpt(error);
+            // A rejection is the error that an operator has to see.
+            if (dialer.finding(address) == Finding.REJECTION
+                || findings(seed).noneMatch(Finding.REJECTION::equals)) {
+              seed.failure =
+                  error.isEmpty()
+                      ? ""
+                      : "could not join " + address + ": " + DisplayText.excerpt(error);
+            }
             out.event(new EngineEvent.SeedTried(name, address, error, pending));
           }
         });

@@ -12,11 +12,16 @@ final class FreshnessLog {
   private Freshness freshness = Freshness.CURRENT;
 
   void onPublished(Freshness next) {
-    if (next.isStale() && !next.equals(freshness) && !Cause.STOPPED.explains(next)) {
+    if (next.isStale() && isNews(next) && !Cause.STOPPED.explains(next)) {
       LOG.warn("the catalog is stale: {}", next.reason());
     } else if (next.isCurrent() && freshness.isStale()) {
       LOG.info("the catalog is current again");
     }
     freshness = next;
+  }
+
+  /** The details after a semicolon, such as the errors of seeds, change with every retry. */
+  private boolean isNews(Freshness next) {
+    return !freshness.isStale() || !freshness.reason().startsWith(next.reason().split(";", 2)[0]);
   }
 }

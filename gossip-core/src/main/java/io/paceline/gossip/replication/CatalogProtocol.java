@@ -321,9 +321,9 @@ public final class CatalogProtocol {
     return catchUp.isRunning();
   }
 
-  /** Returns whether the catch-up lasts only because no peer vouches for its own catalog. */
-  public boolean isWaitingForPeersInDoubt(long nowNanos) {
-    return catchUp.isWaitingForPeersInDoubt(nowNanos);
+  /** Returns whether the catch-up has made no progress for a long time. */
+  public boolean isCatchUpStalled(long nowNanos) {
+    return catchUp.isStalled(nowNanos);
   }
 
   /** Returns whether a peer with a catalog is alive or suspect. */
@@ -409,7 +409,7 @@ public final class CatalogProtocol {
     } else if (message instanceof Digest digest && digest.asks()) {
       Completeness own =
           local.isPublished()
-              ? catchUp.completeness(returned.isWaitingForOwners(nowNanos))
+              ? catchUp.completeness(nowNanos, returned.isWaitingForOwners(nowNanos))
               : Completeness.UNSTATED;
       antiEntropy.onAskingDigest(sender, digest, own);
     } else if (message instanceof Digest digest) {
@@ -432,11 +432,14 @@ public final class CatalogProtocol {
       }
     }
     publication.publish(nowNanos);
-    boolean requested = antiEntropy.onSummary(nowNanos, sender, summary, catchUp::isPaging);
-    if (requested && !catchUp.isPaging()) {
+    boolean requested = antiEntropy.onSummary(nowNanos, sender, summary, catchUp::isFetching);
+    if (requested && !catchUp.isFetching()) {
       digests.expedite(nowNanos);
     }
     returned.onSummary(nowNanos, summary, requested);
+    if (catchUp.isRunning() && summary.completeness() == Completeness.COMPLETE) {
+      returned.onCatchUp(nowNanos, summary);
+    }
     catchUp.onSummary(nowNanos, summary, requested);
   }
 

@@ -1,6 +1,5 @@
 package io.paceline.gossip.replication;
 
-import io.paceline.catalog.Suspicion;
 import io.paceline.common.ratelimit.Backoff;
 import io.paceline.gossip.replication.CatalogMessage.Completeness;
 import io.paceline.gossip.replication.CatalogMessage.LogState;
@@ -23,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * that state; {@link AntiEntropy} transfers them. Equal digests would not do, because in a busy
  * cluster two members are rarely equal. One peer with a complete catalog is enough. If the peers
  * are catching up too, as when they start together, all of them count, or {@link #PARTIAL_PEERS} in
- * a larger cluster.
+ * a larger cluster. A peer that does not respond is awaited until it is declared dead, because it
+ * may only be short of CPU time.
  */
 final class CatchUp {
   private static final int PARTIAL_PEERS = 8;
@@ -39,14 +39,17 @@ final class CatchUp {
    */
   private static final long OWNER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(40);
 
-  /**
-   * How long to wait for a peer to state that its catalog is complete. That is enough for one that
-   * has just started, or is about to find its cluster.
-   */
-  private static final long DOUBT_WAIT_NANOS = TimeUnit.SECONDS.toNanos(20);
+  /** After this long without a page, a starting member serves what it has (rule F3). */
+  private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(20);
 
-  /** How long to wait for suspect peers. An unconfirmed suspicion can last much longer. */
-  private static final long SUSPECT_WAIT_NANOS = TimeUnit.SECONDS.toNanos(15);
+  private enum State {
+    /** The catalog is complete. */
+    DONE,
+    /** Peers are being asked for the state of their logs. */
+    ASKING,
+    /** The target's logs have been requested, so they are not requested from any other peer. */
+    FETCHING
+  }
 
   /** A peer's response, with the logs in which it is still ahead, by owner. */
   private record Target(String peer, Completeness completeness, Map<String, LogState> missing) {}
@@ -60,21 +63,16 @@ final class CatchUp {
   /** Peers with a partial catalog, all of which has arrived. */
   private final List<String> matched = new ArrayList<>();
 
-  private boolean running;
-  private boolean paging;
-  private boolean unanswered;
+  private State state = State.DONE;
   private boolean knowsMembers = true;
-  private boolean membersSpreading;
+  private long progressNanos;
+
+  /** Until this time, peers are not told how complete the catalog is. */
+  private long unstatedUntilNanos;
+
   private @Nullable Target target;
   private @Nullable Long firstResponseNanos;
-
-  /** When this node first had all logs of a peer that does not vouch for its catalog. */
-  private @Nullable Long caughtUpSinceNanos;
-
-  /** Since when all peers that have yet to respond are suspect, and no page has arrived. */
-  private @Nullable Long onlySuspectsSinceNanos;
-
-  private @Nullable Timer retry;
+  private @Nullable Timer timer;
 
   CatchUp(String localName, DeadlineQueue timers, PeerTable peers, AntiEntropy antiEntropy) {
     this.localName = localName;
@@ -84,26 +82,20 @@ final class CatchUp {
   }
 
   boolean isRunning() {
-    return running;
+    return state != State.DONE;
   }
 
-  /**
-   * Returns whether the catalog arrives page by page, so that extra digests would only fetch
-   * duplicates.
-   */
-  boolean isPaging() {
-    return paging;
+  boolean isStalled(long nowNanos) {
+    return isRunning() && nowNanos - progressNanos >= STALL_NANOS;
+  }
+
+  boolean isFetching() {
+    return state == State.FETCHING;
   }
 
   /** Returns whether one of the next pages will bring this owner's log. */
-  boolean isPaging(String owner) {
-    return paging && target != null && target.missing.containsKey(owner);
-  }
-
-  boolean isWaitingForPeersInDoubt(long nowNanos) {
-    return target == null
-        && caughtUpSinceNanos != null
-        && nowNanos - caughtUpSinceNanos >= DOUBT_WAIT_NANOS;
+  boolean isFetching(String owner) {
+    return isFetching() && target != null && target.missing.containsKey(owner);
   }
 
   /**
@@ -111,11 +103,11 @@ final class CatchUp {
    *
    * @param awaitsOwners see {@link ReturnedOwners#isWaitingForOwners}
    */
-  Completeness completeness(boolean awaitsOwners) {
-    if (!knowsMembers || (running && membersSpreading)) {
+  Completeness completeness(long nowNanos, boolean awaitsOwners) {
+    if (!knowsMembers || (isRunning() && nowNanos - unstatedUntilNanos < 0)) {
       return Completeness.UNSTATED;
     }
-    return running || awaitsOwners ? Completeness.PARTIAL : Completeness.COMPLETE;
+    return isRunning() || awaitsOwners ? Completeness.PARTIAL : Completeness.COMPLETE;
   }
 
   /**
@@ -124,33 +116,55 @@ final class CatchUp {
    * whole cluster, until it learns of the other members.
    */
   void onClusterFoundLate(long nowNanos) {
-    membersSpreading = true;
-    timers.at(nowNanos + RETRY.toNanos(), now -> membersSpreading = false);
-  }
-
-  /** Starts, or starts again: earlier responses no longer count. */
-  void begin(long nowNanos) {
-    end();
-    running = true;
-    onPeerAvailable(nowNanos);
-  }
-
-  void onPeerAvailable(long nowNanos) {
-    if (running && retry == null) {
-      backoff.reset();
-      askAt(nowNanos + backoff.nextNanos());
-    }
+    unstatedUntilNanos = nowNanos + RETRY.toNanos();
   }
 
   /** See {@link CatalogProtocol#knowsMembers}. */
   void knowsMembers(boolean value) {
     knowsMembers = value;
-    if (running && knowsMembers) {
+    if (isRunning() && knowsMembers) {
       matched.removeIf(peer -> peers.capable(peer) == null);
       if (matched.size() >= Math.min(PARTIAL_PEERS, peers.capableCount())) {
         end();
       }
     }
+  }
+
+  /** Starts, or starts again: earlier responses no longer count. */
+  void begin(long nowNanos) {
+    end();
+    state = State.ASKING;
+    progressNanos = nowNanos;
+    unstatedUntilNanos = nowNanos;
+    onPeerAvailable(nowNanos);
+  }
+
+  void onPeerAvailable(long nowNanos) {
+    if (state == State.ASKING && timer == null) {
+      backoff.reset();
+      setTimer(nowNanos + backoff.nextNanos(), this::ask);
+    }
+  }
+
+  private void ask(long nowNanos) {
+    state = State.ASKING;
+    timer = null;
+    CatalogPeer peer =
+        peers.random(1, matched).stream().findFirst().or(peers::randomOne).orElse(null);
+    if (peer != null) {
+      antiEntropy.compareWith(peer, true);
+      setTimer(nowNanos + backoff.nextNanos(), this::askAgain);
+    }
+  }
+
+  /** The remaining peers may be unreachable, and a partial catalog may be complete by now. */
+  private void askAgain(long nowNanos) {
+    Collections.rotate(matched, 1);
+    matched.stream()
+        .findFirst()
+        .map(peers::capable)
+        .ifPresent(peer -> antiEntropy.compareWith(peer, true));
+    ask(nowNanos);
   }
 
   /**
@@ -159,31 +173,32 @@ final class CatchUp {
    * @param requested whether logs were requested because of it
    */
   void onSummary(long nowNanos, Summary summary, boolean requested) {
-    if (!running) {
+    if (state != State.ASKING || !counts(summary)) {
       return;
-    }
-    if (summary.completeness() == Completeness.UNSTATED) {
-      if (!requested && caughtUpSinceNanos == null) {
-        caughtUpSinceNanos = nowNanos;
-      }
-      return;
-    }
-    unanswered = false;
-    if (summary.completeness() == Completeness.PARTIAL
-        && matched.contains(summary.sender())
-        && isFetchingFromUnmatchedPeer()) {
-      return; // this response cannot end the catch-up, but the one that it would replace can
     }
     if (firstResponseNanos == null) {
       firstResponseNanos = nowNanos;
     }
-    if (requested) {
-      askAt(nowNanos + RETRY.toNanos()); // an earlier request would transfer them twice
-    }
     Map<String, LogState> logs = new LinkedHashMap<>();
     summary.logs().forEach(theirs -> logs.putIfAbsent(theirs.owner(), theirs));
     target = new Target(summary.sender(), summary.completeness(), logs);
+    if (requested) {
+      awaitPage(nowNanos);
+    }
     onProgress(nowNanos);
+  }
+
+  private boolean counts(Summary summary) {
+    return switch (summary.completeness()) {
+      case UNSTATED -> false;
+      case PARTIAL -> !matched.contains(summary.sender());
+      case COMPLETE -> true;
+    };
+  }
+
+  private void awaitPage(long nowNanos) {
+    state = State.FETCHING;
+    setTimer(nowNanos + RETRY.toNanos(), this::ask);
   }
 
   /**
@@ -192,26 +207,21 @@ final class CatchUp {
    * otherwise multiply.
    */
   void onPage(long nowNanos) {
+    progressNanos = nowNanos;
     Target pending = target;
     if (pending == null) {
       return;
     }
     int before = pending.missing.size();
     onProgress(nowNanos);
-    if (pending.missing.size() == before) {
-      return;
-    }
-    onlySuspectsSinceNanos = null;
     CatalogPeer peer = peers.capable(pending.peer);
     List<LogState> rest =
         pending.missing.values().stream()
             .filter(theirs -> antiEntropy.wants(nowNanos, theirs))
             .toList();
-    paging = false;
-    if (peer != null && !rest.isEmpty()) {
-      paging = true;
+    if (pending.missing.size() < before && peer != null && !rest.isEmpty()) {
       antiEntropy.request(nowNanos, peer, rest);
-      askAt(nowNanos + RETRY.toNanos());
+      awaitPage(nowNanos);
     }
   }
 
@@ -229,16 +239,13 @@ final class CatchUp {
       return;
     }
     target = null;
+    state = State.ASKING;
     if (pending.completeness == Completeness.COMPLETE) {
       end();
-    } else if (!matched.contains(pending.peer) && matched.size() < PARTIAL_PEERS) {
+    } else if (matched.size() < PARTIAL_PEERS) {
       matched.add(pending.peer);
-      askAt(nowNanos);
+      setTimer(nowNanos, this::ask);
     }
-  }
-
-  private boolean isFetchingFromUnmatchedPeer() {
-    return target != null && !matched.contains(target.peer) && peers.capable(target.peer) != null;
   }
 
   private boolean isAwaited(long nowNanos, LogState theirs) {
@@ -250,64 +257,23 @@ final class CatchUp {
         && nowNanos - firstResponseNanos < OWNER_WAIT_NANOS;
   }
 
-  private void ask(long nowNanos) {
-    retry = null;
-    paging = false; // a page that is this late may be lost
-    if (!isWaitingOnlyForSuspects()) {
-      onlySuspectsSinceNanos = null;
-    } else if (onlySuspectsSinceNanos == null) {
-      onlySuspectsSinceNanos = nowNanos;
-    } else if (nowNanos - onlySuspectsSinceNanos >= SUSPECT_WAIT_NANOS) {
-      end(); // as it would if they were declared dead
-      return;
-    }
-    if (unanswered && !matched.isEmpty()) {
-      askMatchedPeerAgain();
-    }
-    unanswered = true;
-    CatalogPeer peer =
-        peers.random(1, matched).stream().findFirst().or(peers::randomOne).orElse(null);
-    if (peer != null) {
-      antiEntropy.compareWith(peer, true);
-      askAt(nowNanos + backoff.nextNanos());
-    }
-  }
-
-  /** The remaining peers may be unreachable, and a partial catalog may be complete by now. */
-  private void askMatchedPeerAgain() {
-    Collections.rotate(matched, 1);
-    CatalogPeer peer = peers.capable(matched.get(0));
-    if (peer != null) {
-      antiEntropy.compareWith(peer, true);
-    }
-  }
-
-  private boolean isWaitingOnlyForSuspects() {
-    return knowsMembers
-        && peers.allCapable().stream()
-            .allMatch(peer -> peer.suspicion() != Suspicion.NONE || matched.contains(peer.name()));
-  }
-
-  private void askAt(long atNanos) {
-    cancelRetry();
-    retry = timers.at(atNanos, this::ask);
-  }
-
-  private void cancelRetry() {
-    if (retry != null) {
-      retry.cancel();
-      retry = null;
-    }
-  }
-
   private void end() {
-    running = false;
-    paging = false;
+    state = State.DONE;
     matched.clear();
     target = null;
     firstResponseNanos = null;
-    caughtUpSinceNanos = null;
-    onlySuspectsSinceNanos = null;
-    cancelRetry();
+    cancelTimer();
+  }
+
+  private void setTimer(long atNanos, DeadlineQueue.Action action) {
+    cancelTimer();
+    timer = timers.at(atNanos, action);
+  }
+
+  private void cancelTimer() {
+    if (timer != null) {
+      timer.cancel();
+      timer = null;
+    }
   }
 }

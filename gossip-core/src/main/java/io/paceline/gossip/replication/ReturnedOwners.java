@@ -12,6 +12,8 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,6 +92,25 @@ final class ReturnedOwners {
     }
   }
 
+  /**
+   * Handles a complete summary while this member catches up. A log that the peer does not show may
+   * belong to an owner whose death this member has missed. It stays visible, but needs a
+   * confirmation too.
+   */
+  void onCatchUp(long nowNanos, Summary complete) {
+    Set<String> listed = complete.logs().stream().map(LogState::owner).collect(Collectors.toSet());
+    for (HashRange range : complete.ranges()) {
+      for (OwnerLog log : replicas.shownIn(range)) {
+        String owner = log.owner();
+        if (!listed.contains(owner)
+            && !byOwner.containsKey(owner)
+            && peers.capable(owner) != null) {
+          onReturned(nowNanos, log);
+        }
+      }
+    }
+  }
+
   /** Returns whether a log is hidden, and the owners still have time to respond themselves. */
   boolean isWaitingForOwners(long nowNanos) {
     return !byOwner.isEmpty() && nowNanos - firstReturnNanos < OWNER_WAIT.toNanos();
@@ -123,8 +144,22 @@ final class ReturnedOwners {
         showIfCurrent(nowNanos, pending);
       }
     }
+    if (complete && !isWaitingForOwners(nowNanos)) {
+      confirmEqualLogs(summary);
+    }
     if (hasChanges && requested && summary.completeness() != Completeness.UNSTATED) {
       retryAfter(nowNanos, RETRY.toNanos()); // an earlier request would transfer many logs twice
+    }
+  }
+
+  /** A summary omits the ranges in which the peer shows the same logs as this member. */
+  private void confirmEqualLogs(Summary summary) {
+    for (Unconfirmed pending : List.copyOf(byOwner.values())) {
+      OwnerLog log = pending.log;
+      if (replicas.isShown(log)
+          && summary.ranges().stream().noneMatch(range -> range.contains(log.hash()))) {
+        forget(log.owner());
+      }
     }
   }
 

@@ -49,7 +49,7 @@ final class RememberedPeers {
     left = stored.left();
     hadPeer = stored.last() || unseen.values().stream().anyMatch(RememberedPeer::mayRun);
     return new PreviousRun(
-        !hadPeer ? Kind.NONE : left ? Kind.LEFT : Kind.MEMBER,
+        !hadPeer ? Kind.UNKNOWN : left ? Kind.LEFT : Kind.MEMBER,
         unseen.values().stream()
             .map(peer -> new PreviousRun.Peer(peer.name(), peer.address(), peer.mayRun()))
             .toList());

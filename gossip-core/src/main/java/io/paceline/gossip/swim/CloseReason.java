@@ -9,7 +9,7 @@ public enum CloseReason {
   CLOSED_BY_PEER("closed by the peer"),
   /** The stream took longer than the profile's stream timeout. */
   TIMED_OUT("timed out"),
-  MALFORMED("unreadable response; check that both members have the same key"),
+  MALFORMED("unreadable response; check that both members have the same key and cluster name"),
   TOO_LARGE("the response is too large for this member"),
   IO_ERROR("connection broke");
 

@@ -626,9 +626,6 @@ final class Membership {
   private boolean awaitsRefutation(long nowNanos, SwimMember known, Dead dead) {
     if (suspectOverrides(dead.incarnation(), known)) {
       beginSuspicion(nowNanos, known, new Suspect(dead.incarnation(), dead.node(), dead.from()));
-      if (known.state() == SwimState.ALIVE) {
-        core.delegate.onDeathReported(known);
-      }
     }
     Suspicions.Timer running = suspicions.of(dead.node());
     return running != null && running.deferVerdict(nowNanos);

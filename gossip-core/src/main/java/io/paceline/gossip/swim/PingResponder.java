@@ -7,6 +7,7 @@ import io.paceline.gossip.message.Message.Ack;
 import io.paceline.gossip.message.Message.IndirectPing;
 import io.paceline.gossip.message.Message.Nack;
 import io.paceline.gossip.message.Message.Ping;
+import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.swim.PendingPings.PendingPing;
@@ -217,6 +218,21 @@ final class PingResponder {
     task.ping.timeoutAt(nowNanos + restNanos, now -> end(task));
     if (task.request.nack()) {
       respond(nowNanos, task, new Nack(task.request.seqNo()));
+    }
+    confirmIfDead(nowNanos, task);
+  }
+
+  /**
+   * Helps a requester that has missed a death. No other member probes the target any more, so its
+   * suspicion would stay unconfirmed, and take six times as long (rule M4).
+   */
+  private void confirmIfDead(long nowNanos, Task task) {
+    SwimMember target = core.table.get(task.request.node());
+    if (task.amongMembers
+        && target != null
+        && target.state() == SwimState.DEAD
+        && target.address().equals(task.request.target())) {
+      respond(nowNanos, task, new Suspect(target.incarnation(), target.name(), core.localName));
     }
   }
 

@@ -238,7 +238,6 @@ final class ProbeCycle {
     core.health.onProbeAnswered();
     if (from == null) {
       of.tcpAcked = true;
-      core.delegate.onAckedOverTcp(nowNanos, of.target);
       return;
     }
     finish(of);

@@ -186,8 +186,23 @@ final class PushPullExchange {
     if (exchange != null) {
       boolean quiet =
           exchange.join && state.nodes().size() > QUIET_JOIN_FACTOR * core.clusterSize();
+      if (exchange.join) {
+        addSuspects(nowNanos, state);
+      }
       merge(nowNanos, state, quiet ? membership::onEstablishedAlive : membership::onTrustedAlive);
       core.delegate.onPushPullDone(nowNanos, exchange.peer, exchange.join, "");
+    }
+  }
+
+  /**
+   * Adds the suspects in a seed's member list, which the merge then marks as suspect. memberlist
+   * ignores them, but they may be alive, and a joiner's catalog is incomplete without them.
+   */
+  private void addSuspects(long nowNanos, PushPull state) {
+    for (PushPullNode node : state.nodes()) {
+      if (node.state() == SwimState.SUSPECT && core.table.get(node.name()) == null) {
+        membership.onTrustedAlive(nowNanos, alive(node));
+      }
     }
   }
 

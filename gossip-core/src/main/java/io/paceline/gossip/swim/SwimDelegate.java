@@ -28,9 +28,6 @@ public interface SwimDelegate {
   /** A direct ping was acked. */
   void onPingAcked(long nowNanos, SwimMember peer, long rttNanos, Bytes payload);
 
-  /** A probe was acked over TCP. Where UDP is blocked, this is the only sign of life. */
-  default void onAckedOverTcp(long nowNanos, SwimMember peer) {}
-
   /** A member is new, or back from dead or left. The local member is reported too, at the start. */
   void onJoined(long nowNanos, SwimMember member);
 
@@ -42,12 +39,6 @@ public interface SwimDelegate {
 
   /** A second member independently confirmed a suspicion. Called once per suspicion. */
   default void onSuspicionConfirmed(long nowNanos, SwimMember member) {}
-
-  /**
-   * Called if the suspicion that has just begun comes from a peer's report of a death, which takes
-   * effect soon unless it is refuted.
-   */
-  default void onDeathReported(SwimMember member) {}
 
   /** A member is dead or has left; its state tells which. */
   void onDown(long nowNanos, SwimMember member);

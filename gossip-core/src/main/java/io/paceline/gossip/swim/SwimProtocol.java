@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link ProbeCycle}: how a failure is detected, {@link Suspicions}: the suspicion timeout;
  *   <li>{@link CrashWatches}, {@link AcceptedWatches} and {@link CrashReports}: how a crash is
  *       noticed sooner;
+ *   <li>{@link MajorityCheck}: whether the local member is isolated;
  *   <li>{@link Dissemination} and {@link BroadcastQueue}: how broadcasts spread;
  *   <li>{@link PushPullExchange}: how full state is exchanged;
  *   <li>{@link PendingPings}: the pings that await an ack, {@link PingResponder}: the pings of
@@ -66,6 +67,7 @@ public final class SwimProtocol implements SwimView {
   private final CrashWatches watches;
   private final AcceptedWatches acceptedWatches;
   private final CrashReports crashes;
+  private final MajorityCheck majority;
 
   public SwimProtocol(
       String localName,
@@ -105,6 +107,7 @@ public final class SwimProtocol implements SwimView {
     watches = new CrashWatches(core, pings, this::onWatchBroken);
     acceptedWatches = new AcceptedWatches(core, watches);
     crashes = new CrashReports(core, membership, pings, watches::ring);
+    majority = new MajorityCheck(core, pings, failures, pushPulls);
     core.table.onPut(this::onMember);
   }
 
@@ -191,7 +194,6 @@ public final class SwimProtocol implements SwimView {
   /** Handles the end of a stream that the engine did not close itself. */
   public void onStreamClosed(long nowNanos, StreamId stream, CloseReason reason) {
     boolean suggestsFirewall = reason.isConnectionFailure() && !pings.detectsCrash(stream);
-    pings.onStreamEnded(nowNanos, stream);
     acceptedWatches.onStreamEnded(stream);
     PeerAddress peer = streams.ended(stream);
     if (peer != null) {
@@ -200,6 +202,7 @@ public final class SwimProtocol implements SwimView {
         paths.check(nowNanos, peer);
       }
     }
+    pings.onStreamEnded(nowNanos, stream);
     pushPulls.onFailed(nowNanos, stream, reason.text());
   }
 
@@ -386,6 +389,10 @@ public final class SwimProtocol implements SwimView {
   /** Returns the suspicion history of a member, oldest first. */
   public List<SuspicionRecord> suspicionHistory(String member) {
     return core.suspicionHistory.of(member);
+  }
+
+  public MajorityCheck majority() {
+    return majority;
   }
 
   public Counters<SwimCounter> counters() {

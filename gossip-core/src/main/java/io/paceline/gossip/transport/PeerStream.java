@@ -219,8 +219,8 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Replies to the opener with an error, as memberlist does. A peer of another cluster gets none,
-   * because it could not read the reply.
+   * Replies to the opener with an error, so that it can tell a rejection from a proxy that closes
+   * the connection. A peer of another cluster is not told the name of this one.
    */
   private void onMalformed(ChannelHandlerContext ctx, WireFormatException problem) {
     complete = true;
@@ -229,8 +229,10 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     reason = isTooLarge && !id.outgoing() ? CloseReason.TOO_LARGE : CloseReason.MALFORMED;
     String text = String.valueOf(problem.getMessage());
     shared.faults().count(malformed(problem.reason()), peer, text);
-    if (id.outgoing() || problem.reason() == WireFormatException.Reason.BAD_LABEL) {
+    if (id.outgoing()) {
       ctx.close();
+    } else if (problem.reason() == WireFormatException.Reason.BAD_LABEL) {
+      replyAndClose(ctx, new ErrorMessage("the cluster names differ"));
     } else {
       replyAndClose(ctx, new ErrorMessage(text));
     }

@@ -62,32 +62,50 @@ class ClusterSearchTest {
     "UNKNOWN, nat, true",
     "UNKNOWN, nat refusing, true",
     "UNKNOWN, local+refusing, true",
-    "NONE, local silent, true",
-    "NONE, local unresolved, true",
     // This may be a restart during a cut.
     "UNKNOWN, local silent, false",
     "UNKNOWN, local unresolved, false",
-    // Other members exist.
-    "NONE, local+silent, false",
-    "NONE, local other-key, false",
-    "MEMBER, other-key, false",
+    "UNKNOWN, local+silent, false",
+    "UNKNOWN, local proxy, false",
     // The cluster may run without its seed, and would not dial this node.
-    "NONE, refusing, false",
     "UNKNOWN, refusing, false",
-    "NONE, unresolved, false",
+    "UNKNOWN, unresolved, false",
     // It was the last member.
     "MEMBER, silent, true",
     "LEFT, unresolved, true",
   })
   @Promise("F3")
-  void a_node_that_is_alone_becomes_the_cluster_only_with_evidence(
+  void a_lone_node_is_ready_after_the_timeout_but_current_only_with_evidence(
       Kind previous, String seeds, boolean isCluster) {
     DialingEngine a = start(new PreviousRun(previous, List.of()), seeds);
     a.pass(ClusterSearch.TIMEOUT.minusSeconds(1));
     assertThat(a.freshness().isUnknown()).as("members that start together get time").isTrue();
 
-    a.pass(Duration.ofSeconds(isCluster ? 5 : 600));
+    a.pass(Duration.ofSeconds(3));
+    assertThat(a.freshness().isUnknown()).isFalse();
+    a.pass(Duration.ofSeconds(isCluster ? 0 : 600));
     assertThat(a.freshness().isCurrent()).isEqualTo(isCluster);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UNKNOWN, local other-key", "UNKNOWN, local+silent+other-key", "MEMBER, other-key"})
+  @Promise("F3")
+  void a_rejected_node_stays_unready(Kind previous, String seeds) {
+    DialingEngine a = start(new PreviousRun(previous, List.of()), seeds);
+    a.pass(Duration.ofMinutes(10));
+    assertThat(a.freshness().isUnknown()).isTrue();
+    assertThat(a.freshness().reason()).contains("same key").doesNotContain("bootstrap");
+  }
+
+  @Test
+  void a_peer_with_the_same_wrong_key_does_not_outweigh_the_members_that_reject_both() {
+    DialingEngine a = start(PreviousRun.UNKNOWN, "other-key+refusing+silent");
+    a.hasOtherKey(address(3));
+    a.pass(Duration.ofSeconds(1));
+    a.appears("twin", address(2));
+    a.pass(Duration.ofMinutes(1));
+    assertThat(a.knows("twin")).isTrue();
+    assertThat(a.freshness().isUnknown()).isTrue();
   }
 
   @Test
@@ -102,11 +120,11 @@ class ClusterSearchTest {
 
   @Test
   @Promise("F3")
-  void one_silent_former_peer_keeps_a_seed_unknown_until_the_command_that_the_reason_names() {
+  void one_silent_former_peer_keeps_a_seed_stale_until_the_command_that_the_reason_names() {
     DialingEngine a = start(new PreviousRun(Kind.MEMBER, formerPeers(2)), "local refusing");
     a.refuses(formerPeers(2).get(0).address());
     a.pass(Duration.ofMinutes(10));
-    assertThat(a.freshness().isUnknown()).isTrue();
+    assertThat(a.freshness().isStale()).isTrue();
     assertThat(a.freshness().reason()).contains("paceline bootstrap", "GossipNode.bootstrap()");
 
     a.command(new Command.Bootstrap());
@@ -134,7 +152,7 @@ class ClusterSearchTest {
     assertThat(a.freshness().isUnknown()).isTrue();
 
     a.pass(ClusterSearch.TIMEOUT);
-    assertThat(a.freshness().isCurrent()).isTrue();
+    assertThat(a.freshness().isStale()).isTrue();
   }
 
   @Test
@@ -158,15 +176,23 @@ class ClusterSearchTest {
   private static DialingEngine start(PreviousRun previous, String seeds) {
     Map<String, PeerAddress> hosts =
         Map.of(
-            "local", address(1),
-            "refusing", address(2),
-            "silent", address(3),
-            "nat", address(4),
-            "other-key", address(5));
+            "local",
+            address(1),
+            "refusing",
+            address(2),
+            "silent",
+            address(3),
+            "nat",
+            address(4),
+            "other-key",
+            address(5),
+            "proxy",
+            address(6));
     DialingEngine a = new DialingEngine(1);
     a.refuses(address(2));
     a.leadsBack(address(4));
     a.hasOtherKey(address(5));
+    a.closesConnections(address(6));
     Map<String, SeedKind> kinds = new LinkedHashMap<>();
     for (String seed : seeds.split(" ", -1)) {
       kinds.put(seed, SeedKind.LIST);

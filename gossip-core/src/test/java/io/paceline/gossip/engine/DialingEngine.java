@@ -56,7 +56,7 @@ final class DialingEngine implements Outbox {
   final List<Long> lookups = new ArrayList<>();
 
   private final Set<PeerAddress> refusing = new HashSet<>();
-  private final Set<PeerAddress> otherKey = new HashSet<>();
+  private final Map<PeerAddress, CloseReason> failing = new HashMap<>();
   private final GossipEngine engine;
   private final VirtualTime time;
   private int incomingStreams;
@@ -133,7 +133,12 @@ final class DialingEngine implements Outbox {
 
   /** A process with another key runs there. */
   void hasOtherKey(PeerAddress address) {
-    otherKey.add(address);
+    failing.put(address, CloseReason.MALFORMED);
+  }
+
+  /** A proxy without a backend listens there. */
+  void closesConnections(PeerAddress address) {
+    failing.put(address, CloseReason.CLOSED_BY_PEER);
   }
 
   /** A process that knows one more member answers there. */
@@ -204,10 +209,9 @@ final class DialingEngine implements Outbox {
     }
     dials.add(new Dial(nowMillis(), to));
     String name = up.get(to);
-    if (otherKey.contains(to)) {
-      time.after(
-          Duration.ofMillis(1),
-          () -> engine.onStreamClosed(time.now(), stream, CloseReason.MALFORMED));
+    CloseReason failure = failing.get(to);
+    if (failure != null) {
+      time.after(Duration.ofMillis(1), () -> engine.onStreamClosed(time.now(), stream, failure));
     } else if (name == null && refusing.contains(to)) {
       time.after(
           Duration.ofMillis(1),

@@ -395,7 +395,7 @@ class CatalogBoundsTest {
   }
 
   @Test
-  void catching_up_waits_for_a_silent_peer_until_it_has_been_suspect_for_15_s() {
+  void catching_up_waits_for_a_silent_peer_until_it_is_declared_dead() {
     cluster.startMany(2);
     CatalogProtocol catalog = node("n1").catalog;
     cluster.kill(node("n2"));
@@ -403,9 +403,10 @@ class CatalogBoundsTest {
     cluster.runFor(Duration.ofMinutes(1));
 
     cluster.notifyUp(node("n1"), node("n2"), /* suspect= */ true);
-    cluster.runFor(Duration.ofSeconds(14));
+    cluster.runFor(Duration.ofMinutes(1));
     assertThat(catalog.isCatchingUp()).isTrue();
-    cluster.runFor(Duration.ofSeconds(3));
+    catalog.onMemberDown(cluster.now(), "n2");
+    catalog.knowsMembers(true);
     assertThat(catalog.isCatchingUp()).isFalse();
   }
 

@@ -131,7 +131,7 @@ final class RememberedPeersTest {
 
   @Test
   void the_last_member_of_a_cluster_is_told_from_a_node_that_never_had_a_peer() {
-    assertThat(kindOfNextRun(store(true))).isEqualTo(Kind.NONE);
+    assertThat(kindOfNextRun(store(true))).isEqualTo(Kind.UNKNOWN);
     store(true, member("b", MemberStatus.LEFT));
     assertThat(kindOfNextRun(store(true))).isEqualTo(Kind.MEMBER);
   }

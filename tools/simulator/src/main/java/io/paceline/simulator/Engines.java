@@ -1,6 +1,5 @@
 package io.paceline.simulator;
 
-import io.paceline.common.memory.HeapBudget;
 import io.paceline.gossip.engine.EngineConfig;
 import io.paceline.gossip.engine.GossipEngine;
 import io.paceline.gossip.engine.LayeredEngine;
@@ -43,7 +42,12 @@ interface Engines {
   static GossipEngine layered(
       Simulation simulation, EngineConfig config, SeededRandom random, Outbox outbox) {
     return new LayeredEngine(
-        config, new Sizer(simulation.network().wire()), random, null, outbox, new HeapBudget());
+        config,
+        new Sizer(simulation.network().wire()),
+        random,
+        null,
+        outbox,
+        simulation.node(config.name()).heap());
   }
 
   /** The sizes of the wire that the packets will travel on. */

@@ -155,7 +155,7 @@ final class VirtualNetwork {
       long link = (long) from.index() * to.index() + from.index() + to.index(); // both ways alike
       delay += (SeededRandom.mix(linkSalt ^ link) >>> 1) % delayMinNanos;
     }
-    return delay;
+    return delay + from.distanceNanos() + to.distanceNanos();
   }
 
   /** A packet in flight. */

@@ -3,11 +3,15 @@ package io.paceline.simulator;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
+import io.paceline.common.memory.HeapBudget;
+import io.paceline.common.memory.HeapUsage;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.PreviousRun;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.serf.Members;
+import io.paceline.simulator.mutation.Internals;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
@@ -58,6 +62,8 @@ public final class VirtualNode {
   private boolean left;
   private boolean leaveRequested;
   private long lagNanos;
+  private long distanceNanos;
+  private HeapBudget heap = new HeapBudget();
 
   VirtualNode(
       Simulation simulation,
@@ -142,6 +148,25 @@ public final class VirtualNode {
     return process().services();
   }
 
+  /** The bytes that its engine has charged to the heap budget. */
+  public long heapBytes() {
+    return heap.usage().stream().mapToLong(HeapUsage::bytes).sum();
+  }
+
+  HeapBudget heap() {
+    return heap;
+  }
+
+  /** The number of its open connections. */
+  public int openStreams() {
+    return process().openStreams();
+  }
+
+  /** The number of its engine's pending timers. */
+  public int timers() {
+    return (int) new Internals(process().engine()).get("swim").call("timers").get("size").value();
+  }
+
   /** What its own clock shows. */
   public long localNanos() {
     return clock.local(simulation.nowNanos());
@@ -161,6 +186,7 @@ public final class VirtualNode {
     }
     simulation.note(name + " starts");
     starts++;
+    heap = new HeapBudget();
     left = false;
     runState = RunState.UP;
     VirtualProcess started = new VirtualProcess(simulation, this, random.split());
@@ -231,6 +257,16 @@ public final class VirtualNode {
       inbox.remove().run();
     }
     onTimer();
+  }
+
+  /** Adds this much to the round trip between this node and any other. */
+  public void distance(Duration roundTrip) {
+    distanceNanos = roundTrip.toNanos() / 2;
+  }
+
+  /** The delay that its distance adds to each packet. */
+  long distanceNanos() {
+    return distanceNanos;
   }
 
   /** Everything that it does from now on is late by this much. */
@@ -319,6 +355,15 @@ public final class VirtualNode {
       simulation.after(lagNanos, () -> runOrWait(input));
     } else {
       runOrWait(input);
+    }
+  }
+
+  /** Like {@link #whenAwake}, for an input that a full socket buffer does not drop. */
+  void whenAwakeWithoutLoss(Runnable input) {
+    if (isPaused()) {
+      inbox.add(input);
+    } else {
+      whenAwake(input);
     }
   }
 

@@ -200,6 +200,10 @@ final class VirtualProcess implements Outbox {
     streams.remove(id);
   }
 
+  int openStreams() {
+    return streams.size();
+  }
+
   List<VirtualStream> keptStreams() {
     return streams.values().stream().filter(VirtualStream::isKept).toList();
   }

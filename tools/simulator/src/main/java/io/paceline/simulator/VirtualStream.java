@@ -56,7 +56,7 @@ final class VirtualStream {
     }
 
     private void closed(CloseReason reason) {
-      node.whenAwake(
+      node.whenAwakeWithoutLoss(
           () -> {
             if (isOpen()) {
               shut();

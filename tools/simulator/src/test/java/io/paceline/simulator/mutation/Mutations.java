@@ -12,7 +12,6 @@ final class Mutations {
   private static final String SWIM = "io.paceline.gossip.swim.";
   private static final String SERF = "io.paceline.gossip.serf.";
   private static final String CATALOG = "io.paceline.gossip.replication.";
-  private static final String ENGINE = "io.paceline.gossip.engine.";
 
   private Mutations() {}
 
@@ -62,9 +61,9 @@ final class Mutations {
             "services of a dead owner stay", CATALOG + "Replicas", "onDown", doesNothing()),
         new Mutation(
             "a member that is cut off stays current",
-            ENGINE + "IsolationDetector",
-            "isOutnumbered",
-            returns(0)),
+            SWIM + "MajorityCheck$Round",
+            "hasMajority",
+            returns(1)),
         new Mutation(
             "an ack does not disprove a crash",
             SWIM + "CrashReports$Check",

@@ -8,6 +8,7 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
+import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.PreviousRun;
 import io.paceline.gossip.engine.PreviousRun.Kind;
@@ -67,11 +68,42 @@ class CatalogFreshnessTest {
   }
 
   @Test
-  void a_node_stays_unknown_while_no_seed_answers() {
+  @Promise("F2")
+  void a_suspect_owner_does_not_delay_a_joiner() {
+    List<VirtualNode> all = cluster(5);
+    all.get(4).pause();
+    await(() -> all.get(0).member("n4").filter(Member::suspect).isPresent(), ofSeconds(10));
+    VirtualNode joiner = start("joiner", "n0");
+    awaitCurrent(List.of(joiner), ofSeconds(1));
+    assertThat(joiner.catalog().service("n4").entries()).hasSize(1);
+  }
+
+  /** The seed suspects the other owner, and stalls too once it has sent its member list. */
+  @Test
+  @Promise("F2")
+  void a_joiner_is_not_current_while_the_owners_are_starved_of_cpu() {
+    List<VirtualNode> owners = cluster(2);
+    VirtualNode seed = owners.get(0);
+    owners.get(1).pause();
+    await(() -> seed.members().stream().anyMatch(Member::suspect), ofSeconds(10));
+    VirtualNode joiner = start("joiner", "n0");
+    await(() -> joiner.member("n0").isPresent(), ofSeconds(1));
+    seed.pause();
+    neverDenies(List.of(joiner), owners);
+    simulation.run(ofSeconds(40));
+    assertThat(freshness(joiner).isStale()).isTrue();
+    owners.forEach(VirtualNode::resume);
+    awaitCurrent(List.of(joiner), ofSeconds(30));
+  }
+
+  @Test
+  void a_node_serves_what_it_has_and_denies_nothing_while_no_seed_answers() {
     simulation.addNode("seed");
     VirtualNode node = start("a", "seed");
     simulation.run(ofMinutes(10));
-    assertThat(freshness(node).isUnknown()).isTrue();
+    assertThat(freshness(node).isStale()).isTrue();
+    assertThat(node.catalog().service("a").entries()).hasSize(1);
+    assertThat(node.catalog().service("seed").isUnknown()).isTrue();
   }
 
   @Test
@@ -144,7 +176,17 @@ class CatalogFreshnessTest {
   // ---- lost peers ----
 
   @ParameterizedTest
-  @CsvSource({"3, 1, 1", "5, 2, 1", "4, 2, 16", "6, 3, 2", "6, 3, 3", "12, 4, 9", "30, 1, 1"})
+  @CsvSource({
+    "3, 1, 1",
+    "5, 2, 1",
+    "4, 2, 16",
+    "6, 3, 2",
+    "6, 3, 3",
+    "12, 4, 9",
+    "30, 1, 1",
+    "30, 10, 101",
+    "30, 14, 1"
+  })
   @Promise("F4")
   void a_side_without_the_majority_denies_nothing_during_a_partition_or_after_it(
       int size, int cutOff, long seed) {
@@ -200,9 +242,24 @@ class CatalogFreshnessTest {
   }
 
   @Test
-  void a_crash_is_no_isolation_where_only_tcp_gets_through() {
+  @Promise("F4")
+  void a_short_pause_of_one_peer_while_the_other_is_declared_dead_is_no_isolation() {
     List<VirtualNode> all = cluster(3);
-    for (VirtualNode peer : all.subList(1, 3)) {
+    always(all.subList(0, 1), Freshness::isCurrent);
+    all.get(2).crash(false);
+    await(() -> all.get(0).member("n2").filter(Member::suspect).isPresent(), ofSeconds(10));
+    simulation.run(Duration.ofMillis(1_200));
+    all.get(1).pause();
+    simulation.run(Duration.ofMillis(2_900));
+    all.get(1).resume();
+    simulation.run(ofSeconds(10));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 30})
+  void a_crash_is_no_isolation_where_only_tcp_gets_through(int size) {
+    List<VirtualNode> all = cluster(size);
+    for (VirtualNode peer : all.subList(1, size)) {
       simulation.block(all.get(0), peer, Transport.UDP);
       simulation.block(peer, all.get(0), Transport.UDP);
     }
@@ -254,6 +311,23 @@ class CatalogFreshnessTest {
     VirtualNode survivor = all.get(0);
     await(() -> survivor.catalog().services().size() == survivors, ofMinutes(6));
     awaitCurrent(all.subList(0, survivors), ofSeconds(8));
+  }
+
+  @Test
+  @Promise("F5")
+  void a_member_that_missed_a_death_while_it_was_isolated_does_not_vouch_for_that_owner() {
+    List<VirtualNode> all = cluster(20);
+    VirtualNode isolated = all.get(1);
+    simulation.split(
+        List.of(List.of(isolated), all.stream().filter(node -> node != isolated).toList()));
+    all.get(2).crash(false);
+    simulation.run(ofSeconds(15));
+    eachCatalog(
+        List.of(isolated),
+        catalog ->
+            catalog.service("n2").isEmpty() || !catalog.service("n2").freshness().isCurrent());
+    simulation.heal();
+    await(() -> isolated.catalog().service("n2").isAbsent(), ofSeconds(60));
   }
 
   @Test

@@ -1,0 +1,332 @@
+package io.paceline.gossip.swim;
+
+import io.paceline.common.hash.StableHash;
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.message.PushPullNode;
+import io.paceline.gossip.swim.PendingPings.PendingPing;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out whether peers have failed or the local member is isolated, by pinging for a majority
+ * (rule F4). Both look like a series of failures, but an isolated member must not report that its
+ * peers' services don't exist.
+ *
+ * <p>A new suspicion starts a round of pings, which usually ends after one round trip to a small
+ * sample. The member is isolated if a round fails, or if a suspect is declared dead before a round
+ * has succeeded. It then repeats the rounds until one succeeds. Peers that are declared dead
+ * meanwhile still count, so a minority cannot shrink the cluster until it is a majority.
+ *
+ * <p>Without a new suspicion, it sends nothing and has no timer.
+ */
+public final class MajorityCheck {
+  /** After this time, members that still reach each other accept that the others are gone. */
+  public static final Duration HOLD = Duration.ofMinutes(5);
+
+  /** A round is over if all but one of this many random peers ack. */
+  private static final int SAMPLE = 12;
+
+  /** In a larger cluster, a panel of this many peers stands for all of them. */
+  private static final int PANEL = 128;
+
+  /**
+   * The length of a round, in steps of one probe interval. An ack counts until the round ends, so
+   * it outlasts any round trip or pause that the failure detector tolerates.
+   */
+  private static final int STEPS = 5;
+
+  private static final int PINGS_PER_STEP = 64;
+
+  /** The first TCP pings of a round. Each response allows two more, as in TCP's slow start. */
+  private static final int FIRST_TCP_PINGS = 8;
+
+  private final SwimCore core;
+  private final PendingPings pings;
+  private final StreamFailures failures;
+  private final PushPullExchange pushPulls;
+
+  /** When each peer became suspect, unless a later round has succeeded. */
+  private final Map<String, Long> unchecked = new HashMap<>();
+
+  /** The peers that were declared dead while the majority was in question. */
+  private final Map<String, PushPullNode> lost = new LinkedHashMap<>();
+
+  private @Nullable Round round;
+  private DeadlineQueue.@Nullable Timer nextStep;
+  private @Nullable Long lastMajorityNanos;
+  private @Nullable Long isolatedSinceNanos;
+
+  MajorityCheck(
+      SwimCore core, PendingPings pings, StreamFailures failures, PushPullExchange pushPulls) {
+    this.core = core;
+    this.pings = pings;
+    this.failures = failures;
+    this.pushPulls = pushPulls;
+  }
+
+  /** Returns since when the local member has lacked a majority, or null if it is not isolated. */
+  public @Nullable Long isolatedSinceNanos() {
+    return isolatedSinceNanos;
+  }
+
+  /** Handles a member that is new or has changed its state. */
+  public void onStateChanged(long nowNanos, SwimMember member) {
+    switch (member.state()) {
+      case ALIVE -> onAlive(member.name());
+      case SUSPECT -> onSuspect(nowNanos, member.name());
+      case DEAD -> onDead(nowNanos, member);
+      case LEFT -> forget(member.name());
+    }
+  }
+
+  private void onAlive(String peer) {
+    unchecked.remove(peer);
+    if (lost.remove(peer) != null && round != null) {
+      round.count(peer); // it had to ack a ping to return (rule M9)
+    }
+  }
+
+  private void onSuspect(long nowNanos, String peer) {
+    unchecked.put(peer, nowNanos);
+    if (nextStep == null) {
+      nextStep = core.timers.at(nowNanos, this::step);
+    }
+  }
+
+  private void onDead(long nowNanos, SwimMember peer) {
+    if (isInQuestion()) {
+      lost.put(peer.name(), peer.shown());
+    }
+    Long suspectedNanos = unchecked.get(peer.name());
+    if (suspectedNanos != null && !hadMajorityWithinSuspicionTimeout(nowNanos)) {
+      isolate(suspectedNanos);
+    }
+  }
+
+  /** A suspicion may reach this member late, but it began at least this long before the death. */
+  private boolean hadMajorityWithinSuspicionTimeout(long nowNanos) {
+    long timeoutNanos =
+        SwimMath.suspicionMinNanos(
+            core.config.suspicion().multiplier(), core.clusterSize(), stepNanos());
+    return lastMajorityNanos != null && nowNanos - lastMajorityNanos < timeoutNanos;
+  }
+
+  /** Stops counting a peer that is known to be gone, for example because it has left. */
+  public void forget(String peer) {
+    unchecked.remove(peer);
+    lost.remove(peer);
+    if (round != null) {
+      round.exclude(peer);
+    }
+  }
+
+  /** Accepts that the peers that were suspect or dead at the given time have really failed. */
+  public void accept(long asOfNanos) {
+    endRound();
+    unchecked.values().removeIf(suspectedNanos -> suspectedNanos - asOfNanos <= 0);
+    lost.keySet().retainAll(unchecked.keySet());
+    lastMajorityNanos = asOfNanos;
+    isolatedSinceNanos = null;
+  }
+
+  private boolean isInQuestion() {
+    return !unchecked.isEmpty() || isolatedSinceNanos != null;
+  }
+
+  /** Marks the member as isolated, and returns since when it has been. */
+  private long isolate(long sinceNanos) {
+    if (isolatedSinceNanos == null) {
+      isolatedSinceNanos = sinceNanos;
+    }
+    return isolatedSinceNanos;
+  }
+
+  /** Sends the next pings. All rounds share this timer, which bounds their traffic. */
+  private void step(long nowNanos) {
+    nextStep = null;
+    if (round != null && round.steps == STEPS) {
+      onFailed(nowNanos, round);
+    }
+    if (round == null) {
+      if (!isInQuestion()) {
+        lost.clear();
+        return;
+      }
+      round = new Round(nowNanos);
+    }
+    nextStep = core.timers.at(nowNanos + stepNanos(), this::step);
+    round.step();
+  }
+
+  private void onFailed(long nowNanos, Round failed) {
+    endRound();
+    long sinceNanos = isolate(failed.startNanos);
+    if (failed.acks > 0 && nowNanos - sinceNanos >= HOLD.toNanos()) {
+      accept(nowNanos);
+    }
+  }
+
+  private void endRound() {
+    if (round != null) {
+      round.silent.values().forEach(voter -> voter.ping.end());
+      round.silent.clear();
+      round = null;
+    }
+  }
+
+  private long stepNanos() {
+    return core.config.probe().interval().toNanos();
+  }
+
+  private List<PushPullNode> sample() {
+    return core.table.random(SAMPLE, peer -> isPeerUp(peer.shown())).stream()
+        .map(SwimMember::shown)
+        .toList();
+  }
+
+  /** Each round has the same panel, or a large minority would draw a lucky one sooner or later. */
+  private List<PushPullNode> panel() {
+    long salt = StableHash.of(core.localName);
+    return Stream.concat(core.table.shown().stream().filter(this::isPeerUp), lost.values().stream())
+        .sorted(Comparator.comparingLong(peer -> StableHash.with(salt, StableHash.of(peer.name()))))
+        .limit(PANEL)
+        .toList();
+  }
+
+  private boolean isPeerUp(PushPullNode member) {
+    return member.state().isUp() && !core.isLocal(member.name());
+  }
+
+  /** The peers that a round asks. */
+  private enum Scope {
+    SAMPLE,
+    PANEL
+  }
+
+  /** A peer that has yet to respond in the current round. */
+  private static final class Voter {
+    final PendingPing ping;
+    int udpPings;
+    boolean triedTcp;
+
+    Voter(PendingPing ping) {
+      this.ping = ping;
+    }
+  }
+
+  private final class Round {
+    private final long startNanos;
+    private final Map<String, Voter> silent = new LinkedHashMap<>();
+    private Scope scope = Scope.SAMPLE;
+    private int steps;
+    private int acks;
+    private boolean reconnected;
+
+    Round(long startNanos) {
+      this.startNanos = startNanos;
+    }
+
+    void step() {
+      steps++;
+      if (steps == 1 && lost.isEmpty() && isolatedSinceNanos == null && core.table.up() > SAMPLE) {
+        ask(Scope.SAMPLE, sample());
+      } else if (scope == Scope.SAMPLE) {
+        ask(Scope.PANEL, panel());
+      } else if (silent.values().stream()
+          .allMatch(voter -> voter.udpPings > 0 && !voter.triedTcp)) {
+        pingOverTcp(FIRST_TCP_PINGS);
+      }
+      acceptIfMajority();
+      pingOverUdp();
+    }
+
+    private void ask(Scope newScope, List<PushPullNode> peers) {
+      scope = newScope;
+      acks = 0;
+      silent.values().forEach(voter -> voter.ping.end());
+      silent.clear();
+      for (PushPullNode peer : peers) {
+        PendingPing ping = pings.addCrashCheck(peer.name(), peer.address());
+        ping.whenAcked((now, from, ack) -> onAck(now, peer, from));
+        ping.whenStreamEnded(now -> onStreamEnded(peer));
+        silent.put(peer.name(), new Voter(ping));
+      }
+    }
+
+    private void pingOverUdp() {
+      silent.values().stream()
+          .sorted(Comparator.comparingInt(voter -> voter.udpPings))
+          .limit(PINGS_PER_STEP)
+          .forEach(
+              voter -> {
+                voter.udpPings++;
+                voter.ping.sendUdp();
+              });
+    }
+
+    /** TCP reaches the peers for which UDP is blocked, and reveals closed ports. */
+    private void pingOverTcp(int count) {
+      silent.values().stream()
+          .filter(voter -> !voter.triedTcp)
+          .limit(count)
+          .forEach(
+              voter -> {
+                voter.triedTcp = true;
+                voter.ping.sendTcp();
+              });
+    }
+
+    private void onAck(long nowNanos, PushPullNode peer, @Nullable PeerAddress udpSource) {
+      if (core.table.isUp(peer.name())) {
+        count(peer.name());
+      } else if (!reconnected) { // the partition has healed, and one push/pull finds all members
+        reconnected = true;
+        pushPulls.open(nowNanos, peer.address(), false);
+      }
+      if (udpSource == null) {
+        pingOverTcp(2);
+      }
+    }
+
+    /** A refused connection shows that the host is reachable, and that the peer has crashed. */
+    private void onStreamEnded(PushPullNode peer) {
+      if (failures.since(startNanos, peer.address()) == CloseReason.REFUSED) {
+        forget(peer.name());
+        pingOverTcp(2);
+      }
+    }
+
+    void count(String peer) {
+      acks += silent.containsKey(peer) ? 1 : 0;
+      exclude(peer);
+    }
+
+    void exclude(String peer) {
+      Voter voter = silent.remove(peer);
+      if (voter != null) {
+        voter.ping.end();
+        acceptIfMajority();
+      }
+    }
+
+    private void acceptIfMajority() {
+      if (hasMajority()) {
+        accept(startNanos);
+      }
+    }
+
+    /**
+     * The local member counts too, so half of the peers are enough. One silent peer is always a
+     * crash, even in a cluster of two, where a partition looks the same.
+     */
+    private boolean hasMajority() {
+      return silent.size() <= 1 || (scope == Scope.PANEL && acks >= silent.size());
+    }
+  }
+}
