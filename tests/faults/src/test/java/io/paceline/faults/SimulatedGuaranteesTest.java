@@ -2,6 +2,7 @@ package io.paceline.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.faults.SimulatedHistory.Distances;
 import io.paceline.faults.check.Verdict;
 import io.paceline.faults.history.Fact;
 import io.paceline.testing.Randomized;
@@ -9,29 +10,38 @@ import io.paceline.testing.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Checks the guarantees about answers in the simulator, with the checker of the real runs. {@code
- * -Dpaceline.seed=N} sets the first seed, and {@code -Dpaceline.rounds=N} the number of seeds.
- * Every build runs the first seeds, and the extended suite fresh ones.
+ * Checks all six guarantees in the simulator, with the checker of the real runs. A seed selects the
+ * size of the cluster, its round trips and its faults. {@code -Dpaceline.seed=N} sets the first
+ * seed, and {@code -Dpaceline.rounds=N} the number of seeds. Every build runs one seed of each
+ * size, and the extended suite fresh ones.
  */
 @Randomized
 class SimulatedGuaranteesTest {
-  private static final int SEEDS = Suite.rounds(2, 500);
+  /** The sizes of consecutive seeds. Large clusters are rarer, because they cost far more. */
+  private static final List<Integer> SIZES =
+      List.of(
+          2, 3, 12, 30, 100, 2, 3, 12, 3, 12, 2, 3, 12, 30, 3, 2, 3, 12, 3, 12, 2, 3, 12, 30, 3);
 
   @Test
-  void the_guarantees_hold_for_three_members() {
-    check(3, Verdict::ofAnswers);
-  }
-
-  /** The bounds of the first two guarantees are those of three members. */
-  @Test
-  void the_answers_of_five_members_become_current_and_complete() {
-    check(5, Verdict::ofRecovery);
+  void the_guarantees_hold_for_2_to_100_members() {
+    long fresh = ThreadLocalRandom.current().nextLong(1L << 40);
+    long first = Long.getLong("paceline.seed", Suite.EXTENDED.isRunning() ? fresh : 0);
+    System.out.println("checking the guarantees from the seed " + first);
+    List<Long> failed = new ArrayList<>();
+    for (long seed = first; seed < first + Suite.rounds(5, 1_000); seed++) {
+      String violations = violations(seed);
+      if (!violations.isEmpty()) {
+        System.out.println(violations);
+        failed.add(seed);
+      }
+    }
+    assertThat(failed).as("seeds whose violations are printed above").isEmpty();
   }
 
   @ParameterizedTest(name = "{1}")
@@ -42,25 +52,30 @@ class SimulatedGuaranteesTest {
     "15959, a broadcast arrives long before its owner",
     "13119, a member that can only receive loses its peers one by one",
     "16160, a member declares a peer dead long after its last ack",
-    "21952, a host reboots before any peer suspects it"
+    "21952, a host reboots before any peer suspects it",
+    "18863, one peer is declared dead during a short pause of the other"
   })
   void the_guarantees_hold_for_seeds_that_once_failed(long seed, String situation) {
-    Verdict verdict = Verdict.ofAnswers(new SimulatedHistory(seed, 3).facts());
+    Verdict verdict = Verdict.ofAnswers(new SimulatedHistory(seed, 3, Distances.NONE).facts());
     assertThat(verdict.timelines()).as(situation).isEmpty();
   }
 
-  private static void check(int members, Function<List<Fact>, Verdict> checker) {
-    long fresh = ThreadLocalRandom.current().nextLong(1L << 40);
-    long first = Long.getLong("paceline.seed", Suite.EXTENDED.isRunning() ? fresh : 1);
-    System.out.println("guarantees of " + members + " members, from the seed " + first);
-    List<String> failures = new ArrayList<>();
-    for (long seed = first; seed < first + SEEDS; seed++) {
-      Verdict verdict = checker.apply(new SimulatedHistory(seed, members).facts());
-      if (!verdict.passed()) {
-        String timeline = verdict.timelines().stream().findFirst().orElse("");
-        failures.add("seed " + seed + "\n" + timeline + verdict.summary());
-      }
+  static String violations(long seed) {
+    int members = SIZES.get(Math.floorMod(seed, SIZES.size()));
+    Distances distances = Distances.values()[Math.floorMod(seed, Distances.values().length)];
+    List<Fact> history = new SimulatedHistory(seed, members, distances).facts();
+    Verdict answers =
+        distances == Distances.WORLD
+            ? Verdict.ofDistantAnswers(history)
+            : Verdict.ofAnswers(history);
+    // A seed may restart every member, so that it cannot show a leak. That is not a failure.
+    List<String> ofProcesses = Verdict.ofProcesses(history).timelines();
+    if (answers.passed() && ofProcesses.isEmpty()) {
+      return "";
     }
-    assertThat(failures).isEmpty();
+    String timeline =
+        Stream.concat(ofProcesses.stream(), answers.timelines().stream()).findFirst().orElse("");
+    return "seed %s: %s members, distances %s\n%s%s"
+        .formatted(seed, members, distances, timeline, answers.summary());
   }
 }

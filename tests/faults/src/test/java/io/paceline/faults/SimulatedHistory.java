@@ -1,5 +1,6 @@
 package io.paceline.faults;
 
+import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.faults.check.Bounds;
@@ -7,7 +8,9 @@ import io.paceline.faults.history.Fact;
 import io.paceline.faults.history.Fact.Addressed;
 import io.paceline.faults.history.Fact.Answered;
 import io.paceline.faults.history.Fact.Changed;
+import io.paceline.faults.history.Fact.Failed;
 import io.paceline.faults.history.Fact.Injected;
+import io.paceline.faults.history.Fact.Measured;
 import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Fact.Phase;
 import io.paceline.faults.history.Fact.Watching;
@@ -19,6 +22,7 @@ import io.paceline.faults.history.Recorder.OpenOutage;
 import io.paceline.faults.history.Reply;
 import io.paceline.faults.history.Reply.Endpoint;
 import io.paceline.gossip.engine.Command;
+import io.paceline.simulator.InvariantViolation;
 import io.paceline.simulator.NetworkOptions;
 import io.paceline.simulator.SeededRandom;
 import io.paceline.simulator.Simulation;
@@ -26,16 +30,18 @@ import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Records the history of one gossip cluster in the simulator, for the checker that also judges the
  * real runs. The members are the production engines. As in a real run, the faults come in pairs
- * that overlap, and each member is asked for each service all the time.
+ * that overlap, and each member is queried every second.
  */
 final class SimulatedHistory {
   private static final String DATACENTER = "paris";
@@ -44,6 +50,26 @@ final class SimulatedHistory {
   private static final Duration QUERY_PAUSE = Duration.ofSeconds(1);
   private static final Duration CHURN_PAUSE = Duration.ofSeconds(13);
   private static final Duration RECOVERY = Duration.ofMillis(Bounds.RECOVERY_MILLIS).plusSeconds(8);
+
+  /** The first members are the seeds, own the shared service, and suffer the single faults. */
+  private static final int SEEDS = 6;
+
+  /** Up to this size, each query covers all services, and no group can be a minority. */
+  private static final int SMALL = 3;
+
+  /** What each member may add to its round trips, in milliseconds. */
+  enum Distances {
+    NONE(0),
+    REGION(0, 1, 5, 20),
+    WORLD(0, 1, 20, 75, 200);
+
+    @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
+    private final List<Integer> millis;
+
+    Distances(Integer... millis) {
+      this.millis = List.of(millis);
+    }
+  }
 
   /** The first four need a member's process, and the others need the network. */
   private enum Kind {
@@ -54,7 +80,8 @@ final class SimulatedHistory {
     CUT,
     DEAF,
     MUTE,
-    PACKET_LOSS
+    PACKET_LOSS,
+    GROUP_PARTITION
   }
 
   private final SeededRandom random;
@@ -69,10 +96,18 @@ final class SimulatedHistory {
   /** The member that each active fault of the network strikes. */
   private final Map<VirtualNode, Kind> cuts = new HashMap<>();
 
+  /** The groups whose members reach only each other. */
+  private final List<List<VirtualNode>> partitioned = new ArrayList<>();
+
+  /** Separate, so that the faults of a seed do not depend on the answers. */
+  private final SeededRandom sampling;
+
+  private final Map<VirtualNode, Duration> silentUntil = new HashMap<>();
   private int ports;
   private boolean isHealed;
 
-  SimulatedHistory(long seed, int members) {
+  SimulatedHistory(long seed, int members, Distances distances) {
+    sampling = new SeededRandom(seed);
     random = new SeededRandom(SeededRandom.mix(seed));
     simulation =
         new Simulation(
@@ -82,21 +117,36 @@ final class SimulatedHistory {
                 .withDataDirectories(true));
     recorder = new Recorder(() -> simulation.now().toMillis());
     for (int i = 1; i <= members; i++) {
-      nodes.add(simulation.addNode("n" + i));
+      VirtualNode node = simulation.addNode("n" + i);
+      node.distance(Duration.ofMillis(sample(distances.millis)));
+      nodes.add(node);
       services.add("db-n" + i);
     }
   }
 
   /** Runs the seed, and returns what happened. */
   List<Fact> facts() {
+    try {
+      play();
+    } catch (InvariantViolation e) {
+      recorder.add(
+          new Failed(recorder.nowMillis(), "an engine", e + ", caused by " + e.getCause()));
+    }
+    return recorder.history();
+  }
+
+  private void play() {
     for (VirtualNode node : nodes) {
       recorder.add(new Addressed(0, node.name(), node.address().host()));
       recorder.add(new Watching(0, observer(node), services));
       start(node);
-      deploy(node, SHARED_SERVICE);
+      if (seeds().contains(node)) {
+        deploy(node, SHARED_SERVICE);
+      }
       deploy(node, "db-" + node.name());
     }
-    simulation.run(Duration.ofSeconds(10));
+    simulation.run(Duration.ofSeconds(nodes.size() <= SMALL ? 10 : 30));
+    nodes.forEach(this::measure);
     recorder.add(new Phase(recorder.nowMillis(), Phase.Kind.SETTLED));
     repeat(QUERY_PAUSE, () -> nodes.stream().filter(node -> !node.isPaused()).forEach(this::query));
     repeat(CHURN_PAUSE, this::churn);
@@ -107,16 +157,38 @@ final class SimulatedHistory {
     isHealed = true;
     recorder.add(new Phase(recorder.nowMillis(), Phase.Kind.HEALED));
     simulation.run(RECOVERY);
-    return recorder.history();
+    nodes.forEach(node -> query(node, services));
+    nodes.forEach(this::measure);
+  }
+
+  /** An engine has timers in place of threads, and connections are its only descriptors. */
+  private void measure(VirtualNode node) {
+    recorder.add(
+        new Measured(
+            recorder.nowMillis(),
+            node.name(),
+            node.heapBytes() / 1024,
+            node.timers(),
+            node.openStreams()));
+  }
+
+  private List<VirtualNode> seeds() {
+    return nodes.subList(0, Math.min(SEEDS, nodes.size()));
+  }
+
+  private Kind anyKind() {
+    return nodes.size() > SMALL && random.nextInt(4) == 0
+        ? Kind.GROUP_PARTITION
+        : any(List.copyOf(EnumSet.range(Kind.KILL, Kind.PACKET_LOSS)));
   }
 
   private void playPair() {
-    Kind first = any(List.of(Kind.values()));
-    Kind second = any(List.of(Kind.values()));
-    VirtualNode victim = any(nodes);
+    Kind first = anyKind();
+    Kind second = anyKind();
+    VirtualNode victim = any(seeds());
     boolean needSamePart = needsProcess(first) == needsProcess(second);
     VirtualNode other =
-        any(nodes.stream().filter(one -> !needSamePart || !one.equals(victim)).toList());
+        any(seeds().stream().filter(one -> !needSamePart || !one.equals(victim)).toList());
     Duration delay = Duration.ofMillis(random.nextInt(8_000));
     Duration firstEnd = delay.plus(duration());
     Duration secondEnd = delay.plus(duration());
@@ -144,10 +216,35 @@ final class SimulatedHistory {
           case LEAVE ->
               stop(node, () -> node.command(new Command.Leave()), Outage.Kind.UNREACHABLE);
           case PAUSE -> pause(node);
-          case CUT, DEAF, MUTE -> cut(node, kind, List.of(node), Outage.Kind.CUT_OFF);
-          case PACKET_LOSS -> cut(node, kind, nodes, Outage.Kind.LOSSY);
+          // Neither member of a pair is the majority, so a partition isolates both.
+          case CUT, DEAF, MUTE ->
+              cut(
+                  node,
+                  kind,
+                  names(nodes.size() == 2 ? nodes : List.of(node)),
+                  Outage.Kind.CUT_OFF);
+          case PACKET_LOSS ->
+              cut(
+                  node,
+                  kind,
+                  nodes.size() <= SMALL ? names(nodes) : List.of(Outage.ALL_HOSTS),
+                  Outage.Kind.LOSSY);
+          case GROUP_PARTITION -> partitionGroupOf(node);
         };
+    if (kind == Kind.POWER_LOSS || kind == Kind.PAUSE) {
+      silentUntil.put(node, simulation.now().plus(time));
+    }
     simulation.schedule(time, repair);
+  }
+
+  /** A member of a pair that starts while the other one is silent has no majority (rule F3). */
+  private void recordLoneStart(VirtualNode node) {
+    VirtualNode peer = nodes.get(1 - node.index());
+    long untilMillis = silentUntil.getOrDefault(peer, Duration.ZERO).toMillis();
+    if (untilMillis > recorder.nowMillis()) {
+      recorder.add(
+          new Outage(recorder.nowMillis(), untilMillis, node.name(), Outage.Kind.OUTNUMBERED));
+    }
   }
 
   private Runnable stop(VirtualNode node, Runnable end, Outage.Kind kind) {
@@ -159,6 +256,9 @@ final class SimulatedHistory {
         node.crash(true);
       }
       endDown.run();
+      if (nodes.size() == 2) {
+        recordLoneStart(node);
+      }
       start(node);
       outage.end();
     };
@@ -173,9 +273,25 @@ final class SimulatedHistory {
     };
   }
 
-  private Runnable cut(VirtualNode node, Kind kind, List<VirtualNode> affected, Outage.Kind as) {
-    List<OpenOutage> outages =
-        affected.stream().map(one -> recorder.begin(one.name(), as)).toList();
+  /** Partitions up to half of the cluster from the rest. */
+  private Runnable partitionGroupOf(VirtualNode node) {
+    int size = random.nextInt(2, nodes.size() / 2 + 1);
+    List<VirtualNode> group =
+        Stream.iterate(node, previous -> any(nodes)).distinct().limit(size).toList();
+    partitioned.add(group);
+    Runnable repair = cut(node, Kind.GROUP_PARTITION, names(group), Outage.Kind.CUT_OFF);
+    return () -> {
+      partitioned.remove(group);
+      repair.run();
+    };
+  }
+
+  private static List<String> names(List<VirtualNode> some) {
+    return some.stream().map(VirtualNode::name).toList();
+  }
+
+  private Runnable cut(VirtualNode node, Kind kind, List<String> affected, Outage.Kind as) {
+    List<OpenOutage> outages = affected.stream().map(one -> recorder.begin(one, as)).toList();
     cuts.put(node, kind);
     applyCuts();
     return () -> {
@@ -190,6 +306,9 @@ final class SimulatedHistory {
     simulation.heal();
     simulation.network(
         NetworkOptions.calm().withLoss(cuts.containsValue(Kind.PACKET_LOSS) ? 0.1 : 0));
+    for (List<VirtualNode> group : partitioned) {
+      simulation.split(List.of(group, nodes.stream().filter(one -> !group.contains(one)).toList()));
+    }
     for (VirtualNode from : nodes) {
       for (VirtualNode to : nodes) {
         if (isCut(from, Kind.MUTE) || isCut(to, Kind.DEAF)) {
@@ -203,9 +322,8 @@ final class SimulatedHistory {
     return cuts.get(node) == Kind.CUT || cuts.get(node) == direction;
   }
 
-  /** All members are its seeds, as those are that a real member has stored. */
   private void start(VirtualNode node) {
-    node.start(nodes.stream().map(VirtualNode::name).toList());
+    node.start(names(seeds()));
     instances.forEach(
         (instance, owner) -> {
           if (owner.equals(node)) {
@@ -251,9 +369,30 @@ final class SimulatedHistory {
     recorder.add(new Changed(recorder.nowMillis(), instance, state, Notice.AT_ONCE, cause));
   }
 
+  /** In a larger cluster, it queries a sample that includes a denied service if there is one. */
   private void query(VirtualNode node) {
+    if (nodes.size() <= SMALL) {
+      query(node, services);
+      return;
+    }
+    List<String> single = services.subList(2, services.size());
+    List<String> denied = node.isUp() ? denied(node.catalog(), single) : List.of();
+    query(node, List.of(SHARED_SERVICE, "nothing", sample(denied.isEmpty() ? single : denied)));
+  }
+
+  private static List<String> denied(CatalogSnapshot catalog, List<String> names) {
+    return catalog.services().size() > names.size() || !catalog.freshness().isCurrent()
+        ? List.of()
+        : names.stream().filter(name -> catalog.service(name).isAbsent()).toList();
+  }
+
+  private <T> T sample(List<T> list) {
+    return list.get(sampling.nextInt(list.size()));
+  }
+
+  private void query(VirtualNode node, List<String> names) {
     long nowMillis = recorder.nowMillis();
-    for (String service : services) {
+    for (String service : names) {
       Reply reply = responds(node) ? reply(node.catalog().service(service)) : Reply.none("down");
       recorder.add(new Answered(nowMillis, nowMillis, observer(node), service, reply));
     }

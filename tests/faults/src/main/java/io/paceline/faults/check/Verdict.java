@@ -39,14 +39,19 @@ public final class Verdict {
     return new Verdict(history, Stream.concat(OF_ANSWERS.stream(), OF_PROCESSES.stream()));
   }
 
-  /** Judges only the answers of a history, because a simulation has no processes to measure. */
+  /** Judges only the answers of a history. */
   public static Verdict ofAnswers(List<Fact> history) {
     return new Verdict(history, OF_ANSWERS.stream());
   }
 
-  /** Judges only whether answers become current and complete, which holds for any cluster size. */
-  public static Verdict ofRecovery(List<Fact> history) {
-    return new Verdict(history, Stream.of(new ViewsConverge(), new AlwaysAnAnswer()));
+  /** Like {@link #ofAnswers}, for round trips so long that a crash check takes over a second. */
+  public static Verdict ofDistantAnswers(List<Fact> history) {
+    return new Verdict(history, OF_ANSWERS.stream().filter(one -> !(one instanceof CrashIsHidden)));
+  }
+
+  /** Judges only whether the members survive, and their resources return. */
+  public static Verdict ofProcesses(List<Fact> history) {
+    return new Verdict(history, OF_PROCESSES.stream());
   }
 
   /** Whether every guarantee held, and was checked often enough. */
