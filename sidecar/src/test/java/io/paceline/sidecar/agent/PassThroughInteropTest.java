@@ -283,6 +283,21 @@ class PassThroughInteropTest {
   }
 
   @Test
+  void default_token_registers_a_service_that_the_hosts_token_may_not_write(@TempDir Path directory)
+      throws Exception {
+    Path host = Files.writeString(directory.resolve("host"), tokenFor());
+    try (Agent limited =
+        Agents.start(
+            "limited",
+            "--consul %s --consul-token-file %s --consul-default-token-file %s"
+                .formatted(consul.http(), host, rootFile))) {
+      HttpRequest.Builder register =
+          request(limited, "PUT", "agent/service/register", "{\"Name\":\"by-default\"}");
+      assertThat(send(register).statusCode()).isEqualTo(200);
+    }
+  }
+
+  @Test
   void default_token_replaces_the_token_of_the_agents_http_port(@TempDir Path directory)
       throws Exception {
     String secret = HttpTokens.newSecret();

@@ -197,7 +197,16 @@ public final class ConsulAcls implements AutoCloseable {
       call.caller().restrictTo(needed.stream().map(Permission::segment).collect(toSet()));
     }
     HttpCall later = given.map(secret -> withToken(call, secret)).orElse(call);
-    return (vetted ? require(call, caller, needed) : Futures.DONE)
+    CompletableFuture<Void> allowed = vetted ? require(call, caller, needed) : Futures.DONE;
+    if (registers && given.isEmpty() && caller.isPresent() && couldBorrowRights(caller)) {
+      // Consul would use the default token. We prefer the host's, which follows a rotation, but it
+      // may be a node identity that writes no service.
+      HttpCall withDefault = withToken(call, caller.secret());
+      return allowed
+          .thenCompose(ok -> authorizer.denied(writer, needed).exceptionally(failure -> needed))
+          .thenCompose(denied -> handler.handle(denied.isEmpty() ? later : withDefault));
+    }
+    return allowed
         .thenCompose(ok -> registers ? foresee(call, writer, needed) : Futures.DONE)
         .thenCompose(ok -> handler.handle(later));
   }
