@@ -31,6 +31,8 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
@@ -44,6 +46,8 @@ import org.yaml.snakeyaml.nodes.Tag;
  * check may have a script, and a list of one element may stand for that element.
  */
 final class DefinitionFile {
+  private static final Logger log = LoggerFactory.getLogger(DefinitionFile.class);
+
   /** The fields whose values are lists, and {@code header}, whose entries are. */
   private static final Pattern LISTS = Pattern.compile("(?i)tags|ports|header\\..*");
 
@@ -156,6 +160,11 @@ final class DefinitionFile {
     List<String> command = strings(node, "args", "scriptargs");
     if (!command.isEmpty() && !runsScripts) {
       throw file.invalid(node, "script checks are disabled; give --enable-local-script-checks");
+    }
+    if (!String.join("", strings(node, "token", "output_max_size")).isEmpty()) {
+      log.warn(
+          "{}: ignoring the check's token and output_max_size; a check has the token of its service or node, and 512 bytes of output",
+          file.location(node.getStartMark()));
     }
     ScriptCheck script = command.isEmpty() ? null : new ScriptCheck(command);
     return decode(node, "(script)?args", CheckTypeJson.class, json -> factory.apply(json, script));

@@ -38,7 +38,7 @@ final class ServerGuess {
         return; // The address is right.
       }
       String problem =
-          "could not reach Consul's HTTP API at the hosts of retry_join; give its address with --consul URL: "
+          "could not reach Consul's HTTP API at the hosts of retry_join; give its address with --consul http[s]://HOST:PORT: "
               + e.getMessage();
       if (member.gossip().orElseThrow().join().stream().anyMatch(ServerGuess::isUp)) {
         throw new BindException(problem);

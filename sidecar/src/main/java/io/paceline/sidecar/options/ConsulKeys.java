@@ -258,7 +258,8 @@ public final class ConsulKeys {
               """
               addresses.{grpc,grpc_tls} audit auto_config auto_encrypt connect locality tls.grpc xds
               enable_{central_service_config,xds_load_balancing} ports.{proxy,sidecar,expose}_{min,max}_port
-              dns_config.prefer_namespace syslog_facility tls.https.verify_outgoing unix_sockets
+              dns_config.prefer_namespace syslog_facility unix_sockets
+              tls.https.{verify_outgoing,verify_server_hostname} tls.{defaults,internal_rpc,https}.use_auto_cert
               """,
               "it only tunes a feature that Paceline lacks"),
           irrelevant(
@@ -268,7 +269,14 @@ public final class ConsulKeys {
               performance protocol rejoin_after_leave retry_interval rpc server_name
               tls_prefer_server_cipher_suites use_streaming_backend
               """,
-              "it tunes the internals of a Consul agent"));
+              "it tunes the internals of a Consul agent"),
+          irrelevant(
+              """
+              ae_interval build_date check_{deregister_interval_min,reap_interval} consul revision
+              license_{poll,update}_{base,max}_time segment_{,name_}limit version{,_metadata,_prerelease}
+              sync_coordinate_{interval_min,rate_target}
+              """,
+              "Consul ignores it in a file too"));
 
   static final Map<String, Row> BY_KEY =
       ROWS.stream()

@@ -154,7 +154,7 @@ final class ConsulSettings {
 
   private void gossip() {
     if (replacesAgent || consul.text("serf_lan", "bind_addr", "ports.serf_lan").isPresent()) {
-      int port = port("serf_lan", replacesAgent ? SERF_PORT : GossipConfig.DEFAULT_PORT);
+      int port = gossipPort();
       derive(
           Settings.BIND,
           () -> List.of(withPort(address("serf_lan", "bind_addr").orElse("0.0.0.0"), port)));
@@ -179,11 +179,16 @@ final class ConsulSettings {
     }
   }
 
+  private int gossipPort() {
+    return port("serf_lan", replacesAgent ? SERF_PORT : GossipConfig.DEFAULT_PORT);
+  }
+
   private List<String> seeds() throws IOException {
     List<String> seeds = new ArrayList<>();
     for (String seed : concat(consul.list("retry_join"), consul.list("start_join"))) {
       if (!seed.contains("provider=")) {
-        seeds.addAll(expand(seed));
+        // In memberlist, the default port of a seed is the local one.
+        expand(seed).forEach(host -> seeds.add(HostAndPort.parse(host, gossipPort()).toString()));
       } else if (replacesAgent) {
         warn(
             "retry_join",
@@ -194,7 +199,7 @@ final class ConsulSettings {
     }
     return seeds.isEmpty() && replacesAgent
         ? parsed(Settings.CONSUL).stream()
-            .map(url -> withPort(ConsulAddress.parse(url).host(), SERF_PORT))
+            .map(url -> withPort(ConsulAddress.parse(url).host(), gossipPort()))
             .toList()
         : seeds;
   }

@@ -112,7 +112,11 @@ public final class SourceFile {
   }
 
   IllegalArgumentException invalidAt(@Nullable Mark mark, String problem) {
-    String place = mark == null ? "" : ":" + (mark.getLine() + 1) + ":" + (mark.getColumn() + 1);
-    return new IllegalArgumentException(path + place + ": " + problem);
+    return new IllegalArgumentException(location(mark) + ": " + problem);
+  }
+
+  /** Returns {@code FILE:LINE:COLUMN}, or only the file if there is no mark. */
+  public String location(@Nullable Mark mark) {
+    return path + (mark == null ? "" : ":" + (mark.getLine() + 1) + ":" + (mark.getColumn() + 1));
   }
 }

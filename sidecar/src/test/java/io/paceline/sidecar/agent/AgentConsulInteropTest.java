@@ -319,7 +319,6 @@ class AgentConsulInteropTest {
     }
   }
 
-  /** The per-host migration steps of docs/how-to/replace-consul-agents.md. */
   @Test
   void host_moves_from_consuls_agent_to_paceline_and_its_service_is_never_missing(
       @TempDir Path definitions) throws Exception {

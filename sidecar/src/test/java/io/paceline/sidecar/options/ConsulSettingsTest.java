@@ -101,6 +101,12 @@ class ConsulSettingsTest {
   }
 
   @Test
+  void a_seed_without_a_port_has_the_local_gossip_port() throws IOException {
+    write("b.hcl", "ports { serf_lan = 9301 }");
+    assertThat(read().texts()).containsEntry(Settings.JOIN, List.of("192.0.2.1:9301"));
+  }
+
+  @Test
   void one_flag_replaces_cloud_auto_join() throws IOException {
     write("a.hcl", "retry_join = ['provider=aws secret_access_key=x']");
     assertThatThrownBy(options()::member).hasMessageContaining("give --consul");
