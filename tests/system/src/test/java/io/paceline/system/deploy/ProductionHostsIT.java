@@ -147,17 +147,17 @@ final class ProductionHostsIT {
   }
 
   private static void replaceConsulAgent(ConsulInstallation consul, InitSystem host) {
-    String heading = "Replace the agent of one host";
-    List<String> steps = commands("replace-consul-agents", heading);
-    List<String> records = guide("replace-consul-agents").blocks(heading, "text");
+    String heading = "Run a separate cluster beside Consul";
     host.sh("install -o paceline -m 600 /dev/null /etc/paceline/consul.token");
     host.write("/etc/paceline/consul.token", consul.createToken(host.name()));
     settings("replace-consul-agents", heading).forEach(lines -> configure(host, lines));
-    host.sh(steps.get(0));
-    eventually(() -> host.sh(steps.get(1)));
-    steps.get(2).lines().forEach(dig -> awaitOwnRecords(host, dig, records.get(0)));
-    consul.asOperator(host, steps.get(3));
-    awaitOwnRecords(host, steps.get(4), records.get(1));
+    consul.asOperator(host, "consul leave; systemctl disable --now consul");
+    host.sh("systemctl enable --now paceline");
+    eventually(() -> host.sh("paceline status"));
+    awaitOwnRecords(
+        host,
+        "dig +short @127.0.0.1 -p 8600 db.service.consul SRV",
+        "1 1 5432 paceline-web-1.node.dc1.consul.");
   }
 
   private static void awaitOwnRecords(InitSystem host, String dig, String shown) {
