@@ -199,7 +199,7 @@ public record CheckJson(
   }
 
   /** The interval and the timeout of a check, as Go durations. They are empty if it has none. */
-  private record Times(String interval, String timeout) {
+  public record Times(String interval, String timeout) {
     /** As in Consul, the default timeout is not shown. */
     static Times of(HealthCheck check) {
       if (check.isTtl() || check.type().equals("alias")) {
