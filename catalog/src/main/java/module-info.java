@@ -57,7 +57,6 @@ module io.paceline.catalog {
       io.paceline.probes;
   exports io.paceline.catalog.registry.probe to
       io.paceline.http,
-      io.paceline.kubernetes,
       io.paceline.probes;
   exports io.paceline.catalog.snapshot to
       io.paceline,

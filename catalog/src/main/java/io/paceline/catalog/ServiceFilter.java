@@ -1,15 +1,20 @@
 package io.paceline.catalog;
 
 import io.paceline.common.validation.Names;
+import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/** Filters for a lookup. Combine them with {@link Predicate#and}. */
+/**
+ * Filters for a lookup. Combine them with {@link Predicate#and}. Filters that were built from equal
+ * arguments are equal, so a chooser can reuse their results.
+ */
 public final class ServiceFilter {
   private ServiceFilter() {}
 
   /** Returns a filter for instances with the given tag. Case is ignored, as in Consul's DNS. */
   public static Predicate<ServiceEntry> tag(String tag) {
-    return entry -> hasTag(entry, tag);
+    return new Filter(List.of("tag", tag), entry -> hasTag(entry, tag));
   }
 
   private static boolean hasTag(ServiceEntry entry, String tag) {
@@ -23,18 +28,45 @@ public final class ServiceFilter {
 
   /** Returns a filter for instances whose health is no worse than the given status. */
   public static Predicate<ServiceEntry> atLeast(HealthStatus status) {
-    return entry -> entry.instance().health().compareTo(status) <= 0;
+    return new Filter(List.of(status), entry -> entry.instance().health().compareTo(status) <= 0);
   }
 
   /**
    * Returns a filter for instances in the given zone. An empty string selects those without a zone.
    */
   public static Predicate<ServiceEntry> zone(String zone) {
-    return entry -> entry.instance().zone().orElse("").equals(zone);
+    return new Filter(
+        List.of("zone", zone), entry -> entry.instance().zone().orElse("").equals(zone));
   }
 
   /** Returns a filter for instances whose TXT attribute has the given value. */
   public static Predicate<ServiceEntry> attribute(String key, String value) {
-    return entry -> entry.instance().attributes().text(key).filter(value::equals).isPresent();
+    return new Filter(
+        List.of("attribute", key, value),
+        entry -> entry.instance().attributes().text(key).filter(value::equals).isPresent());
+  }
+
+  /** A predicate that is identified by its definition. */
+  private record Filter(List<?> definition, Predicate<ServiceEntry> rule)
+      implements Predicate<ServiceEntry> {
+    @Override
+    public boolean test(ServiceEntry entry) {
+      return rule.test(entry);
+    }
+
+    @Override
+    public Predicate<ServiceEntry> and(Predicate<? super ServiceEntry> other) {
+      return new Filter(List.of("and", this, other), rule.and(other));
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Filter that && definition.equals(that.definition);
+    }
+
+    @Override
+    public int hashCode() {
+      return definition.hashCode();
+    }
   }
 }

@@ -1,7 +1,9 @@
 package io.paceline.kubernetes;
 
-import io.paceline.catalog.registry.probe.PortProbe;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
 import java.time.Duration;
 
 /**
@@ -16,7 +18,12 @@ record Kubelet(int port) {
 
   /** Returns whether the kubelet at this IP address accepts a connection. It blocks. */
   boolean runsAt(String address) {
-    InetSocketAddress kubelet = new InetSocketAddress(address, port);
-    return PortProbe.probe(kubelet, CONNECT_TIMEOUT) == PortProbe.Answer.ACCEPTED;
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+      socket.setSoLinger(true, 0); // leaves no port in TIME_WAIT
+      socket.connect(new InetSocketAddress(address, port), (int) CONNECT_TIMEOUT.toMillis());
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
   }
 }

@@ -20,9 +20,11 @@ import io.paceline.catalog.balancer.engine.Balancer;
 import io.paceline.catalog.balancer.engine.CallAttempt;
 import io.paceline.catalog.balancer.engine.Chosen;
 import io.paceline.catalog.balancer.engine.Selection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +55,12 @@ final class ChooserPicker extends SubchannelPicker {
   private final Map<InstanceKey, Connection> ready;
   private final Map<InstanceKey, Status> failing;
   private final Set<InstanceKey> connecting;
+
+  /**
+   * The selections of filters whose instances have been asked for, so that a pick scans none twice.
+   */
+  private final Set<Selection> requested =
+      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
   ChooserPicker(
       ChannelChooser channel,
@@ -132,6 +140,9 @@ final class ChooserPicker extends SubchannelPicker {
   }
 
   private void connectAll(Selection selection) {
+    if (!requested.add(selection)) {
+      return;
+    }
     List<ServiceEntry> missing =
         selection.entries().stream()
             .filter(

@@ -8,7 +8,6 @@ import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.balancer.ServiceHosts;
 import io.paceline.catalog.balancer.adapter.ServiceChoosers;
-import io.paceline.httpclient.attempt.ForwardingHttpClient;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -29,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * {@link ServiceHosts} adds other hosts. With HTTPS, the certificate must be valid for the URL's
  * host. {@link #withRouting} gives a single request a hash key or a filter.
  *
- * <p>A request that could not be sent, or that waits for a silent host, goes to another instance,
- * within the request's timeout. A call without an instance fails with a {@link
+ * <p>A request that could not connect goes to another instance, within the request's timeout, so
+ * give the client a shorter connect timeout. A call without an instance fails with a {@link
  * NoInstanceException}. See {@link ServiceChooser} for balancing and ejection.
  *
  * <p>Keep one wrapped client for the application. It closes neither the wrapped client nor the
@@ -86,9 +85,10 @@ public final class DiscoveryHttpClient {
     @Override
     public <T> HttpResponse<T> send(HttpRequest request, BodyHandler<T> handler)
         throws IOException, InterruptedException {
-      return serviceOf(request) == null
+      String service = serviceOf(request);
+      return service == null
           ? client.send(request, handler)
-          : await(sendAsync(request, handler));
+          : new HttpServiceCall<>(client, choosers, service, request, handler).send();
     }
 
     @Override

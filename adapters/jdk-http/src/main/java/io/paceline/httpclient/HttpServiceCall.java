@@ -7,19 +7,25 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.balancer.adapter.ServiceChoosers;
 import io.paceline.catalog.balancer.engine.CallAttempt;
-import io.paceline.httpclient.attempt.AttemptHttpClient;
+import io.paceline.catalog.balancer.engine.CallAttempt.Delivery;
+import io.paceline.common.concurrent.SharedThreads;
+import io.paceline.common.validation.Names;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.PushPromiseHandler;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Flow;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +37,7 @@ final class HttpServiceCall<T> {
   private final BodyHandler<T> handler;
   private final String service;
   private final long begunNanos = System.nanoTime();
+  private volatile boolean isSent;
 
   HttpServiceCall(
       HttpClient client,
@@ -43,6 +50,20 @@ final class HttpServiceCall<T> {
     this.request = request;
     this.handler = requireNonNull(handler, "handler");
     this.service = service;
+  }
+
+  HttpResponse<T> send() throws IOException, InterruptedException {
+    CallAttempt next = choosers.awaitAndBegin(service, RoutedRequest.routingOf(request));
+    while (true) {
+      try (CallAttempt attempt = next) {
+        try {
+          return sender().send(requestTo(attempt.entry()), reportingTo(attempt));
+        } catch (IOException e) {
+          IOException failure = described(attempt, e);
+          next = retry(attempt, failure).orElseThrow(() -> failure);
+        }
+      }
+    }
   }
 
   CompletableFuture<HttpResponse<T>> sendAsync(@Nullable PushPromiseHandler<T> pushes) {
@@ -62,6 +83,17 @@ final class HttpServiceCall<T> {
   }
 
   private void sendAsync(
+      CallAttempt attempt,
+      @Nullable PushPromiseHandler<T> pushes,
+      CompletableFuture<HttpResponse<T>> result) {
+    if (needsLookup(attempt.entry())) { // which blocks
+      SharedThreads.EXECUTOR.execute(() -> start(attempt, pushes, result));
+    } else {
+      start(attempt, pushes, result);
+    }
+  }
+
+  private void start(
       CallAttempt attempt,
       @Nullable PushPromiseHandler<T> pushes,
       CompletableFuture<HttpResponse<T>> result) {
@@ -88,12 +120,11 @@ final class HttpServiceCall<T> {
           Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
           try {
             if (cause instanceof IOException e) {
-              retry(attempt, e)
+              IOException described = described(attempt, e);
+              retry(attempt, described)
                   .ifPresentOrElse(
                       retry -> sendAsync(retry, pushes, result),
-                      () ->
-                          result.completeExceptionally(
-                              new CompletionException(described(attempt, e))));
+                      () -> result.completeExceptionally(new CompletionException(described)));
             } else {
               result.completeExceptionally(failure);
             }
@@ -106,36 +137,51 @@ final class HttpServiceCall<T> {
   private CompletableFuture<HttpResponse<T>> exchange(
       CallAttempt attempt, @Nullable PushPromiseHandler<T> pushes) {
     try {
-      return new AttemptHttpClient(client, attempt, request.uri().getHost())
-          .sendAsync(requestTo(attempt.entry()), reportingTo(attempt), pushes);
-    } catch (ConnectException | RuntimeException e) {
+      return sender().sendAsync(requestTo(attempt.entry()), reportingTo(attempt), pushes);
+    } catch (IOException | RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
   }
 
+  private HttpClient sender() {
+    return isHttps() ? NamedTlsClients.of(client, request.uri().getHost()) : client;
+  }
+
+  private boolean isHttps() {
+    return Names.equal(request.uri().getScheme(), "https");
+  }
+
+  /** The JDK sends the service's name in the handshake only if the URI has an IP address. */
+  private boolean needsLookup(ServiceEntry instance) {
+    return isHttps() && !NamedTlsClients.isIpAddress(instance.address());
+  }
+
   private Optional<CallAttempt> retry(CallAttempt failed, IOException failure) {
-    failed.fail(failure);
+    if (isSent && CallAttempt.isConnectFailure(failure)) {
+      failed.close(); // a second connection has failed, probably to the target of a redirect
+    }
     // When the request's own timeout ends, the client may report a connect timeout.
-    return timeLeft().filter(Duration::isZero).isPresent() ? Optional.empty() : failed.retry();
+    if (isSent || timeLeft().filter(Duration::isZero).isPresent()) {
+      return failed.retryAfter(failure, Delivery.MAYBE_SENT);
+    }
+    return failed.retryAfter(
+        failure,
+        request.bodyPublisher().isPresent()
+            ? Delivery.UNSENT
+            : Delivery.ofMethod(request.method()));
   }
 
   /** The JDK's exception names no address, and the caller does not know which one was chosen. */
   private IOException described(CallAttempt attempt, IOException failure) {
-    if (attempt.isSent() && failure instanceof ConnectException) { // which would invite a retry
+    if (isSent && failure instanceof ConnectException) { // which would invite a retry
       return new IOException("could not connect again after the request was sent", failure);
     }
     if (!(failure instanceof ConnectException) || failure.getMessage() != null) {
       return failure;
     }
-    IOException named =
-        new ConnectException(
-            "could not connect to " + service + " at " + addressOf(attempt.entry()));
+    IOException named = new ConnectException("could not connect to " + attempt);
     named.initCause(failure);
     return named;
-  }
-
-  private static HostAndPort addressOf(ServiceEntry instance) {
-    return HostAndPort.of(instance.address(), instance.port());
   }
 
   private Optional<Duration> timeLeft() {
@@ -152,9 +198,13 @@ final class HttpServiceCall<T> {
     };
   }
 
-  private HttpRequest requestTo(ServiceEntry instance) throws ConnectException {
+  private HttpRequest requestTo(ServiceEntry instance) throws IOException {
     URI uri = request.uri();
-    HostAndPort address = addressOf(instance);
+    String host =
+        needsLookup(instance)
+            ? InetAddress.getByName(instance.address()).getHostAddress()
+            : instance.address();
+    HostAndPort address = HostAndPort.of(host, instance.port());
     String query = uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery();
     HttpRequest.Builder copy = HttpRequest.newBuilder(request, (name, value) -> true);
     try {
@@ -163,7 +213,35 @@ final class HttpServiceCall<T> {
       throw new ConnectException("the address " + address + " is not valid in a URI");
     }
     timeLeft().ifPresent(left -> copy.timeout(left.plusNanos(1))); // zero is not allowed
+    request
+        .bodyPublisher()
+        .ifPresent(body -> copy.method(request.method(), new ObservedBody(body)));
     return copy.build();
+  }
+
+  /**
+   * Tells when the request is sent. The JDK cannot write the headers without the body's length, and
+   * asks for that only after it has connected and completed the TLS handshake. A JDK that asked
+   * earlier would cause fewer retries, but never a wrong one. A request without a body gets none,
+   * because some servers reject a GET with a length.
+   */
+  private final class ObservedBody implements BodyPublisher {
+    private final BodyPublisher body;
+
+    ObservedBody(BodyPublisher body) {
+      this.body = body;
+    }
+
+    @Override
+    public long contentLength() {
+      isSent = true;
+      return body.contentLength();
+    }
+
+    @Override
+    public void subscribe(Flow.Subscriber<? super ByteBuffer> subscriber) {
+      body.subscribe(subscriber);
+    }
   }
 
   /** As with the JDK's own client, cancelling a dependent future cancels the call. */

@@ -27,6 +27,12 @@ class DiscoveryHttpClientTest {
   private abstract static class JdkContract extends AdapterContract {
     final HttpClient http = wrap(HttpClient.newBuilder());
 
+    HttpClient client() {
+      return connectTimeout.equals(PATIENCE)
+          ? http
+          : wrap(HttpClient.newBuilder().connectTimeout(connectTimeout));
+    }
+
     HttpClient wrap(HttpClient.Builder client) {
       client.sslContext(tls()).followRedirects(HttpClient.Redirect.NORMAL);
       return DiscoveryHttpClient.wrap(client.build(), this::chooser, HOSTS);
@@ -58,7 +64,7 @@ class DiscoveryHttpClientTest {
     @Override
     protected Future<String> send(Request request) {
       FutureTask<String> call =
-          new FutureTask<>(() -> body(http.send(post(request), BodyHandlers.ofString())));
+          new FutureTask<>(() -> body(client().send(post(request), BodyHandlers.ofString())));
       new Thread(call).start();
       return call;
     }
@@ -88,13 +94,14 @@ class DiscoveryHttpClientTest {
     }
 
     @Test
-    void a_request_without_a_body_is_not_repeated_after_a_redirect() throws Exception {
+    void a_post_without_a_body_is_not_repeated_after_a_redirect() throws Exception {
       String dead = "http://127.0.0.1:" + Ports.free();
       nearHttp("a")
           .respond(
               request -> ScriptedHttpServer.response("303 See Other\r\nLocation: " + dead, ""));
       InstanceServer b = far("b");
-      assertThatThrownBy(() -> http.send(get(), BodyHandlers.ofString()))
+      HttpRequest post = HttpRequest.newBuilder(get().uri()).POST(BodyPublishers.noBody()).build();
+      assertThatThrownBy(() -> http.send(post, BodyHandlers.ofString()))
           .isNotInstanceOf(ConnectException.class)
           .hasCauseInstanceOf(ConnectException.class);
       assertThat(b.bodies()).isEmpty();
@@ -117,7 +124,9 @@ class DiscoveryHttpClientTest {
   class Async extends JdkContract {
     @Override
     protected Future<String> send(Request request) {
-      return http.sendAsync(post(request), BodyHandlers.ofString()).thenApply(JdkContract::body);
+      return client()
+          .sendAsync(post(request), BodyHandlers.ofString())
+          .thenApply(JdkContract::body);
     }
 
     @Test

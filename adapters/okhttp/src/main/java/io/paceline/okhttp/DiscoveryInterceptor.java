@@ -6,33 +6,33 @@ import static java.util.Objects.requireNonNullElse;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.balancer.NoInstanceException;
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.balancer.ServiceHosts;
 import io.paceline.catalog.balancer.adapter.ServiceChoosers;
 import io.paceline.catalog.balancer.engine.CallAttempt;
+import io.paceline.catalog.balancer.engine.CallAttempt.Delivery;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
-import java.net.Socket;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.UnknownHostException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import okhttp3.Call;
+import okhttp3.Connection;
 import okhttp3.Dns;
+import okhttp3.EventListener;
 import okhttp3.HttpUrl;
 import okhttp3.Interceptor;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Makes OkHttp send a request for {@code http://orders/…} to an instance of that service. Requests
@@ -46,9 +46,11 @@ import org.jspecify.annotations.Nullable;
  * <p>It needs OkHttp 5.4 or later. With an older one, {@code install} throws an {@link
  * IllegalStateException} that says how to change the build.
  *
- * <p>A request that could not be sent, or that waits for a silent host, goes to another instance. A
- * call without an instance fails with a {@link NoInstanceException}. See {@link ServiceChooser} for
- * balancing and ejection. Safe for use by many threads.
+ * <p>A request that could not connect goes to another instance, so give the client a short connect
+ * timeout. Also enlarge its {@link okhttp3.ConnectionPool}, which by default keeps only five idle
+ * connections for all instances together. A call without an instance fails with a {@link
+ * NoInstanceException}. See {@link ServiceChooser} for balancing and ejection. Safe for use by many
+ * threads.
  */
 public final class DiscoveryInterceptor {
   /*
@@ -57,16 +59,11 @@ public final class DiscoveryInterceptor {
    * port and Dns, which keeps those of different instances apart.
    *
    * An exception does not tell whether the request was sent, because OkHttp follows redirects and
-   * retries by itself. A network interceptor does: it runs only once there is a connection. Until
-   * then, the attempt can be given up by closing its socket.
+   * retries by itself. The call's events do, and no interceptor can lose them.
    */
 
   private final ServiceChoosers choosers;
   private final ServiceHosts hosts;
-  private final PooledSockets sockets = new PooledSockets();
-
-  /** Not a tag of the request, which a later interceptor could lose by building a new one. */
-  private final Map<Call, Delivery> deliveries = new ConcurrentHashMap<>();
 
   private DiscoveryInterceptor(ServiceChoosers choosers, ServiceHosts hosts) {
     this.choosers = choosers;
@@ -126,86 +123,71 @@ public final class DiscoveryInterceptor {
     CallAttempt next = begin(service, chain.request());
     while (true) {
       try (CallAttempt attempt = next) {
-        Delivery delivery = new Delivery(attempt);
-        deliveries.put(chain.call(), delivery);
+        Progress progress = new Progress(attempt);
+        chain.call().addEventListener(progress);
         try {
-          Response response = send(chain, delivery);
+          Response response = send(chain, progress);
           // An interceptor may send the response's request again; it must name the service.
           return response.priorResponse() != null
               ? response
               : response.newBuilder().request(chain.request()).build();
         } catch (IOException e) {
-          if (isAbandoned(chain.call(), begunNanos) || delivery.isFromAnInterceptor(e)) {
-            throw e;
+          if (isAbandoned(chain.call(), begunNanos)
+              || !(progress.isConnecting || progress.isSent)) {
+            throw e; // the application or one of its interceptors has ended the call
           }
-          attempt.fail(e);
-          if (chain.call().isCanceled()) {
-            throw e;
-          }
-          if (attempt.isSent() && e instanceof ConnectException) { // which would invite a retry
-            throw new IOException("could not connect again after the request was sent", e);
-          }
-          next = attempt.retry().orElseThrow(() -> delivery.explain(e));
-        } finally {
-          deliveries.remove(chain.call());
+          next = retry(chain, progress, e);
         }
       }
     }
   }
 
+  private static CallAttempt retry(Interceptor.Chain chain, Progress failed, IOException failure)
+      throws IOException {
+    failed.attempt.end(failed.isConnecting ? CallOutcome.CONNECT_FAILURE : CallOutcome.NO_RESPONSE);
+    // OkHttp notices a stale pooled connection only by writing to it, and then connects again.
+    Delivery delivery =
+        failed.isSent ? Delivery.ofMethod(chain.request().method()) : Delivery.UNSENT;
+    Optional<CallAttempt> next =
+        chain.call().isCanceled() ? Optional.empty() : failed.attempt.retryAfter(failure, delivery);
+    if (next.isEmpty() && failed.isSent && failure instanceof ConnectException) {
+      // That type would invite the application to retry.
+      throw new IOException("could not connect again after the request was sent", failure);
+    }
+    return next.orElseThrow(() -> failure);
+  }
+
   private CallAttempt begin(String service, Request request) throws IOException {
     try {
-      choosers.loaded(service).get();
+      return choosers.awaitAndBegin(
+          service, requireNonNullElse(request.tag(Routing.class), Routing.DEFAULT));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while loading " + service);
-    } catch (ExecutionException e) {
-      throw new IOException("could not load " + service, e.getCause());
     }
-    return choosers.begin(service, requireNonNullElse(request.tag(Routing.class), Routing.DEFAULT));
   }
 
-  private Response send(Interceptor.Chain chain, Delivery delivery) throws IOException {
-    delivery.attempt.setProxied(false);
-    delivery.attempt.watch(delivery::abort);
-    ServiceEntry instance = delivery.attempt.entry();
+  private static Response send(Interceptor.Chain chain, Progress progress) throws IOException {
+    ServiceEntry instance = progress.attempt.entry();
     if (instance.port() == 0) {
+      progress.isConnecting = true;
       throw new ConnectException("instance " + instance.instance().id() + " has no port");
     }
     Request original = chain.request();
     HttpUrl url = original.url().newBuilder().port(instance.port()).build();
     Request request = original.newBuilder().url(url).build();
-    Interceptor.Chain toInstance =
-        ServerNameSockets.install(chain)
-            .withDns(new InstanceDns(url.host(), instance.address(), chain.getDns()))
-            .withProxy(null) // a fixed proxy would override the selector
-            .withProxySelector(new ServiceProxySelector(url.host(), chain))
-            .withSocketFactory(new AttemptSockets(chain.getSocketFactory(), delivery::onNewSocket));
-    while (true) {
-      try {
-        return toInstance.proceed(request);
-      } catch (PooledSockets.ClosedByPeerException e) {
-        if (delivery.attempt.isSent()) {
-          throw e;
-        }
-        // Nothing was written, and the pool has one connection less: try the next, or a new one.
-      }
-    }
+    return ServerNameSockets.install(chain)
+        .withDns(new InstanceDns(url.host(), instance.address(), chain.getDns()))
+        .withProxy(null) // a fixed proxy would override the selector
+        .withProxySelector(new ServiceProxySelector(url.host(), chain))
+        .proceed(request);
   }
 
   private Response onConnected(Interceptor.Chain chain) throws IOException {
-    Request request = chain.request();
-    Delivery delivery = deliveries.get(chain.call());
-    if (delivery == null) {
-      return chain.proceed(request);
-    }
-    sockets.requireOpen(requireNonNull(chain.connection()));
-    if (!delivery.attempt.markSent()) {
-      throw new ConnectException("the attempt was given up");
-    }
-    Response response = chain.proceed(request);
-    delivery.attempt.end(response.code());
-    return chain.getFollowRedirects() ? withRedirectToSameInstance(response) : response;
+    Response response = chain.proceed(chain.request());
+    return chain.getFollowRedirects() && chain.getDns() instanceof InstanceDns
+        ? withRedirectToSameInstance(response)
+        : response;
   }
 
   /** OkHttp would follow a redirect to the service's name at the instance's port 80. */
@@ -237,49 +219,39 @@ public final class DiscoveryInterceptor {
     return hosts.serviceOf(url.scheme(), url.host(), url.port());
   }
 
-  /** An attempt and its sockets. OkHttp may connect on another thread than that of the call. */
-  private static final class Delivery {
+  /** How far an attempt has come. OkHttp may connect on another thread than that of the call. */
+  private static final class Progress extends EventListener {
     final CallAttempt attempt;
+    volatile boolean isConnecting;
+    volatile boolean isSent;
 
-    // Guarded by this.
-    private final List<Socket> sockets = new ArrayList<>();
-    private @Nullable ConnectException reason;
-
-    Delivery(CallAttempt attempt) {
+    Progress(CallAttempt attempt) {
       this.attempt = attempt;
     }
 
-    synchronized void onNewSocket(Socket socket) {
-      sockets.add(socket);
-      if (reason != null) {
-        abort(reason);
-      }
+    @Override
+    public void dnsStart(Call call, String host) {
+      isConnecting = true;
     }
 
-    synchronized void abort(ConnectException why) {
-      reason = why;
-      for (Socket socket : sockets) {
-        try {
-          socket.close();
-        } catch (IOException e) {
-          why.addSuppressed(e);
-        }
-      }
+    @Override
+    public void connectStart(Call call, InetSocketAddress address, Proxy proxy) {
+      isConnecting = true;
     }
 
-    /** Whether the failure came before OkHttp had tried to reach the instance. */
-    boolean isFromAnInterceptor(IOException failure) {
-      boolean isBadAddress = attempt.entry().port() == 0 || failure instanceof UnknownHostException;
-      return !isBadAddress && !attempt.isSent() && isUntouched();
+    @Override
+    public void connectionAcquired(Call call, Connection connection) {
+      isConnecting = false;
     }
 
-    private synchronized boolean isUntouched() {
-      return sockets.isEmpty() && reason == null;
+    @Override
+    public void requestHeadersStart(Call call) {
+      isSent = true;
     }
 
-    /** Replaces OkHttp's "Socket closed" with the reason why it was closed. */
-    synchronized IOException explain(IOException failure) {
-      return reason == null ? failure : reason;
+    @Override
+    public void responseHeadersEnd(Call call, Response response) {
+      attempt.end(response.code());
     }
   }
 

@@ -33,19 +33,21 @@ class DiscoveryInterceptorTest extends AdapterContract {
       DiscoveryInterceptor.install(new OkHttpClient.Builder(), this::chooser, HOSTS)
           .sslSocketFactory(
               tls().getSocketFactory(), (X509TrustManager) trust().getTrustManagers()[0])
-          .connectTimeout(PATIENCE)
           .readTimeout(PATIENCE)
           .build();
 
   @Override
   protected Future<String> send(Request request) {
     Call call =
-        http.newCall(
-            new okhttp3.Request.Builder()
-                .url(request.url())
-                .post(RequestBody.create(BODY, null))
-                .tag(Routing.class, request.routing())
-                .build());
+        http.newBuilder()
+            .connectTimeout(connectTimeout)
+            .build()
+            .newCall(
+                new okhttp3.Request.Builder()
+                    .url(request.url())
+                    .post(RequestBody.create(BODY, null))
+                    .tag(Routing.class, request.routing())
+                    .build());
     call.timeout().timeout(request.timeout().toNanos(), TimeUnit.NANOSECONDS);
     FutureTask<String> result =
         new FutureTask<>(() -> body(call)) {
@@ -70,17 +72,19 @@ class DiscoveryInterceptorTest extends AdapterContract {
   }
 
   @Test
-  void a_pooled_connection_to_a_killed_instance_fails_no_call() throws Exception {
+  void a_pooled_connection_to_a_killed_instance_fails_no_get() throws Exception {
     ScriptedHttpServer a = nearHttp("a");
     far("b");
     assertThat(call()).isEqualTo("a");
     a.close();
-    assertThat(call()).isEqualTo("b");
+
+    assertThat(body(http.newCall(new okhttp3.Request.Builder().url(request().url()).build())))
+        .isEqualTo("b");
   }
 
   @Test
   void an_instance_that_closes_idle_connections_is_not_ejected() throws Exception {
-    http = http.newBuilder().retryOnConnectionFailure(false).build();
+
     ScriptedHttpServer a = nearHttp("a");
     far("b");
     call();
@@ -94,7 +98,7 @@ class DiscoveryInterceptorTest extends AdapterContract {
     far("b");
     Interceptor failing =
         chain -> {
-          throw new IOException("no token");
+          throw new ConnectException("no token");
         };
     http = http.newBuilder().addInterceptor(failing).build();
     assertThatThrownBy(this::call).cause().hasMessage("no token");

@@ -3,10 +3,12 @@ package io.paceline.quarkus;
 import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.balancer.engine.CallAttempt;
+import io.paceline.catalog.balancer.engine.CallAttempt.Delivery;
 import io.paceline.common.validation.Names;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.http.ConnectionPoolTooBusyException;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
@@ -24,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One call of Quarkus's REST client to a service. Vert.x returns a request when its connection and
- * TLS handshake are complete, and before anything is written. Until then, the call can move to
- * another instance. No method blocks an event loop.
+ * TLS handshake are complete, and before anything is written. So a failure until then proves that
+ * nothing was sent. No method blocks an event loop.
  */
 final class QuarkusCall {
   private final ClientRequestContextImpl request;
@@ -72,30 +74,21 @@ final class QuarkusCall {
   private record Connected(CallAttempt attempt, HttpClientRequest unsent) {}
 
   private Future<Connected> connectOrRetry(CallAttempt attempt, RequestOptions options) {
-    CompletableFuture<Connected> result = new CompletableFuture<>();
-    attempt.watch(result::completeExceptionally);
-    Future.succeededFuture(attempt.entry())
+    return Future.succeededFuture(attempt.entry())
         .compose(entry -> client.request(optionsFor(new StorkInstance(entry), options)))
-        .onFailure(
-            failure -> {
-              attempt.end(CallOutcome.CONNECT_FAILURE);
-              result.completeExceptionally(failure);
-            })
-        .onSuccess(
-            unsent -> {
-              if (attempt.markSent()) {
-                result.complete(new Connected(attempt, unsent));
-              } else {
-                discard(unsent);
-              }
-            });
-    return onEventLoop(result)
+        .map(unsent -> new Connected(attempt, unsent))
         .recover(
-            failure ->
-                attempt
-                    .retry()
-                    .map(next -> connectOrRetry(next, options))
-                    .orElseGet(() -> Future.failedFuture(failure)));
+            failure -> {
+              // A full pool is the client's own limit, and no fault of the instance.
+              attempt.end(
+                  failure instanceof ConnectionPoolTooBusyException
+                      ? CallOutcome.CANCELLED
+                      : CallOutcome.CONNECT_FAILURE);
+              return attempt
+                  .retryAfter(failure, Delivery.UNSENT)
+                  .map(next -> connectOrRetry(next, options))
+                  .orElseGet(() -> Future.failedFuture(failure));
+            });
   }
 
   /** Vert.x connects to the server, and uses the host for TLS and in the header {@code Host}. */

@@ -14,6 +14,7 @@ import java.net.URI;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.X509TrustManager;
 import org.jboss.resteasy.reactive.client.api.QuarkusRestClientProperties;
 import org.jboss.resteasy.reactive.client.impl.UniInvoker;
@@ -28,6 +29,7 @@ class QuarkusContractTest extends AdapterContract {
   private final Client client =
       ClientBuilder.newBuilder()
           .trustStore(trustStore())
+          .connectTimeout(1, TimeUnit.SECONDS)
           .build()
           .register(new ChooserFilter(() -> services), ChooserFilter.PRIORITY);
 

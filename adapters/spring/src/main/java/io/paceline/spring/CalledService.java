@@ -7,6 +7,7 @@ import io.paceline.catalog.balancer.NoInstanceException;
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.balancer.ServiceHosts;
 import io.paceline.catalog.balancer.engine.Balancer;
+import io.paceline.catalog.balancer.engine.Selection;
 import io.paceline.common.validation.Names;
 import java.net.URI;
 import java.util.List;
@@ -46,11 +47,23 @@ final class CalledService {
   /** Spring gives this hint to every call that has no other. */
   private static final String DEFAULT_HINT = "default";
 
+  /** A record, so that the chooser reuses its result for the same hint. */
+  private record HasHint(String hint) implements Predicate<ServiceEntry> {
+    @Override
+    public boolean test(ServiceEntry entry) {
+      return hint.equals(entry.instance().meta().get(HINT));
+    }
+  }
+
+  /** Whether an instance of a selection has the default hint. */
+  private record DefaultHint(Selection selection, boolean isUsed) {}
+
   private final String host;
   private final String name;
   private final boolean verifiesAddress;
   private final List<CallRouter> routers;
   private final LoadBalancerClientFactory balancers;
+  private volatile DefaultHint defaultHint = new DefaultHint(Selection.EMPTY, false);
 
   /** Takes the child context that Spring has created for the host. */
   CalledService(ApplicationContext context) {
@@ -95,12 +108,21 @@ final class CalledService {
         : withHint(routing, hint, chooser);
   }
 
-  /** A filter costs a selection for each call, which services without hints must not pay. */
-  private static Routing withHint(Routing routing, String hint, Balancer chooser) {
-    Predicate<ServiceEntry> hasHint = entry -> hint.equals(entry.instance().meta().get(HINT));
-    return hint.equals(DEFAULT_HINT) && chooser.selection().entries().stream().noneMatch(hasHint)
+  private Routing withHint(Routing routing, String hint, Balancer chooser) {
+    return hint.equals(DEFAULT_HINT) && !usesDefaultHint(chooser.selection())
         ? routing
-        : routing.and(Routing.prefer(hasHint));
+        : routing.and(Routing.prefer(new HasHint(hint)));
+  }
+
+  private boolean usesDefaultHint(Selection selection) {
+    DefaultHint known = defaultHint;
+    if (!known.selection.equals(selection)) {
+      known =
+          new DefaultHint(
+              selection, selection.entries().stream().anyMatch(new HasHint(DEFAULT_HINT)));
+      defaultHint = known;
+    }
+    return known.isUsed;
   }
 
   /** The result of a choice that found an instance. */
@@ -133,7 +155,16 @@ final class CalledService {
     }
     return Optional.ofNullable(http.getClientRequest())
         .map(RequestData::getAttributes)
-        .filter(it -> it.keySet().stream().anyMatch(key -> key.startsWith("GatewayServerMvc.")));
+        .filter(CalledService::isOfServletGateway);
+  }
+
+  private static boolean isOfServletGateway(Map<String, Object> attributes) {
+    for (String key : attributes.keySet()) { // no stream: this runs for each request
+      if (key.startsWith("GatewayServerMvc.")) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Spring's clients do this after an empty response, and Spring's meters count it. */

@@ -4,14 +4,17 @@ import io.paceline.catalog.balancer.NoInstanceException;
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.balancer.engine.Balancer;
+import io.paceline.catalog.balancer.engine.Chosen;
 import io.paceline.catalog.front.CatalogFront;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.Request;
 import org.springframework.cloud.client.loadbalancer.Response;
+import org.springframework.cloud.client.loadbalancer.RetryableRequestContext;
 import org.springframework.cloud.loadbalancer.core.ReactorServiceInstanceLoadBalancer;
 import reactor.core.publisher.Mono;
 
@@ -46,10 +49,9 @@ final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
       String service,
       DiscoveryRules rules,
       List<ChooserCustomizer> customizers) {
-    ServiceChooser.Builder builder =
-        rules.restrict(ServiceChooser.builder(lifecycle.catalog(), service));
-    customizers.forEach(customizer -> customizer.customize(service, builder));
-    return new Source(lifecycle.catalog(), Balancer.of(builder.build()));
+    return new Source(
+        lifecycle.catalog(),
+        Balancer.of(ServiceHttpClients.chooser(lifecycle, service, rules, customizers)));
   }
 
   @Override
@@ -65,9 +67,23 @@ final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
   private Optional<Mono<Response<ServiceInstance>>> fromCatalog(
       Request<?> request, Routing routing) {
     Source now = source.get();
-    return now.chooser
-        .choose(routing)
+    return pick(now.chooser, request, routing)
         .map(chosen -> service.found(request, new ChosenInstance(chosen, now.catalog, service)));
+  }
+
+  /**
+   * A retry of Spring avoids the previous instance if there is another, as with its own balancer.
+   */
+  private static Optional<Chosen> pick(
+      Balancer chooser, @Nullable Request<?> request, Routing routing) {
+    if (request != null
+        && request.getContext() instanceof RetryableRequestContext retry
+        && retry.getPreviousServiceInstance() instanceof ChosenInstance previous) {
+      return chooser
+          .choose(routing, entry -> !previous.hasTried(entry))
+          .or(() -> chooser.choose(routing));
+    }
+    return chooser.choose(routing);
   }
 
   private Mono<Response<ServiceInstance>> afterLoading(Request<?> request, Routing routing) {

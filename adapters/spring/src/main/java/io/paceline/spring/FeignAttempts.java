@@ -3,13 +3,11 @@ package io.paceline.spring;
 import feign.Client;
 import feign.Request;
 import feign.Response;
+import io.paceline.catalog.balancer.engine.CallAttempt.Delivery;
 import java.io.IOException;
 import java.net.URI;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.cloud.client.ServiceInstance;
@@ -36,8 +34,6 @@ final class FeignAttempts implements Client, LoadBalancerFeignRequestTransformer
   /** By name, because the class was renamed within Feign 13. */
   private static final Set<String> DEFAULT_TRANSPORTS =
       Set.of("feign.Client$Default", "feign.DefaultClient");
-
-  private static final Request.Options DEFAULT_OPTIONS = new Request.Options();
 
   private final Client transport;
   private final List<LoadBalancerFeignRequestTransformer> transformers;
@@ -109,15 +105,15 @@ final class FeignAttempts implements Client, LoadBalancerFeignRequestTransformer
     ServiceInstance chosen = call.chosen();
     CALL.set(new Call(call.request(), null));
     if (!(chosen instanceof ChosenInstance ours)) {
-      return transport.execute(to(chosen, call.request()), options);
+      return transport.execute(transform(request, chosen), options);
     }
-    return HttpAttempts.run(
-        ours,
+    return ours.send(
+        isStreamed(request) ? Delivery.UNSENT : Delivery.ofMethod(request.httpMethod().name()),
         (instance, attempt) -> {
-          Request routed = to(instance, call.request());
-          HttpAttempts.handOver(attempt, routed.httpMethod().name(), isStreamed(routed));
-          Client sender = ours.tlsName(URI.create(routed.url())).map(this::named).orElse(transport);
-          Response response = sender.execute(routed, withConnectTimeout(options));
+          // Spring has put the first instance into the URL.
+          Request routed =
+              instance instanceof ChosenInstance ? request : to(instance, call.request());
+          Response response = transport.execute(transform(routed, instance), options);
           attempt.end(response.status());
           return response;
         });
@@ -125,44 +121,25 @@ final class FeignAttempts implements Client, LoadBalancerFeignRequestTransformer
 
   /**
    * Feign's default transport streams a body through {@code HttpURLConnection}, which then neither
-   * follows a redirect nor repeats the request. Without a body it does both (JDK-6382788).
+   * follows a redirect nor repeats the request, so a connect failure proves that nothing was sent.
+   * Without a body it does both (JDK-6382788).
    */
   private boolean isStreamed(Request request) {
-    return request.length() > 0 && hasDefaultTransport();
+    return request.length() > 0 && DEFAULT_TRANSPORTS.contains(transport.getClass().getName());
   }
 
-  private boolean hasDefaultTransport() {
-    return DEFAULT_TRANSPORTS.contains(transport.getClass().getName());
+  private static Request to(ServiceInstance instance, Request request) {
+    return Request.create(
+        request.httpMethod(),
+        LoadBalancerUriTools.reconstructURI(instance, URI.create(request.url())).toString(),
+        request.headers(),
+        request.body(),
+        request.charset(),
+        request.requestTemplate());
   }
 
-  /** Spring creates the default transport without settings, so it uses the JVM's sockets. */
-  private Client named(TlsName name) {
-    if (!hasDefaultTransport()) {
-      name.reportUnsupported(transport);
-      return transport;
-    }
-    SSLSocketFactory sockets = HttpsURLConnection.getDefaultSSLSocketFactory();
-    return new Client.Default(UrlConnectionTls.named(sockets, name), null);
-  }
-
-  private static Request.Options withConnectTimeout(Request.Options options) {
-    return options.connectTimeoutMillis() == DEFAULT_OPTIONS.connectTimeoutMillis()
-        ? new Request.Options(
-            HttpAttempts.CONNECT_TIMEOUT,
-            Duration.ofMillis(options.readTimeoutMillis()),
-            options.isFollowRedirects())
-        : options;
-  }
-
-  private Request to(ServiceInstance instance, Request request) {
-    Request result =
-        Request.create(
-            request.httpMethod(),
-            LoadBalancerUriTools.reconstructURI(instance, URI.create(request.url())).toString(),
-            request.headers(),
-            request.body(),
-            request.charset(),
-            request.requestTemplate());
+  private Request transform(Request request, ServiceInstance instance) {
+    Request result = request;
     for (LoadBalancerFeignRequestTransformer transformer : transformers) {
       result = transformer.transformRequest(result, instance);
     }

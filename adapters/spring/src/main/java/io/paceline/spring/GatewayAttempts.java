@@ -4,14 +4,13 @@ import static org.springframework.cloud.gateway.support.ServerWebExchangeUtils.G
 import static org.springframework.cloud.gateway.support.ServerWebExchangeUtils.GATEWAY_REQUEST_URL_ATTR;
 import static org.springframework.cloud.gateway.support.ServerWebExchangeUtils.GATEWAY_SCHEME_PREFIX_ATTR;
 
-import io.netty.channel.ChannelException;
 import io.paceline.catalog.balancer.NoInstanceException;
 import io.paceline.catalog.balancer.engine.CallAttempt;
-import java.io.IOException;
+import io.paceline.catalog.balancer.engine.CallAttempt.Delivery;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerUriTools;
@@ -27,8 +26,6 @@ import org.springframework.cloud.gateway.route.Route;
 import org.springframework.cloud.gateway.support.DelegatingServiceInstance;
 import org.springframework.cloud.gateway.support.NotFoundException;
 import org.springframework.cloud.gateway.support.ServerWebExchangeUtils;
-import org.springframework.cloud.gateway.support.TimeoutException;
-import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.Ordered;
 import org.springframework.core.io.buffer.DataBuffer;
 import org.springframework.http.server.reactive.ServerHttpRequest;
@@ -64,18 +61,28 @@ final class GatewayAttempts extends NettyRoutingFilter {
     }
     Upload upload = new Upload(exchange.getRequest());
     ServerWebExchange watched = exchange.mutate().request(upload).build();
-    return ReactiveAttempts.run(
-            chosen,
-            (target, attempt) -> {
-              URI routed = urlOf(target, chosen, url, exchange);
-              exchange.getAttributes().put(GATEWAY_REQUEST_URL_ATTR, routed);
-              ServerWebExchangeUtils.removeAlreadyRouted(exchange);
-              return super.filter(
-                  new AttemptExchange(watched, attempt, chosen.tlsName(routed)),
-                  done -> Mono.empty());
-            },
-            (failure, target) -> !upload.isUnfinished && isOfTransport(failure))
-        .then(chain.filter(exchange));
+    AtomicBoolean isSent = new AtomicBoolean();
+    return new ReactiveAttempts<Void>(chosen) {
+      @Override
+      Mono<Void> send(ServiceInstance target, CallAttempt attempt) {
+        URI routed = urlOf(target, chosen, url, exchange);
+        exchange.getAttributes().put(GATEWAY_REQUEST_URL_ATTR, routed);
+        ServerWebExchangeUtils.removeAlreadyRouted(exchange);
+        return GatewayAttempts.super.filter(
+            new AttemptExchange(watched, attempt, isSent, chosen.tlsName(routed)),
+            done -> Mono.empty());
+      }
+
+      @Override
+      boolean isOfInstance(Throwable failure, ServiceInstance target) {
+        return !upload.isUnfinished;
+      }
+
+      @Override
+      Delivery delivery() {
+        return isSent.get() ? Delivery.MAYBE_SENT : Delivery.UNSENT;
+      }
+    }.run().then(chain.filter(exchange));
   }
 
   @Override
@@ -94,35 +101,29 @@ final class GatewayAttempts extends NettyRoutingFilter {
     return LoadBalancerUriTools.reconstructURI(new DelegatingServiceInstance(target, scheme), url);
   }
 
-  /**
-   * A request that the gateway itself rejects, such as one with an invalid header, ejects nothing.
-   */
-  private static boolean isOfTransport(Throwable failure) {
-    return Stream.of(failure, failure.getCause(), NestedExceptionUtils.getRootCause(failure))
-        .anyMatch(
-            it ->
-                it instanceof IOException
-                    || it instanceof TimeoutException
-                    || it instanceof ChannelException);
-  }
-
   /** Takes an attempt through Spring's filter, to {@link #getHttpClient}. */
   private static final class AttemptExchange extends ServerWebExchangeDecorator {
     private final CallAttempt attempt;
+    private final AtomicBoolean isSent;
     private final Optional<TlsName> tlsName;
 
-    AttemptExchange(ServerWebExchange exchange, CallAttempt attempt, Optional<TlsName> tlsName) {
+    AttemptExchange(
+        ServerWebExchange exchange,
+        CallAttempt attempt,
+        AtomicBoolean isSent,
+        Optional<TlsName> tlsName) {
       super(exchange);
       this.attempt = attempt;
+      this.isSent = isSent;
       this.tlsName = tlsName;
     }
 
     HttpClient configure(HttpClient client) {
-      attempt.setProxied(client.configuration().hasProxy());
+
       return tlsName
           .map(name -> ReactorNettyTls.named(client, name))
           .orElse(client)
-          .doOnRequest((request, connection) -> ReactiveAttempts.markSent(attempt))
+          .doOnRequest((request, connection) -> isSent.set(true))
           .doOnResponse((response, connection) -> attempt.end(response.status().code()));
     }
   }

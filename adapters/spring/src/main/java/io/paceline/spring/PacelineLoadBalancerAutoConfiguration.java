@@ -6,6 +6,9 @@ import io.paceline.catalog.balancer.ChooserMeters;
 import io.paceline.catalog.balancer.ServiceHosts;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -18,13 +21,14 @@ import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerRequestFactory;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerRequestTransformer;
 import org.springframework.cloud.client.loadbalancer.reactive.LoadBalancerClientRequestTransformer;
+import org.springframework.cloud.client.loadbalancer.reactive.LoadBalancerRetryPolicy;
 import org.springframework.cloud.client.loadbalancer.reactive.ReactorLoadBalancerExchangeFilterFunction;
+import org.springframework.cloud.client.loadbalancer.reactive.RetryableLoadBalancerExchangeFilterFunction;
 import org.springframework.cloud.gateway.config.GatewayLoadBalancerProperties;
 import org.springframework.cloud.gateway.config.HttpClientProperties;
 import org.springframework.cloud.gateway.filter.GlobalFilter;
 import org.springframework.cloud.gateway.filter.NettyRoutingFilter;
 import org.springframework.cloud.gateway.filter.headers.HttpHeadersFilter;
-import org.springframework.cloud.gateway.server.mvc.config.GatewayMvcProperties;
 import org.springframework.cloud.gateway.server.mvc.handler.RestClientProxyExchange;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
@@ -68,6 +72,19 @@ public class PacelineLoadBalancerAutoConfiguration {
     }
   }
 
+  @Bean
+  ServiceHttpClients pacelineServiceHttpClients(
+      PacelineLifecycle lifecycle,
+      DiscoveryRules rules,
+      ObjectProvider<ChooserCustomizer> customizers,
+      BeanFactory beans) {
+    return new ServiceHttpClients(
+        service ->
+            ServiceHttpClients.chooser(
+                lifecycle, service, rules, customizers.orderedStream().toList()),
+        beans.getBean(CalledService.HOSTS_BEAN, ServiceHosts.class));
+  }
+
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = "io.micrometer.core.instrument.MeterRegistry")
   static class ForMicrometer {
@@ -91,20 +108,30 @@ public class PacelineLoadBalancerAutoConfiguration {
     }
   }
 
-  /** With the property, the application asks for Spring's retrying filter instead. */
+  /** The conditions are those of Spring's two filters. */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = "org.springframework.web.reactive.function.client.WebClient")
-  @ConditionalOnProperty(
-      value = "spring.cloud.loadbalancer.retry.enabled",
-      havingValue = "false",
-      matchIfMissing = true)
   static class ForWebClient {
+    private static final String RETRY = "spring.cloud.loadbalancer.retry.enabled";
+
     @Bean
     @ConditionalOnMissingBean
+    @ConditionalOnProperty(value = RETRY, havingValue = "false", matchIfMissing = true)
     ReactorLoadBalancerExchangeFilterFunction pacelineLoadBalancerFilter(
         LoadBalancerClientFactory balancers,
         ObjectProvider<LoadBalancerClientRequestTransformer> transformers) {
-      return new WebClientAttempts(balancers, transformers.orderedStream().toList());
+      return new WebClientAttempts(transformers.orderedStream().toList()).plainFilter(balancers);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    @ConditionalOnProperty(value = RETRY, havingValue = "true")
+    RetryableLoadBalancerExchangeFilterFunction pacelineRetryingLoadBalancerFilter(
+        LoadBalancerRetryPolicy.Factory policies,
+        LoadBalancerClientFactory balancers,
+        ObjectProvider<LoadBalancerClientRequestTransformer> transformers) {
+      return new WebClientAttempts(transformers.orderedStream().toList())
+          .retryingFilter(policies, balancers);
     }
   }
 
@@ -127,12 +154,21 @@ public class PacelineLoadBalancerAutoConfiguration {
         public Object postProcessBeforeInitialization(Object bean, String name) {
           return bean.getClass() == NettyRoutingFilter.class && SpringDefaults.include(beans, name)
               ? new GatewayAttempts(
-                  PrivateFields.read(bean, HttpClient.class).orElseGet(httpClient::getObject),
+                  clientOf(name, beans).orElseGet(httpClient::getObject),
                   headersFilters,
                   beans.getBean(HttpClientProperties.class))
               : bean;
         }
       };
+    }
+
+    /** Returns the client that Spring has injected into a bean. An application may have several. */
+    private static Optional<HttpClient> clientOf(
+        String bean, ConfigurableListableBeanFactory beans) {
+      return Stream.of(beans.getDependenciesForBean(bean))
+          .filter(name -> beans.containsBean(name) && beans.isTypeMatch(name, HttpClient.class))
+          .map(name -> beans.getBean(name, HttpClient.class))
+          .findFirst();
     }
 
     @Bean
@@ -154,7 +190,7 @@ public class PacelineLoadBalancerAutoConfiguration {
         public Object postProcessBeforeInitialization(Object bean, String name) {
           return bean instanceof RestClientProxyExchange springs
                   && SpringDefaults.include(beans, name)
-              ? ServletGatewayAttempts.inPlaceOf(springs, beans.getBean(GatewayMvcProperties.class))
+              ? new ServletGatewayAttempts(springs)
               : bean;
         }
       };

@@ -83,9 +83,9 @@ record PacelineProperties(
    *     load-balanced call to orders.svc.example.com goes to the service orders.
    * @param aliases Hosts that stand for services, each with the name of its service. Use one if the
    *     certificate has another name than the service, or if a URL cannot hold the service's name.
-   * @param verifyInstanceAddress Whether HTTPS verifies the address that an instance has
-   *     registered, as Spring does without Paceline. By default, it verifies the host that was
-   *     called.
+   * @param verifyInstanceAddress Whether the reactive gateway verifies an instance's certificate
+   *     against its registered address, as Spring does without Paceline. If false, it verifies the
+   *     host of the route.
    */
   record Discovery(
       @DefaultValue("false") boolean onlyPassing,
@@ -93,5 +93,5 @@ record PacelineProperties(
       @DefaultValue("-1") int order,
       @DefaultValue List<String> domains,
       @DefaultValue Map<String, String> aliases,
-      @DefaultValue("false") boolean verifyInstanceAddress) {}
+      @DefaultValue("true") boolean verifyInstanceAddress) {}
 }

@@ -1,66 +1,56 @@
 package io.paceline.spring;
 
 import io.paceline.catalog.balancer.engine.CallAttempt;
-import java.util.concurrent.CancellationException;
-import java.util.function.BiPredicate;
+import io.paceline.catalog.balancer.engine.CallAttempt.Delivery;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.core.NestedExceptionUtils;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
-import reactor.core.scheduler.Schedulers;
 
-/** The counterpart of {@link HttpAttempts#run} for {@code WebClient} and the gateway. */
-final class ReactiveAttempts {
-  /** A call that can be sent to any instance of its service. */
-  interface Exchange<T> {
-    /** Sends the request. It marks the attempt as sent, and ends it if there is a response. */
-    Mono<T> send(ServiceInstance instance, CallAttempt attempt);
+/** The counterpart of {@link ChosenInstance#send} for {@code WebClient} and the gateway. */
+abstract class ReactiveAttempts<T> {
+  private final ChosenInstance chosen;
+
+  ReactiveAttempts(ChosenInstance chosen) {
+    this.chosen = chosen;
   }
 
-  private ReactiveAttempts() {}
+  /** Sends the request, and ends the attempt if there is a response. */
+  abstract Mono<T> send(ServiceInstance target, CallAttempt attempt);
 
-  /**
-   * Sends the call, and again to other instances while it was never sent and the budget lasts.
-   *
-   * @param isOfInstance whether a failure is the instance's, and so counts against it
-   */
-  static <T> Mono<T> run(
-      ChosenInstance chosen,
-      Exchange<T> exchange,
-      BiPredicate<Throwable, ServiceInstance> isOfInstance) {
-    return Mono.defer(() -> attempt(chosen, chosen.begin(), exchange, isOfInstance));
+  /** Returns whether a failure belongs to the exchange with this instance. */
+  abstract boolean isOfInstance(Throwable failure, ServiceInstance target);
+
+  /** Returns what is known about the request after a failure. */
+  abstract Delivery delivery();
+
+  final Mono<T> run() {
+    return Mono.defer(() -> attempt(chosen.begin()));
   }
 
-  private static <T> Mono<T> attempt(
-      ChosenInstance chosen,
-      CallAttempt attempt,
-      Exchange<T> exchange,
-      BiPredicate<Throwable, ServiceInstance> isOfInstance) {
+  private Mono<T> attempt(CallAttempt attempt) {
     ServiceInstance target = chosen.target(attempt);
-    Sinks.One<T> givenUp = Sinks.one();
-    attempt.watch(givenUp::tryEmitError);
-    return Mono.firstWithSignal(Mono.defer(() -> exchange.send(target, attempt)), givenUp.asMono())
+    return Mono.defer(() -> send(target, attempt))
         .onErrorResume(
             failure ->
-                (isOfInstance.test(failure, target) ? fail(attempt, failure) : Mono.empty())
-                    .then(
-                        Mono.defer(
-                            () ->
-                                attempt
-                                    .retry()
-                                    .map(next -> attempt(chosen, next, exchange, isOfInstance))
-                                    .orElseGet(() -> Mono.error(failure)))))
+                isOfTransport(failure) && isOfInstance(failure, target)
+                    ? attempt
+                        .retryAfter(failure, delivery())
+                        .map(this::attempt)
+                        .orElseGet(() -> Mono.error(failure))
+                    : Mono.error(failure))
         .doFinally(signal -> attempt.close());
   }
 
-  /** For a transport that is about to write. The exception keeps it from doing so. */
-  static void markSent(CallAttempt attempt) {
-    if (!attempt.markSent()) {
-      throw new CancellationException("the attempt was given up");
-    }
-  }
-
-  /** This may probe the instance, which blocks. */
-  private static Mono<?> fail(CallAttempt attempt, Throwable failure) {
-    return Mono.fromRunnable(() -> attempt.fail(failure)).subscribeOn(Schedulers.boundedElastic());
+  /** A request that the client rejects, for an invalid header or a full pool, ejects nothing. */
+  private static boolean isOfTransport(Throwable failure) {
+    // Netty, the gateway and the JDK each have their own timeouts, and the first two are optional.
+    return Stream.of(failure, failure.getCause(), NestedExceptionUtils.getRootCause(failure))
+        .filter(Objects::nonNull)
+        .anyMatch(
+            it ->
+                it instanceof IOException || it.getClass().getName().endsWith("TimeoutException"));
   }
 }

@@ -1,6 +1,6 @@
 package io.paceline.spring;
 
-import io.paceline.catalog.balancer.engine.CallAttempt;
+import io.paceline.catalog.balancer.engine.CallAttempt.Delivery;
 import java.io.IOException;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.List;
@@ -32,24 +32,24 @@ final class RestAttempts extends LoadBalancerRequestFactory {
       @Override
       public ClientHttpResponse apply(ServiceInstance instance) throws IOException {
         if (!(instance instanceof ChosenInstance chosen)) {
-          return send(instance, next);
+          return send(instance);
         }
-        return HttpAttempts.run(chosen, (target, attempt) -> attempt(chosen, target, attempt));
-      }
-
-      private ClientHttpResponse attempt(
-          ChosenInstance chosen, ServiceInstance instance, CallAttempt attempt) throws IOException {
-        ClientHttpResponse response =
-            send(instance, RestTransport.of(request, next, chosen, attempt));
-        attempt.end(response.getStatusCode().value());
-        return response;
+        // Spring 6 runs the later interceptors only once, and one of them may replace the body.
+        Delivery delivery =
+            body.length == 0 ? Delivery.ofMethod(request.getMethod().name()) : Delivery.MAYBE_SENT;
+        return chosen.send(
+            delivery,
+            (target, attempt) -> {
+              ClientHttpResponse response = send(target);
+              attempt.end(response.getStatusCode().value());
+              return response;
+            });
       }
 
       /** Spring's own request puts the instance into the URL, and runs the transformers. */
-      private ClientHttpResponse send(ServiceInstance instance, ClientHttpRequestExecution then)
-          throws IOException {
+      private ClientHttpResponse send(ServiceInstance instance) throws IOException {
         try {
-          return RestAttempts.super.createRequest(request, body, then).apply(instance);
+          return RestAttempts.super.createRequest(request, body, next).apply(instance);
         } catch (IOException | RuntimeException e) {
           throw e;
         } catch (Exception e) {

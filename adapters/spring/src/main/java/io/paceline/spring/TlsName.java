@@ -3,11 +3,7 @@ package io.paceline.spring;
 import io.netty.util.NetUtil;
 import io.paceline.catalog.balancer.adapter.ServerNames;
 import io.paceline.common.validation.Names;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLParameters;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The name that TLS sends and verifies on the connections to one instance (ADR 133).
@@ -16,8 +12,6 @@ import org.slf4j.LoggerFactory;
  * @param address the host in the URL of the attempt
  */
 record TlsName(String name, String address) {
-  private static final Logger LOG = LoggerFactory.getLogger(TlsName.class);
-  private static final Set<String> reportedTransports = ConcurrentHashMap.newKeySet();
 
   /** The name to verify on a connection to this host. The target of a redirect keeps its own. */
   String forPeer(String host) {
@@ -30,17 +24,6 @@ record TlsName(String name, String address) {
       parameters.setServerNames(ServerNames.of(name));
     }
     return parameters;
-  }
-
-  /** Logs, once for each kind of transport, that the name cannot be passed to it. */
-  void reportUnsupported(Object transport) {
-    if (reportedTransports.add(transport.getClass().getName())) {
-      LOG.warn(
-          "could not make {} verify the name {}; it verifies each instance's address instead. Use"
-              + " another HTTP library, or set paceline.discovery.verify-instance-address=true",
-          transport.getClass().getName(),
-          name);
-    }
   }
 
   /** Each transport spells an IPv6 address in its own way. */

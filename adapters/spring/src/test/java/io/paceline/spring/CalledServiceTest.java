@@ -5,10 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.balancer.NoInstanceException;
+import io.paceline.catalog.balancer.Routing;
+import io.paceline.testing.Ports;
 import io.paceline.testing.fakes.ScriptedHttpServer;
 import java.net.http.HttpClient;
+import java.util.concurrent.Callable;
+import javax.net.ServerSocketFactory;
 import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -17,6 +23,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
+import org.springframework.web.reactive.function.client.WebClient;
 
 /** The rules of calls that need other properties than those of the contract. */
 class CalledServiceTest {
@@ -24,7 +31,10 @@ class CalledServiceTest {
 
   @BeforeAll
   static void start() {
-    caller = run("paceline.discovery.verify-instance-address=true");
+    caller =
+        run(
+            "spring.cloud.loadbalancer.retry.enabled=true",
+            "spring.cloud.loadbalancer.retry.retryable-status-codes=503");
   }
 
   @AfterAll
@@ -55,11 +65,11 @@ class CalledServiceTest {
   }
 
   @Test
-  void a_property_makes_https_verify_the_address_of_the_instance() throws Exception {
+  void a_wrapped_client_verifies_the_name_retries_a_post_and_survives_a_restart() throws Exception {
     X509Bundle certificate =
         new CertificateBuilder()
             .subject("CN=server")
-            .addSanIpAddress("127.0.0.1")
+            .addSanDnsName("orders")
             .setIsCertificateAuthority(true)
             .buildSelfSigned();
     SSLContext tls = SSLContext.getInstance("TLS");
@@ -67,14 +77,22 @@ class CalledServiceTest {
         certificate.toKeyManagerFactory().getKeyManagers(),
         certificate.toTrustManagerFactory().getTrustManagers(),
         null);
+    HttpClient wrapped =
+        caller
+            .getBean(ServiceHttpClients.class)
+            .wrap(HttpClient.newBuilder().sslContext(tls).build());
     RestClient client =
-        client(caller)
-            .requestFactory(
-                new JdkClientHttpRequestFactory(HttpClient.newBuilder().sslContext(tls).build()))
-            .build();
+        RestClient.builder().requestFactory(new JdkClientHttpRequestFactory(wrapped)).build();
     try (var server = new ScriptedHttpServer("a", "127.0.0.1", tls.getServerSocketFactory())) {
-      caller.getBean(PacelineLifecycle.class).paceline().register("orders", server.port());
-      assertThat(client.get().uri("https://orders/").retrieve().body(String.class)).isEqualTo("a");
+      register("orders", Ports.free(), "near");
+      register("orders", server.port(), "far");
+      Callable<@Nullable String> post =
+          () -> client.post().uri("https://orders/").body("x").retrieve().body(String.class);
+      assertThat(post.call()).isEqualTo("a");
+
+      caller.stop();
+      caller.start();
+      assertThat(post.call()).isEqualTo("a");
     }
   }
 
@@ -82,6 +100,39 @@ class CalledServiceTest {
   void an_invalid_domain_fails_the_start() {
     assertThatThrownBy(() -> run("paceline.discovery.domains=*.example.com").close())
         .hasMessageContaining("be a host name");
+  }
+
+  @Test
+  void spring_s_retry_avoids_the_previous_instance_and_its_failures_eject() throws Exception {
+    try (var a = new ScriptedHttpServer("a", "127.0.0.1", ServerSocketFactory.getDefault());
+        var b = new ScriptedHttpServer("b", "127.0.0.1", ServerSocketFactory.getDefault())) {
+      a.respond(request -> ScriptedHttpServer.response("503 Service Unavailable", ""));
+      register("stock", a.port(), "near");
+      register("stock", b.port(), "near");
+      WebClient client = caller.getBean("balancedWebClient", WebClient.Builder.class).build();
+
+      for (int i = 0; i < 40; i++) { // the key would take a retry to the same instance
+        String routing = SpringContract.headerFor(Routing.key("user-" + i));
+        assertThat(
+                client
+                    .get()
+                    .uri("http://stock/")
+                    .header(SpringContract.ROUTING_HEADER, routing)
+                    .retrieve()
+                    .bodyToMono(String.class)
+                    .block())
+            .isEqualTo("b");
+      }
+      assertThat(a.received()).hasSize(5);
+    }
+  }
+
+  private static void register(String service, int port, String zone) {
+    caller
+        .getBean(PacelineLifecycle.class)
+        .paceline()
+        .register(
+            ServiceInstance.builder(service).id(service + port).port(port).zone(zone).build());
   }
 
   private static RestClient.Builder client(ConfigurableApplicationContext application) {

@@ -3,6 +3,7 @@ package io.paceline.spring;
 import static java.util.Objects.requireNonNull;
 
 import feign.Request.Options;
+import io.netty.channel.ChannelOption;
 import io.paceline.testing.Extended;
 import io.paceline.testing.fakes.AdapterContract;
 import java.io.IOException;
@@ -10,8 +11,10 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.util.Map;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
+import org.apache.hc.client5.http.config.ConnectionConfig;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
 import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
@@ -27,6 +30,7 @@ import org.springframework.cloud.openfeign.FeignClientBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.http.HttpMethod;
 import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.HttpComponentsClientHttpRequestFactory;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
@@ -40,13 +44,13 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.client.RestClient;
+import org.springframework.web.reactive.function.BodyInserters;
 import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.WebClient;
 
 /** Spring's clients keep the contract. The extended suite has their less usual transports. */
 class ClientsContractTest {
   private static final String UNINTERRUPTIBLE = "the transport does not react to an interrupt";
-  private static final String UNWATCHED = "the transport cannot be stopped while it connects";
 
   private static final SSLSocketFactory JVM_SOCKETS =
       HttpsURLConnection.getDefaultSSLSocketFactory();
@@ -104,7 +108,20 @@ class ClientsContractTest {
       return caller;
     }
 
+    HttpClient jdk() {
+      return connectTimeout.equals(PATIENCE)
+          ? JDK
+          : HttpClient.newBuilder().connectTimeout(connectTimeout).build();
+    }
+
+    reactor.netty.http.client.HttpClient reactor(Request request) {
+      return REACTOR
+          .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) connectTimeout.toMillis())
+          .responseTimeout(request.timeout());
+    }
+
     Future<String> post(Request request, ClientHttpRequestFactory transport) {
+      URI url = URI.create(request.url());
       RestClient client =
           caller
               .getBean("balancedRestClient", RestClient.Builder.class)
@@ -114,11 +131,8 @@ class ClientsContractTest {
       return inBackground(
           () ->
               requireNonNull(
-                  client
-                      .post()
-                      .uri(URI.create(request.url()))
+                  (isPost() ? client.post().uri(url).body(BODY) : client.get().uri(url))
                       .headers(it -> it.setAll(headers(request)))
-                      .body(BODY)
                       .retrieve()
                       .body(String.class)));
     }
@@ -134,10 +148,10 @@ class ClientsContractTest {
                   next.exchange(
                       ClientRequest.from(routed).url(routed.url().resolve(request.path())).build()))
           .build()
-          .post()
+          .method(isPost() ? HttpMethod.POST : HttpMethod.GET)
           .uri(URI.create(request.url()).resolve("/"))
           .headers(it -> it.setAll(headers(request)))
-          .bodyValue(BODY)
+          .body(isPost() ? BodyInserters.fromValue(BODY) : BodyInserters.empty())
           .retrieve()
           .onStatus(
               status -> status.isError(),
@@ -147,15 +161,7 @@ class ClientsContractTest {
     }
   }
 
-  /** For a transport that does not tell when it writes a request. */
-  private abstract static class UnwatchedContract extends ClientContract {
-    @Test
-    @Disabled(UNWATCHED)
-    @Override
-    protected void a_call_waits_for_the_last_host_until_it_is_withdrawn() {}
-  }
-
-  private abstract static class BlockingSocketContract extends UnwatchedContract {
+  private abstract static class BlockingSocketContract extends ClientContract {
     @Test
     @Disabled(UNINTERRUPTIBLE)
     @Override
@@ -166,7 +172,7 @@ class ClientsContractTest {
   class RestClientOnJdk extends ClientContract {
     @Override
     protected Future<String> send(Request request) {
-      JdkClientHttpRequestFactory transport = new JdkClientHttpRequestFactory(JDK);
+      JdkClientHttpRequestFactory transport = new JdkClientHttpRequestFactory(jdk());
       transport.setReadTimeout(request.timeout());
       return post(request, transport);
     }
@@ -179,8 +185,7 @@ class ClientsContractTest {
       // As with Spring Boot, the connector has no client before its first call.
       return post(
           request,
-          new ReactorClientHttpConnector(
-              new ReactorResourceFactory(), unused -> REACTOR.responseTimeout(request.timeout())));
+          new ReactorClientHttpConnector(new ReactorResourceFactory(), unused -> reactor(request)));
     }
   }
 
@@ -190,8 +195,13 @@ class ClientsContractTest {
         new FeignClientBuilder(caller).forType(OrdersApi.class, "orders").build();
 
     @Override
+    protected boolean provesUnsent() {
+      return true;
+    }
+
+    @Override
     protected Future<String> send(Request request) {
-      Options options = new Options(PATIENCE, request.timeout(), true);
+      Options options = new Options(connectTimeout, request.timeout(), true);
       return inBackground(
           () -> api.post(URI.create(request.url()), options, headers(request), BODY));
     }
@@ -203,6 +213,7 @@ class ClientsContractTest {
     @Override
     protected Future<String> send(Request request) {
       SimpleClientHttpRequestFactory transport = new SimpleClientHttpRequestFactory();
+      transport.setConnectTimeout(connectTimeout);
       transport.setReadTimeout(request.timeout());
       return post(request, transport);
     }
@@ -215,6 +226,11 @@ class ClientsContractTest {
         HttpClients.custom()
             .setConnectionManager(
                 PoolingHttpClientConnectionManagerBuilder.create()
+                    .setConnectionConfigResolver(
+                        route ->
+                            ConnectionConfig.custom()
+                                .setConnectTimeout(connectTimeout.toMillis(), TimeUnit.MILLISECONDS)
+                                .build())
                     .setTlsSocketStrategy(new DefaultClientTlsStrategy(tls()))
                     .build())
             .build();
@@ -226,11 +242,6 @@ class ClientsContractTest {
       return post(request, transport);
     }
 
-    @Override
-    protected boolean sendsServerNamesWithoutDot() {
-      return false;
-    }
-
     @AfterEach
     void closeClient() throws IOException {
       client.close();
@@ -239,20 +250,19 @@ class ClientsContractTest {
 
   @Nested
   @Extended
-  class RestClientOnReactor extends UnwatchedContract {
+  class RestClientOnReactor extends ClientContract {
     @Override
     protected Future<String> send(Request request) {
-      return post(
-          request, new ReactorClientHttpRequestFactory(REACTOR.responseTimeout(request.timeout())));
+      return post(request, new ReactorClientHttpRequestFactory(reactor(request)));
     }
   }
 
   @Nested
   @Extended
-  class WebClientOnJdk extends UnwatchedContract {
+  class WebClientOnJdk extends ClientContract {
     @Override
     protected Future<String> send(Request request) {
-      JdkClientHttpConnector transport = new JdkClientHttpConnector(JDK);
+      JdkClientHttpConnector transport = new JdkClientHttpConnector(jdk());
       transport.setReadTimeout(request.timeout());
       return post(request, transport);
     }

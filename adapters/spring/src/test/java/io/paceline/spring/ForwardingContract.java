@@ -25,8 +25,10 @@ abstract class ForwardingContract extends SpringContract {
   final Future<String> send(Request request, String route) {
     HttpRequest.Builder post =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port() + request.path()))
-            .header(ROUTE_HEADER, route)
-            .POST(BodyPublishers.ofString(BODY));
+            .header(ROUTE_HEADER, route);
+    if (isPost()) {
+      post.POST(BodyPublishers.ofString(BODY));
+    }
     headers(request).forEach(post::header);
     return inBackground(
         () -> {

@@ -66,6 +66,7 @@ class GatewayContractTest extends ForwardingContract {
                 "--spring.cloud.gateway.server.webflux.enabled=true",
                 // A refresh for a change of the catalog could overwrite a newer one of the test.
                 "--spring.cloud.gateway.server.webflux.route-refresh-listener.enabled=false",
+                "--paceline.discovery.verify-instance-address=false",
                 "--server.address=127.0.0.1",
                 "--server.port=0");
     // A gateway runs on Netty, but Spring Boot prefers the Tomcat of the other tests.
@@ -91,6 +92,16 @@ class GatewayContractTest extends ForwardingContract {
   protected Future<String> send(Request request) {
     String scheme = request.scheme().equals("https") ? "lb:https://" : "lb://";
     return send(request, route(scheme + request.host(), request.timeout()));
+  }
+
+  @Override
+  protected boolean provesUnsent() {
+    return true;
+  }
+
+  @Override
+  protected boolean verifiesServiceName() {
+    return true;
   }
 
   @Override
@@ -129,13 +140,14 @@ class GatewayContractTest extends ForwardingContract {
   }
 
   /** Returns the ID of a route to the target, once the gateway has it. */
-  private static String route(String target, Duration timeout) {
+  private String route(String target, Duration timeout) {
     String id = target + "/" + timeout;
     Route route =
         Route.async()
             .id(id)
             .uri(target)
             .predicate(exchange -> id.equals(routeOf(exchange)))
+            .metadata("connect-timeout", (int) connectTimeout.toMillis())
             .metadata("response-timeout", timeout.toMillis())
             .build();
     if (routes.putIfAbsent(id, route) == null) {

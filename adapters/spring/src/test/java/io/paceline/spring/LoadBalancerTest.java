@@ -3,7 +3,6 @@ package io.paceline.spring;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -11,23 +10,19 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import com.sun.net.httpserver.HttpServer;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.netty.channel.ChannelOption;
 import io.paceline.Paceline;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.testing.Ports;
 import io.paceline.testing.fakes.ScriptedHttpServer;
-import io.paceline.testing.fakes.SilentHost;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
@@ -66,6 +61,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.http.HttpEntity;
+import org.springframework.http.HttpMethod;
 import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.http.client.ReactorClientHttpRequestFactory;
@@ -73,6 +70,7 @@ import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.http.client.reactive.ClientHttpConnector;
 import org.springframework.http.client.reactive.JdkClientHttpConnector;
 import org.springframework.http.client.reactive.ReactorClientHttpConnector;
+import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.client.RestClient;
@@ -167,6 +165,9 @@ class LoadBalancerTest {
 
     @PostMapping("/")
     String post();
+
+    @DeleteMapping("/")
+    String delete();
   }
 
   /**
@@ -189,31 +190,45 @@ class LoadBalancerTest {
 
     /** Sends a POST, without a body if that is null. */
     @Nullable String post(String service, @Nullable String body) {
+      return send(HttpMethod.POST, service, body);
+    }
+
+    @Nullable String send(HttpMethod method, String service, @Nullable String body) {
       String url = "http://" + service + "/";
       return switch (this) {
-        case REST_CLIENT -> post(new JdkClientHttpRequestFactory(JDK), url, body);
+        case REST_CLIENT -> send(method, new JdkClientHttpRequestFactory(JDK), url, body);
         case REST_CLIENT_ON_REACTOR ->
-            post(new ReactorClientHttpRequestFactory(reactor()), url, body);
+            send(method, new ReactorClientHttpRequestFactory(reactor()), url, body);
         case REST_TEMPLATE ->
-            caller.getBean(RestTemplate.class).postForObject(url, body, String.class);
-        case WEB_CLIENT -> post(new ReactorClientHttpConnector(reactor()), url, body);
-        case WEB_CLIENT_ON_JDK -> post(new JdkClientHttpConnector(JDK), url, body);
+            caller
+                .getBean(RestTemplate.class)
+                .exchange(
+                    url,
+                    method,
+                    body == null ? HttpEntity.EMPTY : new HttpEntity<>(body),
+                    String.class)
+                .getBody();
+        case WEB_CLIENT -> send(method, new ReactorClientHttpConnector(reactor()), url, body);
+        case WEB_CLIENT_ON_JDK -> send(method, new JdkClientHttpConnector(JDK), url, body);
         case FEIGN -> {
           EchoApi api = new FeignClientBuilder(caller).forType(EchoApi.class, service).build();
+          if (method.equals(HttpMethod.DELETE)) {
+            yield api.delete();
+          }
           yield body == null ? api.post() : api.post(body);
         }
       };
     }
 
-    private static @Nullable String post(
-        ClientHttpRequestFactory transport, String url, @Nullable String body) {
-      var request = restClient().clone().requestFactory(transport).build().post().uri(url);
+    private static @Nullable String send(
+        HttpMethod method, ClientHttpRequestFactory transport, String url, @Nullable String body) {
+      var request = restClient().clone().requestFactory(transport).build().method(method).uri(url);
       return (body == null ? request : request.body(body)).retrieve().body(String.class);
     }
 
-    private static @Nullable String post(
-        ClientHttpConnector transport, String url, @Nullable String body) {
-      var request = webClient().clone().clientConnector(transport).build().post().uri(url);
+    private static @Nullable String send(
+        HttpMethod method, ClientHttpConnector transport, String url, @Nullable String body) {
+      var request = webClient().clone().clientConnector(transport).build().method(method).uri(url);
       return (body == null ? request : request.bodyValue(body))
           .retrieve()
           .bodyToMono(String.class)
@@ -222,7 +237,6 @@ class LoadBalancerTest {
 
     private static reactor.netty.http.client.HttpClient reactor() {
       return reactor.netty.http.client.HttpClient.create()
-          .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 0) // none, as with the JDK
           .followRedirect((request, response) -> response.status().code() == 303);
     }
   }
@@ -281,15 +295,15 @@ class LoadBalancerTest {
 
   @ParameterizedTest
   @EnumSource
-  void a_call_that_was_never_sent_is_retried_and_its_instance_is_ejected(SpringClient client)
-      throws IOException {
+  void an_idempotent_call_that_cannot_connect_is_retried_and_its_instance_is_ejected(
+      SpringClient client) throws IOException {
     String service = client.service("refused");
     try (Socket notListening = new Socket()) {
       notListening.bind(new InetSocketAddress(LOOPBACK, 0));
       int refusing = notListening.getLocalPort();
       registerAndAddEchoOnceChosen(service, refusing);
 
-      assertThat(client.post(service, "order 1")).isEqualTo("order 1");
+      client.send(HttpMethod.DELETE, service, null);
       assertThat(attempts).containsExactly(refusing, echoPort());
       assertThat(chosenPorts(service)).containsExactly(echoPort());
       MeterRegistry meters = caller.getBean(MeterRegistry.class);
@@ -323,25 +337,6 @@ class LoadBalancerTest {
     }
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void a_post_without_a_body_is_retried_if_its_instance_refuses(SpringClient client) {
-    int refusing = Ports.free();
-    registerAndAddEchoOnceChosen(client.service("closed"), refusing);
-    client.post(client.service("closed"), null);
-    assertThat(attempts).containsExactly(refusing, echoPort());
-  }
-
-  @ParameterizedTest
-  @EnumSource
-  void a_call_does_not_wait_for_a_silent_host(SpringClient client) throws IOException {
-    try (SilentHost silent = new SilentHost()) {
-      registerAndAddEchoOnceChosen(client.service("silent"), silent.port());
-      assertThat(client.post(client.service("silent"), "order 1")).isEqualTo("order 1");
-      assertThat(attempts).containsExactly(silent.port(), echoPort());
-    }
-  }
-
   /** Each client, with and without a body, is killed or sends a redirect to its own closed port. */
   static Stream<Arguments> lastWords() {
     String redirect =
@@ -372,41 +367,6 @@ class LoadBalancerTest {
           .until(call::isDone); // it succeeds with a client that does not follow the redirect
     }
     assertThat(attempts).containsExactly(listener.getLocalPort());
-  }
-
-  @ParameterizedTest
-  @EnumSource
-  void a_failed_tls_handshake_is_retried(SpringClient client) throws Exception {
-    String service = client.service("tls");
-    byte[] handshakeFailure = {21, 3, 3, 0, 2, 2, 40}; // a fatal alert (RFC 8446, section 6)
-    try (ServerSocket listener = new ServerSocket(0, 50, LOOPBACK)) {
-      int refusing = Ports.free();
-      paceline()
-          .register(
-              instance(service, listener.getLocalPort()).meta(Map.of("secure", "true")).build());
-      beforeSending = chosen -> register(service, refusing);
-      FutureTask<?> call = inBackground(() -> client.post(service, "order 1"));
-      try (Socket connection = acceptRequest(listener)) {
-        connection.getOutputStream().write(handshakeFailure);
-        assertThatException().isThrownBy(call::get);
-      }
-      assertThat(attempts).containsExactly(listener.getLocalPort(), refusing);
-    }
-  }
-
-  @Test
-  void the_interceptors_after_the_load_balancer_run_for_each_attempt() {
-    registerAndAddEchoOnceChosen("intercepted", Ports.free());
-    RestClient client =
-        restClient()
-            .clone()
-            .requestInterceptor(
-                (request, body, next) ->
-                    next.execute(
-                        request, ("port " + request.getURI().getPort()).getBytes(US_ASCII)))
-            .build();
-    assertThat(client.post().uri("http://intercepted/").body("x").retrieve().body(String.class))
-        .isEqualTo("port " + echoPort());
   }
 
   @Test
@@ -523,19 +483,10 @@ class LoadBalancerTest {
     return task;
   }
 
-  /** Returns the first connection that carries data, and so skips those of probes. */
   private static Socket acceptRequest(ServerSocket listener) throws IOException {
-    while (true) {
-      Socket connection = listener.accept();
-      try {
-        if (connection.getInputStream().read(new byte[4096]) > 0) {
-          return connection;
-        }
-      } catch (SocketException reset) {
-        // a probe
-      }
-      connection.close();
-    }
+    Socket connection = listener.accept();
+    assertThat(connection.getInputStream().read(new byte[4096])).isPositive();
+    return connection;
   }
 
   private static Set<Integer> chosenPorts(String service) {

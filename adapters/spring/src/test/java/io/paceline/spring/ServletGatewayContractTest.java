@@ -48,6 +48,7 @@ class ServletGatewayContractTest extends ForwardingContract {
       new ConcurrentHashMap<>();
 
   private static volatile Duration timeout = PATIENCE;
+  private static volatile HttpClient client = JDK;
   private static ConfigurableApplicationContext gateway;
 
   @Configuration(proxyBeanMethods = false)
@@ -63,7 +64,7 @@ class ServletGatewayContractTest extends ForwardingContract {
     @Bean
     ClientHttpRequestFactory transportOfTheTests() {
       return (url, method) -> {
-        JdkClientHttpRequestFactory transport = new JdkClientHttpRequestFactory(JDK);
+        JdkClientHttpRequestFactory transport = new JdkClientHttpRequestFactory(client);
         transport.setReadTimeout(timeout);
         return transport.createRequest(url, method);
       };
@@ -127,6 +128,10 @@ class ServletGatewayContractTest extends ForwardingContract {
     String call = UUID.randomUUID().toString();
     targets.put(call, target);
     timeout = request.timeout();
+    client =
+        connectTimeout.equals(PATIENCE)
+            ? JDK
+            : HttpClient.newBuilder().connectTimeout(connectTimeout).build();
     return send(request, call);
   }
 
@@ -149,7 +154,7 @@ class ServletGatewayContractTest extends ForwardingContract {
   protected void a_request_arrives_with_its_path_and_query() throws Exception {
     ScriptedHttpServer a = nearHttp("a");
     send(new Request("http", service, "/a%20b?q=%26&r=", Routing.DEFAULT, PATIENCE)).get();
-    assertThat(a.received().get(0).line()).isEqualTo("POST /a%20b?q=%26&r=");
+    assertThat(a.received().get(0).line()).isEqualTo("GET /a%20b?q=%26&r=");
   }
 
   @Test

@@ -33,7 +33,7 @@ import reactor.netty.http.client.HttpClient;
 
 /** The contract of all adapters, and Spring's further rules, in a running application. */
 abstract class SpringContract extends AdapterContract {
-  private static final String ROUTING_HEADER = "X-Routing";
+  static final String ROUTING_HEADER = "X-Routing";
   private static final Map<String, Routing> routings = new ConcurrentHashMap<>();
   private static final AtomicInteger discards = new AtomicInteger();
 
@@ -105,10 +105,25 @@ abstract class SpringContract extends AdapterContract {
 
   abstract ConfigurableApplicationContext context();
 
+  @Override
+  protected boolean provesUnsent() {
+    return false;
+  }
+
+  @Override
+  protected boolean verifiesServiceName() {
+    return false;
+  }
+
+  static String headerFor(Routing routing) {
+    String id = UUID.randomUUID().toString();
+    routings.put(id, routing);
+    return id;
+  }
+
   /** The headers that carry the request's routing and the hint. */
   final Map<String, String> headers(Request request) {
-    String id = UUID.randomUUID().toString();
-    routings.put(id, request.routing());
+    String id = headerFor(request.routing());
     return hint.isEmpty()
         ? Map.of(ROUTING_HEADER, id)
         : Map.of(ROUTING_HEADER, id, "X-SC-LB-Hint", hint);

@@ -27,8 +27,8 @@ public enum CallOutcome {
   SERVER_ERROR,
 
   /**
-   * No connection could be made, so the request was never sent. This ejects the instance, and it is
-   * the only outcome that allows a retry.
+   * No connection could be made. This ejects the instance, and it is the only outcome that allows a
+   * retry.
    */
   CONNECT_FAILURE,
 

@@ -18,7 +18,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A filter narrows the instances before the chooser looks at zones and subsets. So it also finds
  * an instance that gets no other calls from this caller, but it never leaves the datacenter that
- * the chooser uses. It runs for each instance on each call, on any thread, and must not block.
+ * the chooser uses. It runs on any thread, and must not block.
+ *
+ * <p>A filter's result must depend only on the instance, because the chooser remembers it for equal
+ * filters until the service changes. Reuse the filter, or build it with {@link
+ * io.paceline.catalog.ServiceFilter}: a new lambda for each call is run against every instance.
  */
 public final class Routing {
   /** No key and no filter: the chooser's strategy picks among all eligible instances. */
@@ -56,7 +60,7 @@ public final class Routing {
    * NoInstanceException}.
    */
   public static Routing only(Predicate<? super ServiceEntry> filter) {
-    return new Routing("", requireNonNull(filter, "filter")::test, null);
+    return new Routing("", narrow(filter), null);
   }
 
   /**
@@ -64,7 +68,7 @@ public final class Routing {
    * draining or ejected.
    */
   public static Routing prefer(Predicate<? super ServiceEntry> filter) {
-    return new Routing("", null, requireNonNull(filter, "filter")::test);
+    return new Routing("", null, narrow(filter));
   }
 
   /**
@@ -96,6 +100,11 @@ public final class Routing {
   /** Returns the filter that an instance should match; see {@link #prefer}. */
   public Optional<Predicate<ServiceEntry>> preferred() {
     return Optional.ofNullable(preferred);
+  }
+
+  @SuppressWarnings("unchecked") // a predicate only consumes; a wrapper would lose its equality
+  private static Predicate<ServiceEntry> narrow(Predicate<? super ServiceEntry> filter) {
+    return (Predicate<ServiceEntry>) requireNonNull(filter, "filter");
   }
 
   private static @Nullable Predicate<ServiceEntry> both(

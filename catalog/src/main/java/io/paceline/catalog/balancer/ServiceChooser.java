@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * ejections and the retry budget.
  *
  * <p>An instance that fails a call is ejected, for this chooser only: see {@link CallOutcome}. It
- * returns after 5 s, doubling up to 60 s while it stays unreachable, or as soon as the catalog
+ * returns after 5 s, doubling up to 20 s while it stays unreachable, or as soon as the catalog
  * shows that it was replaced or has recovered. While all eligible instances are ejected, all are
  * used, and the first success returns them all. A call without a response also asks gossip to probe
  * the instance's member.
@@ -53,11 +53,12 @@ import org.jspecify.annotations.Nullable;
  * <p>While the service is so overloaded that all calls come close to their timeout, the ejected
  * instances that accept connections are used too, so that the others are not overwhelmed.
  *
- * <p>It fails over to linked datacenters: see {@link ServiceCatalog#lookup(String)}.
+ * <p>It fails over to linked datacenters, also while all local instances are ejected: see {@link
+ * ServiceCatalog#lookup(String)}.
  *
  * <p>If the catalog no longer knows the instances that were eligible last, and shows no others, the
- * chooser keeps them, except those of a member that has crashed. The freshness of the {@link
- * #selection} tells when that is so.
+ * chooser keeps them. So the last instance stays in use until its owner is declared dead. The
+ * freshness of the {@link #selection} tells when that is so.
  */
 public final class ServiceChooser {
   static {
@@ -73,10 +74,11 @@ public final class ServiceChooser {
   public interface Call<T extends @Nullable Object> {
     /**
      * Sends the request. It is sent to another instance if the exception {@linkplain
-     * CallOutcome#ofFailure shows that no connection was made}. So make no second connection here,
-     * and do not follow redirects: if the instance stops at that moment, or the second TLS
-     * handshake fails, a request that has arrived would be repeated. The same holds for a client
-     * that reconnects by itself, as OkHttp and {@code HttpURLConnection} do by default.
+     * CallOutcome#ofFailure shows that no connection was made}. By throwing such an exception, the
+     * function states that it has sent nothing. If the request must not run twice, turn off the
+     * client's redirects and retries, and wrap the failure of any later connection in a plain
+     * {@link IOException}. The failure of a nested call through Paceline is recognized, and causes
+     * no retry.
      */
     T send(ServiceEntry instance) throws IOException, InterruptedException;
   }
@@ -98,10 +100,8 @@ public final class ServiceChooser {
    * another instance. A request that may have arrived is never sent again. An interrupt or an
    * unchecked exception ejects nothing.
    *
-   * <p>A call does not wait for a silent host. Unless the instance has responded within the last
-   * second, this method first opens a TCP connection to it. If that gets no answer {@linkplain
-   * Builder#probeTimeout in time}, the call goes to another instance. An instance that uses UDP, or
-   * for which the JVM has an HTTP proxy, is not probed.
+   * <p>The client owns its connections and timeouts. Give it a connect timeout: a request to an
+   * unreachable host waits that long before it is retried.
    *
    * <p>Without an instance, it first {@linkplain ServiceCatalog#load waits for the catalog} for up
    * to a second. It sets no other time limit, so give the call a timeout.
@@ -134,8 +134,7 @@ public final class ServiceChooser {
   }
 
   /**
-   * Like {@link #call(Routing, Call, Function)}, for an asynchronous client. It never blocks, and
-   * does not probe a host before the request, so give the client a connect timeout.
+   * Like {@link #call(Routing, Call, Function)}, for an asynchronous client. It never blocks.
    *
    * @param call starts one request, under the rules of {@link Call#send}. It may run on any thread,
    *     and must not block. If its stage fails with an {@link IOException} or a {@link
@@ -204,7 +203,7 @@ public final class ServiceChooser {
     private Predicate<? super ServiceEntry> filter = entry -> true;
     private IntFunction<CallOutcome> httpOutcomes = CallOutcome::ofHttpStatus;
     private boolean ejection = true;
-    private @Nullable Duration probeTimeout;
+
     private final List<ChooserListener> listeners = new ArrayList<>();
     private String caller;
     private String zone = "";
@@ -275,19 +274,6 @@ public final class ServiceChooser {
       return this;
     }
 
-    /**
-     * Sets how long a host may take to accept a TCP connection before it counts as silent, so that
-     * an unsent call leaves it. The default is 250 ms, or 1 s in a linked datacenter. Set it above
-     * the longest round trip of your network. Zero turns the probes off: a call then waits for a
-     * silent host until its client's connect timeout.
-     *
-     * @throws IllegalArgumentException if the value is negative
-     */
-    public Builder probeTimeout(Duration value) {
-      probeTimeout = Arguments.notNegative("probeTimeout", value);
-      return this;
-    }
-
     /** Adds a listener for ejections and retries. Listeners are called in the order of adding. */
     public Builder listener(ChooserListener value) {
       listeners.add(requireNonNull(value, "listener"));
@@ -349,7 +335,6 @@ public final class ServiceChooser {
               filter,
               httpOutcomes,
               ejection,
-              probeTimeout,
               List.copyOf(listeners),
               caller,
               zone,

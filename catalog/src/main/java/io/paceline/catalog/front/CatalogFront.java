@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceCatalog.ServiceListener;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
@@ -239,6 +240,11 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   /** Repeats the request, because a gateway that was found since the first one must get it too. */
   private boolean isPending(String service, Scope scope) {
     return !closed && request(service, scope);
+  }
+
+  /** Returns whether the catalog is closed. */
+  public boolean isClosed() {
+    return closed;
   }
 
   /** Keeps a service loaded until the subscription is closed. */

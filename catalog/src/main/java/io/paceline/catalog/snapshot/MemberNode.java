@@ -1,6 +1,5 @@
 package io.paceline.catalog.snapshot;
 
-import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import java.util.Map;
@@ -55,14 +54,6 @@ public final class MemberNode {
     return isMember(member)
         && registrant(inConsul).filter(member.name()::equals).isPresent()
         && member.address().equals(inConsul.address());
-  }
-
-  /**
-   * Returns whether a node of any catalog is that of a member which gossip's catalog shows as
-   * crashed.
-   */
-  public static boolean hasCrashed(NodeEntry node, CatalogSnapshot gossip) {
-    return gossip.node(registrant(node).orElse(node.name())).filter(NodeEntry::crashed).isPresent();
   }
 
   /**

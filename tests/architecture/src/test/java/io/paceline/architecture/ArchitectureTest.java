@@ -123,15 +123,12 @@ class ArchitectureTest {
     return belongTo(simpleName(name));
   }
 
-  /** The probe sends no data. It is in the catalog because a chooser's call needs it (ADR 129). */
   @Test
-  void the_catalog_has_no_network_code_except_the_probe_of_a_host() {
+  void the_catalog_has_no_network_code() {
     noClasses()
         .that(
             DescribedPredicate.describe(
                 "are in catalog/", (JavaClass type) -> folderOf(type).equals("catalog")))
-        .and()
-        .doNotHaveSimpleName("PortProbe")
         .should()
         .dependOnClassesThat()
         .haveNameMatching(

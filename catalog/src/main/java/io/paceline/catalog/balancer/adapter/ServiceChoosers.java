@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,10 @@ public final class ServiceChoosers {
    */
   public Balancer chooser(String name) {
     Balancer remembered = get(name);
+    if (remembered != null && remembered.catalog().isClosed()) {
+      forget(name); // the factory may have a new catalog, as after the restart of a Spring context
+      remembered = null;
+    }
     Balancer chooser = remembered == null ? Balancer.of(factory.apply(name)) : remembered;
     if (chooser.selection().isEmpty()) {
       forget(name);
@@ -62,8 +67,23 @@ public final class ServiceChoosers {
       Balancer chooser = chooser(name);
       return chooser.choose(routing).orElseThrow(() -> chooser.noInstance(routing)).begin();
     } catch (IllegalStateException closed) {
-      throw new IOException("could not call " + name + ": " + closed.getMessage(), closed);
+      throw failure(name, closed);
     }
+  }
+
+  /** Like {@link #begin}, but first blocks until the service is {@linkplain #loaded loaded}. */
+  public CallAttempt awaitAndBegin(String name, Routing routing)
+      throws IOException, InterruptedException {
+    try {
+      loaded(name).get();
+    } catch (ExecutionException e) {
+      throw failure(name, e);
+    }
+    return begin(name, routing);
+  }
+
+  private static IOException failure(String name, Exception cause) {
+    return new IOException("could not call " + name + ": " + cause.getMessage(), cause);
   }
 
   /**

@@ -3,7 +3,6 @@ package io.paceline.catalog.balancer.eligibility;
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.common.validation.Arguments;
-import java.time.Duration;
 import java.util.OptionalInt;
 
 /** The rules that make an instance eligible for new work. Immutable. */
@@ -24,10 +23,7 @@ public abstract class SelectionPolicy {
     ANYWHERE,
     /** The instances in the caller's zone are near. If that zone is unknown, all instances are. */
     SAME_ZONE,
-    /**
-     * The near instances are those whose estimated round trip is within the policy's tolerance of
-     * the shortest.
-     */
+    /** The near instances are those whose estimated round trip is within 5 ms of the shortest. */
     SHORTEST_ROUND_TRIP
   }
 
@@ -38,9 +34,7 @@ public abstract class SelectionPolicy {
     return new AutoValue_SelectionPolicy.Builder()
         .worstHealth(HealthStatus.WARNING)
         .suspectsEjected(true)
-        .locality(Locality.ANYWHERE)
-        .roundTripTolerance(Duration.ofMillis(5))
-        .spillBelowPercent(70);
+        .locality(Locality.ANYWHERE);
   }
 
   /** Returns a builder that is initialized with these settings. */
@@ -54,12 +48,6 @@ public abstract class SelectionPolicy {
 
   /** See {@link Builder#locality}. */
   public abstract Locality locality();
-
-  /** See {@link Builder#roundTripTolerance}. */
-  public abstract Duration roundTripTolerance();
-
-  /** See {@link Builder#spillBelowPercent}. */
-  public abstract int spillBelowPercent();
 
   /** See {@link Builder#subsetMax}. */
   public abstract OptionalInt subsetMax();
@@ -85,20 +73,6 @@ public abstract class SelectionPolicy {
     public abstract Builder locality(Locality value);
 
     /**
-     * Sets by how much a round trip may exceed the shortest and still count as near. It must not be
-     * negative. A higher value spreads the load but raises the median latency. Default: 5 ms.
-     */
-    public abstract Builder roundTripTolerance(Duration value);
-
-    /**
-     * Sets the percentage of the near instances' weight that must be eligible for all work to stay
-     * near, from 0 to 100. Below this threshold, work spills over proportionally. For example, with
-     * a threshold of 70, half of the work spills over at 35 %. A higher value relieves a degraded
-     * zone sooner; with 0, work spills over only if no near instance is eligible. Default: 70.
-     */
-    public abstract Builder spillBelowPercent(int value);
-
-    /**
      * Limits how many near instances, and how many far ones, each caller uses. The limit must be at
      * least 1. The subset is chosen by a rendezvous hash of the caller's name. This bounds the
      * number of connections between many callers and many instances. Default: no limit.
@@ -117,10 +91,7 @@ public abstract class SelectionPolicy {
           "worst health",
           "critical",
           "be passing or warning");
-      Arguments.notNegative("round trip tolerance", policy.roundTripTolerance());
-      int spill = policy.spillBelowPercent();
-      Arguments.require(
-          spill >= 0 && spill <= 100, "spill-over threshold", spill, "be 0 to 100 percent");
+
       policy.subsetMax().ifPresent(max -> Arguments.require(max >= 1, "subset", max, "be >= 1"));
       return policy;
     }

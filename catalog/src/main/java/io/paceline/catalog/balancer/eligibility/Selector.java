@@ -41,6 +41,12 @@ public final class Selector {
   /** The number of steps in a warm-up. It is small, because each step causes a new selection. */
   static final int WARM_UP_STEPS = 20;
 
+  /** By how much a round trip may exceed the shortest and still count as near. */
+  private static final double ROUND_TRIP_TOLERANCE_SECONDS = 0.005;
+
+  /** Work spills over once less of the near weight is eligible (Envoy: overprovisioning factor). */
+  private static final double SPILL_BELOW = 0.7;
+
   private final SelectionPolicy policy;
   private final SelectionContext context;
 
@@ -188,7 +194,7 @@ public final class Selector {
     if (Double.isNaN(shortest)) {
       return entry -> true;
     }
-    double limit = shortest + policy.roundTripTolerance().toNanos() / 1e9;
+    double limit = shortest + ROUND_TRIP_TOLERANCE_SECONDS;
     return entry -> seconds.getOrDefault(entry.node().name(), Double.NaN) <= limit;
   }
 
@@ -211,8 +217,7 @@ public final class Selector {
     for (ServiceEntry entry : all) {
       allNear += isNear.test(entry) ? Math.max(1, entry.instance().weights().passing()) : 0;
     }
-    double threshold = policy.spillBelowPercent() / 100.0;
-    return threshold == 0 ? 1 : Math.min(1, fitNear / allNear / threshold);
+    return Math.min(1, fitNear / allNear / SPILL_BELOW);
   }
 
   private void spread(List<ServiceEntry> tier, double share, double[] weights, int from) {

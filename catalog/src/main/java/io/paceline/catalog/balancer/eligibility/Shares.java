@@ -18,6 +18,14 @@ public final class Shares {
   /** No instances. */
   public static final Shares EMPTY = new Shares(List.of(), new double[0], 0, Long.MAX_VALUE);
 
+  /**
+   * Keys are hashed into 256 pages of 256 slots. Callers agree on a key only if they agree on this.
+   */
+  private static final int PAGE = 256;
+
+  /** Up to this many instances, computing a slot's owner is as cheap as remembering it. */
+  private static final int UNCACHED_MAX = 8;
+
   private final List<ServiceEntry> entries;
   private final double[] cumulative;
   private final boolean uniform;
@@ -25,7 +33,7 @@ public final class Shares {
   private final long validUntilEpochMillis;
 
   /** Computed for the first key, because most callers have none. */
-  private volatile long @Nullable [] entryHashes;
+  private volatile @Nullable Slots slots;
 
   /**
    * Creates the shares.
@@ -130,28 +138,56 @@ public final class Shares {
   /**
    * Returns the instance that a key belongs to: the one with the highest score (rendezvous hashing
    * [1] with weights [2]). Adding or removing an instance moves only its own keys, and all callers
-   * agree without coordination.
+   * agree without coordination. The scores are those of the key's slot, whose owner is remembered,
+   * so the amortized cost is constant.
    *
    * <p>[1] D. Thaler, C. Ravishankar, "Using name-based mappings to increase hit rates", IEEE/ACM
    * Transactions on Networking 6(1), 1998. [2] J. Resch, "New hashing algorithms for data storage",
    * SDC 2015: the score is -weight / ln(hash), which gives shares in exact proportion.
    */
   public int rendezvous(long keyHash) {
-    long[] hashes = entryHashes;
-    if (hashes == null) {
-      hashes = entries.stream().mapToLong(Shares::hash).toArray();
-      entryHashes = hashes;
+    Slots known = slots;
+    if (known == null) {
+      known = new Slots();
+      slots = known;
     }
-    int best = 0;
-    double bestScore = -1;
-    for (int i = 0; i < hashes.length; i++) {
-      double score = score(keyHash, hashes[i], share(i));
-      if (score > bestScore) {
-        best = i;
-        bestScore = score;
+    int slot = Math.floorMod(StableHash.mix(keyHash), PAGE * PAGE);
+    return size() <= UNCACHED_MAX ? known.computeOwner(slot) : known.owner(slot);
+  }
+
+  /** The owners of the slots. Threads that race compute the same owner, so there is no lock. */
+  private final class Slots {
+    private final long[] hashes = entries.stream().mapToLong(Shares::hash).toArray();
+    private final int[][] pages = new int[PAGE][]; // the owner plus 1, or 0 if unknown
+
+    int owner(int slot) {
+      int[] page = pages[slot / PAGE];
+      if (page == null) {
+        page = new int[PAGE];
+        pages[slot / PAGE] = page;
       }
+      int owner = page[slot % PAGE] - 1;
+      if (owner < 0) {
+        owner = computeOwner(slot);
+        page[slot % PAGE] = owner + 1;
+      }
+      return owner;
     }
-    return best;
+
+    int computeOwner(int slot) {
+      long slotHash = StableHash.mix(slot);
+      int best = 0;
+      double bestScore = -1;
+      for (int i = 0; i < hashes.length; i++) {
+        // With equal weights, the draws have the order of the scores, and need no logarithm.
+        double score = uniform ? draw(slotHash, hashes[i]) : score(slotHash, hashes[i], share(i));
+        if (score > bestScore) {
+          best = i;
+          bestScore = score;
+        }
+      }
+      return best;
+    }
   }
 
   /** Hashes the stable identity of an instance: its node and id. */
@@ -161,8 +197,12 @@ public final class Shares {
   }
 
   static double score(long keyHash, long entryHash, double weight) {
-    long bits = StableHash.mix(keyHash ^ entryHash) >>> 11;
-    return -weight / Math.log((bits + 0.5) * 0x1p-53); // above 0 and below 1
+    return -weight / Math.log(draw(keyHash, entryHash));
+  }
+
+  /** Returns a pseudorandom number between 0 and 1. */
+  private static double draw(long keyHash, long entryHash) {
+    return ((StableHash.mix(keyHash ^ entryHash) >>> 11) + 0.5) * 0x1p-53;
   }
 
   private double total() {

@@ -4,7 +4,6 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.common.concurrent.Futures;
-import io.paceline.common.concurrent.SharedThreads;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -48,18 +47,18 @@ final class AsyncCall<T extends @Nullable Object> {
               attempt.end(outcome.apply(response));
               result.complete(response);
             })
-        // Judging a failure may block for a probe, and this thread may be the client's event loop.
-        .exceptionallyAsync(
-            failure -> retry(attempt, Futures.unwrap(failure)), SharedThreads.EXECUTOR)
+        .exceptionally(failure -> retry(attempt, Futures.unwrap(failure)))
         .exceptionally(this::fail);
   }
 
   private @Nullable Void retry(CallAttempt attempt, Throwable failure) {
-    if (failure instanceof IOException || failure instanceof TimeoutException) {
-      attempt.fail(failure);
+    if (failure instanceof IOException e) {
+      attempt.retryAfterFunction(e).ifPresentOrElse(this::send, () -> fail(e));
+      return null;
     }
-    attempt.retry().ifPresentOrElse(this::send, () -> fail(failure));
-    return null;
+    attempt.end(
+        failure instanceof TimeoutException ? CallOutcome.NO_RESPONSE : CallOutcome.CANCELLED);
+    return fail(failure);
   }
 
   private @Nullable Void fail(Throwable failure) {

@@ -1,89 +1,67 @@
 package io.paceline.catalog.balancer.engine;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.Objects.requireNonNullElseGet;
 
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.balancer.CallOutcome;
+import io.paceline.catalog.balancer.NoInstanceException;
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.balancer.engine.InstanceLoad.Identity;
-import io.paceline.catalog.registry.probe.PortProbe.Answer;
-import io.paceline.common.concurrent.SharedThreads;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
-import javax.net.ssl.SSLException;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt of a call, at one instance. It counts as outstanding until it ends. End it when the
- * response begins, so that a long stream does not look like a stalled instance. Safe for use by
- * many threads.
- *
- * <pre>{@code
- * try (CallAttempt attempt = chosen.begin()) {
- *   attempt.end(call(attempt.entry()));
- * }
- * }</pre>
- *
- * <p>An attempt also keeps its call from waiting for a silent host, and from being executed twice.
- * Before you pass the request to a client library, call one of three methods:
- *
- * <ul>
- *   <li>{@link #watch}, if the client lets you run code after it has connected and before it writes
- *   <li>{@link #handOver}, if it does not, but makes at most one connection for the request
- *   <li>{@link #handOverWithoutRetry}, if it may follow a redirect or repeat the request
- * </ul>
- *
- * <p>Pass any failure of the client to {@link #fail}, and then ask for a {@link #retry()}.
+ * One attempt of a request, at one instance. It counts as outstanding until it ends. End it when
+ * the response begins, so that a long stream does not look like a hung instance. An attempt only
+ * observes: it has no timer, and never aborts a request. Thread-safe.
  */
 public final class CallAttempt implements AutoCloseable {
-  /*
-   * An attempt is either sent or given up, never both. markSent() and giveUp() race for this
-   * object's lock. If giveUp() wins, markSent() returns false and the client writes nothing. That is
-   * the proof which retry() requires, and it holds however late the first connection comes about.
-   *
-   * Time alone gives up no attempt, because a cold JVM can need a second for its first request. A
-   * watched attempt that is still unsent only triggers a probe of the host, and the probe decides.
-   */
+  /** RFC 9110, 9.2.2. */
+  private static final Set<String> IDEMPOTENT_METHODS =
+      Set.of("GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE");
 
-  private static final Duration WATCH_INTERVAL = Duration.ofMillis(50);
+  /** Without a limit, one redirect to a dead host would visit and eject every instance. */
+  private static final int UNPROVEN_RETRIES_MAX = 3;
 
   /** Limits the search through an exception's causes, which may form a cycle. */
   private static final int CAUSES_MAX = 8;
 
-  private final Chosen chosen;
-  private final long number;
-  private final long beganNanos;
-  private final @Nullable CallAttempt previous;
-  private final AtomicBoolean isReported = new AtomicBoolean();
-
-  // Guarded by this.
-  private boolean isSent;
-  private @Nullable CallOutcome outcome;
-  private @Nullable Consumer<? super ConnectException> abort; // null unless it is being watched
-  private @Nullable CompletableFuture<Void> nextLook;
-  private @Nullable CallAttempt successor; // begun when this one was given up, until retry()
-
-  private volatile boolean isRetryDenied;
-  private volatile @Nullable Boolean isProxied; // null if the client does not tell
-
   /**
-   * Begins an attempt.
-   *
-   * @param previous the attempt that this one retries
+   * What the client knows about a failed request. A connect failure alone does not prove that
+   * nothing was sent: it may follow a redirect, an authentication challenge or the client's own
+   * retry.
    */
+  public enum Delivery {
+    /** The client has written nothing. A connect failure is retried. */
+    UNSENT,
+    /** The request may have been sent, but is idempotent. A connect failure is retried. */
+    REPEATABLE,
+    /** The request may have been executed, and is never retried. */
+    MAYBE_SENT;
+
+    /** Returns the delivery of an HTTP request that is not known to be unsent. */
+    public static Delivery ofMethod(String method) {
+      return IDEMPOTENT_METHODS.contains(method) ? REPEATABLE : MAYBE_SENT;
+    }
+  }
+
+  private final Chosen chosen;
+  private final InstanceLoad.Call call;
+  private final @Nullable CallAttempt previous;
+  private final int retries;
+  private volatile @Nullable CallOutcome outcome; // written once, under the lock
+
   CallAttempt(Chosen chosen, long nowNanos, @Nullable CallAttempt previous) {
     this.chosen = chosen;
-    this.number = chosen.load().begin(nowNanos);
-    this.beganNanos = nowNanos;
+    this.call = chosen.load().begin(nowNanos);
     this.previous = previous;
+    this.retries = previous == null ? 0 : previous.retries + 1;
   }
 
   /** Returns the instance to call. */
@@ -91,131 +69,16 @@ public final class CallAttempt implements AutoCloseable {
     return chosen.entry();
   }
 
-  /**
-   * Records whether the client reaches the instance through a proxy. If it does, the host is not
-   * probed, because a direct connection would prove nothing. Without this call, the JVM's default
-   * {@link java.net.ProxySelector} decides.
-   */
-  public void setProxied(boolean value) {
-    isProxied = value;
-  }
-
-  /**
-   * Watches the attempt until {@link #markSent} is called. It is given up if its host is silent or
-   * its instance is no longer selected, provided that a retry is possible. It is also given up if
-   * the service has no eligible instance left.
-   *
-   * @param onGivenUp makes the client stop waiting, and fail with the given exception. It runs at
-   *     most once, on a thread of Paceline
-   */
-  public synchronized void watch(Consumer<? super ConnectException> onGivenUp) {
-    requireNonNull(onGivenUp, "onGivenUp");
-    if (!isSent && outcome == null) {
-      stopWatching();
-      abort = onGivenUp;
-      lookLater();
-    }
-  }
-
-  /**
-   * Records that the client is about to write the request. From now on, the call is never retried.
-   *
-   * @return false if the attempt was given up. The request must then not be written
-   */
-  public synchronized boolean markSent() {
-    stopWatching();
-    isSent = outcome != CallOutcome.CONNECT_FAILURE;
-    return isSent;
-  }
-
-  /** Returns whether the attempt was {@linkplain #markSent marked as sent}. */
-  public synchronized boolean isSent() {
-    return isSent;
-  }
-
-  /**
-   * Prepares to pass the request to a client that cannot be watched. Unless the instance has
-   * responded within the last second, this probes its host, and blocks for one round trip or until
-   * the probe times out.
-   *
-   * @throws ConnectException if the attempt is given up, because the host is silent and there is
-   *     another instance to try
-   */
-  public void handOver() throws ConnectException {
-    stopWatching();
-    if (!chosen.host().wasHeardRecently() && canProbe() && chosen.host().probe() == Answer.NONE) {
-      giveUpIfReplaceable();
-    }
-    if (isGivenUp()) {
-      throw unreachable();
-    }
-  }
-
-  /**
-   * Prepares to pass the request to a client whose failure will not tell whether it was sent. This
-   * is the last chance to move the call, so it always probes the instance, and blocks meanwhile.
-   * Then it {@linkplain #markSent marks the attempt as sent}.
-   *
-   * @throws ConnectException if the attempt is given up, because the instance accepts no connection
-   *     and there is another one to try
-   */
-  public void handOverWithoutRetry() throws ConnectException {
-    stopWatching();
-    if (canProbe() && chosen.host().probe() != Answer.ACCEPTED) {
-      giveUpIfReplaceable();
-    }
-    if (!markSent()) {
-      throw unreachable();
-    }
-  }
-
-  /**
-   * Reports the outcome. Only the first report counts. A connect failure of an attempt that was
-   * marked as sent counts as {@link CallOutcome#NO_RESPONSE}.
-   */
+  /** Reports the outcome. Only the first report counts. */
   public void end(CallOutcome result) {
     requireNonNull(result, "result");
-    takeSuccessor().ifPresent(CallAttempt::close); // the call has ended without it
-    CallOutcome first;
     synchronized (this) {
       if (outcome != null) {
         return;
       }
-      stopWatching();
-      first = isSent && result == CallOutcome.CONNECT_FAILURE ? CallOutcome.NO_RESPONSE : result;
-      outcome = first;
+      outcome = result;
     }
-    if (first.isResponse()) {
-      chosen.host().onHeard();
-    }
-    report(first);
-  }
-
-  /**
-   * Ends the attempt with a failure of the client, and decides whether the request was sent.
-   *
-   * <p>A watched attempt is unsent until it is marked, whatever the failure is. After {@link
-   * #handOver}, it is unsent only if the failure or one of its causes is a failed TLS handshake, or
-   * is {@linkplain CallOutcome#ofFailure a failure to connect} that a probe of the instance
-   * confirms, if the instance can be probed. This method blocks for that probe.
-   */
-  public void fail(Throwable failure) {
-    synchronized (this) {
-      if (outcome != null) {
-        return;
-      }
-    }
-    IOException connectFailure = connectFailureIn(failure);
-    if (isWatched()) {
-      end(CallOutcome.CONNECT_FAILURE);
-    } else if (connectFailure == null) {
-      end(CallOutcome.NO_RESPONSE);
-    } else if (connectFailure instanceof SSLException
-        || (!isSent() && (!canProbe() || chosen.host().probe() != Answer.ACCEPTED))) {
-      end(CallOutcome.CONNECT_FAILURE);
-    } else {
-      end(CallOutcome.CANCELLED); // a second connection failed, perhaps to a redirect's target
-    }
+    chosen.chooser().onEnd(chosen, call, result);
   }
 
   /**
@@ -233,22 +96,49 @@ public final class CallAttempt implements AutoCloseable {
   }
 
   /**
-   * Begins the call's next attempt, at an instance that it has not tried and that its {@link
-   * Routing} allows.
+   * Reports a failure of the client's transport, and begins the next attempt if a retry is safe.
+   */
+  public Optional<CallAttempt> retryAfter(Throwable failure, Delivery delivery) {
+    end(isConnectFailure(failure) ? CallOutcome.CONNECT_FAILURE : CallOutcome.NO_RESPONSE);
+    boolean isSafe =
+        delivery == Delivery.UNSENT
+            || (delivery == Delivery.REPEATABLE && retries < UNPROVEN_RETRIES_MAX);
+    Optional<CallAttempt> next = isSafe ? retry() : Optional.empty();
+    if (next.isEmpty() && isConnectFailure(failure) && !hasHistory(failure)) {
+      // This also keeps an enclosing call from taking the failure for its own.
+      failure.addSuppressed(new IOException("the last attempt went to " + this));
+    }
+    return next;
+  }
+
+  /**
+   * Like {@link #retryAfter}, for an application's function. Its exception is the only evidence, so
+   * that must be a connect failure itself, and must not come from a nested call or a reconnect.
+   */
+  Optional<CallAttempt> retryAfterFunction(IOException failure) {
+    if (CallOutcome.ofFailure(failure) != CallOutcome.CONNECT_FAILURE) {
+      end(CallOutcome.NO_RESPONSE);
+    } else if (failure instanceof NoInstanceException || hasHistory(failure)) {
+      close();
+    }
+    return retryAfter(failure, Delivery.UNSENT);
+  }
+
+  /**
+   * Begins the next attempt of an unsent request, at an instance that it has not tried and that its
+   * {@link Routing} allows.
    *
-   * @return absent unless this attempt was given up or ended with a {@linkplain
-   *     CallOutcome#CONNECT_FAILURE connect failure}, such an instance exists, and the service's
-   *     retry budget allows it: 10 retries a second plus 20 % of the calls, over about 10 s
+   * @return empty unless this attempt ended with a {@linkplain CallOutcome#CONNECT_FAILURE connect
+   *     failure}, such an instance exists, and the retry budget allows it
    */
   public Optional<CallAttempt> retry() {
-    if (!isGivenUp()) {
-      return Optional.empty();
-    }
-    return takeSuccessor().or(() -> chosen.chooser().retry(this, chosen.routing()));
+    return outcome == CallOutcome.CONNECT_FAILURE
+        ? chosen.chooser().retry(this, chosen.routing())
+        : Optional.empty();
   }
 
   /** Returns whether this attempt or an earlier one of the call went to the instance. */
-  boolean hasTried(ServiceEntry instance) {
+  public boolean hasTried(ServiceEntry instance) {
     Identity identity = Identity.of(instance);
     for (CallAttempt attempt = this; attempt != null; attempt = attempt.previous) {
       if (Identity.of(attempt.entry()).equals(identity)) {
@@ -258,137 +148,26 @@ public final class CallAttempt implements AutoCloseable {
     return false;
   }
 
-  private boolean canProbe() {
-    return chosen.host().isPossible()
-        && !requireNonNullElseGet(isProxied, chosen.host()::hasDefaultProxy);
+  /** Returns whether the failure or one of its causes says that a connection could not be made. */
+  public static boolean isConnectFailure(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .limit(CAUSES_MAX)
+        .anyMatch(
+            it ->
+                it instanceof IOException e
+                    && CallOutcome.ofFailure(e) == CallOutcome.CONNECT_FAILURE);
   }
 
-  private synchronized void lookLater() {
-    if (abort != null) {
-      nextLook = SharedThreads.completeAfter(WATCH_INTERVAL, new CompletableFuture<>(), null);
-      nextLook.thenRun(this::look);
-    }
+  /** OkHttp, for example, attaches the failure that made it reconnect as a suppressed exception. */
+  private static boolean hasHistory(Throwable failure) {
+    return Stream.of(failure.getSuppressed())
+        .anyMatch(it -> it instanceof IOException && !isConnectFailure(it));
   }
 
-  private synchronized void stopWatching() {
-    abort = null;
-    if (nextLook != null) {
-      nextLook.complete(null); // cancels its timer, without the cost of an exception
-      nextLook = null;
-    }
-  }
-
-  /** Runs periodically while a watched attempt is unsent. It ends when the catalog is closed. */
-  private void look() {
-    if (!isWatched()) {
-      return;
-    }
-    Identity identity = Identity.of(entry());
-    Selection selection = chosen.chooser().selection(chosen.routing());
-    if (selection.isEmpty()) {
-      abortIfWatched(chosen.chooser().noInstance(chosen.routing()), null);
-    } else if (selection.entries().stream().map(Identity::of).noneMatch(identity::equals)) {
-      reserveRetry().ifPresent(next -> abortIfWatched(withdrawn(), next));
-    } else if (canProbe() && chosen.host().isKnownToBeSilent()) {
-      report(CallOutcome.CONNECT_FAILURE);
-      reserveRetry().ifPresent(next -> abortIfWatched(unreachable(), next));
-    }
-    lookLater();
-  }
-
-  private void abortIfWatched(ConnectException reason, @Nullable CallAttempt next) {
-    Consumer<? super ConnectException> action;
-    synchronized (this) {
-      action = abort;
-      if (action != null) {
-        giveUp(next);
-      }
-    }
-    if (action != null) {
-      report(CallOutcome.CANCELLED); // a silent host has been reported already
-      action.accept(reason);
-    } else if (next != null) {
-      next.close();
-    }
-  }
-
-  /**
-   * Gives the attempt up if it can be retried. The failure is reported first, because only the
-   * ejection makes the instances of another zone eligible.
-   */
-  private void giveUpIfReplaceable() {
-    report(CallOutcome.CONNECT_FAILURE);
-    reserveRetry().filter(next -> !giveUp(next)).ifPresent(CallAttempt::close);
-  }
-
-  /**
-   * Begins the next attempt before this one is given up. Without one, the call keeps waiting,
-   * because its host may only have lost a packet. The retry budget is asked once.
-   */
-  private Optional<CallAttempt> reserveRetry() {
-    if (isRetryDenied
-        || chosen.chooser().selection(chosen.routing()).entries().stream()
-            .allMatch(this::hasTried)) {
-      return Optional.empty();
-    }
-    Optional<CallAttempt> next = chosen.chooser().retry(this, chosen.routing());
-    isRetryDenied = next.isEmpty();
-    return next;
-  }
-
-  /** Returns false if the attempt was sent or has ended. */
-  private synchronized boolean giveUp(@Nullable CallAttempt next) {
-    if (isSent || outcome != null) {
-      return false;
-    }
-    stopWatching();
-    outcome = CallOutcome.CONNECT_FAILURE;
-    successor = next;
-    return true;
-  }
-
-  private synchronized Optional<CallAttempt> takeSuccessor() {
-    Optional<CallAttempt> next = Optional.ofNullable(successor);
-    successor = null;
-    return next;
-  }
-
-  private synchronized boolean isWatched() {
-    return abort != null;
-  }
-
-  private synchronized boolean isGivenUp() {
-    return outcome == CallOutcome.CONNECT_FAILURE;
-  }
-
-  private void report(CallOutcome result) {
-    if (!isReported.getAndSet(true)) {
-      chosen.chooser().onEnd(chosen, number, beganNanos, result);
-    }
-  }
-
-  private ConnectException unreachable() {
-    return new ConnectException("could not connect to " + target());
-  }
-
-  private ConnectException withdrawn() {
-    return new ConnectException(target() + " was withdrawn before the call was sent");
-  }
-
-  private String target() {
-    ServiceEntry entry = entry();
-    return entry.instance().service() + " at " + HostAndPort.of(entry.address(), entry.port());
-  }
-
-  private static @Nullable IOException connectFailureIn(Throwable failure) {
-    Throwable cause = failure;
-    for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
-      if (cause instanceof IOException e
-          && CallOutcome.ofFailure(e) == CallOutcome.CONNECT_FAILURE) {
-        return e;
-      }
-      cause = cause.getCause();
-    }
-    return null;
+  @Override
+  public String toString() {
+    return entry().instance().service()
+        + " at "
+        + HostAndPort.of(entry().address(), entry().port());
   }
 }

@@ -16,24 +16,18 @@ public final class Chosen {
   private final Balancer chooser;
   private final ServiceEntry entry;
   private final InstanceLoad load;
-  private final HostProbe host;
+
   private final Routing routing;
 
   Chosen(Balancer chooser, ServiceEntry entry, InstanceLoad load) {
-    this(
-        chooser,
-        entry,
-        load,
-        new HostProbe(entry, () -> chooser.probeTimeout(entry)),
-        Routing.DEFAULT);
+    this(chooser, entry, load, Routing.DEFAULT);
   }
 
-  private Chosen(
-      Balancer chooser, ServiceEntry entry, InstanceLoad load, HostProbe host, Routing routing) {
+  private Chosen(Balancer chooser, ServiceEntry entry, InstanceLoad load, Routing routing) {
     this.chooser = chooser;
     this.entry = entry;
     this.load = load;
-    this.host = host;
+
     this.routing = routing;
   }
 
@@ -52,7 +46,7 @@ public final class Chosen {
 
   /** Returns this instance as the choice for a call with the given routing. */
   Chosen with(Routing value) {
-    return value.equals(routing) ? this : new Chosen(chooser, entry, load, host, value);
+    return value.equals(routing) ? this : new Chosen(chooser, entry, load, value);
   }
 
   Routing routing() {
@@ -65,9 +59,5 @@ public final class Chosen {
 
   InstanceLoad load() {
     return load;
-  }
-
-  HostProbe host() {
-    return host;
   }
 }

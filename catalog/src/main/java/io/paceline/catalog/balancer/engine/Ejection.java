@@ -22,13 +22,18 @@ final class Ejection {
   private static final int RUN_MARGIN = 4;
 
   private static final long NANOS_MIN = SECONDS.toNanos(5);
-  private static final long NANOS_MAX = SECONDS.toNanos(60);
+
+  /** Short enough that an instance has its share again within 30 s of its recovery. */
+  private static final long NANOS_MAX = SECONDS.toNanos(20);
 
   /** The effect of an outcome on the ejection. */
   enum Change {
     NONE,
     EJECTED,
-    RETURNED
+    /** An ejected instance has served a new call. */
+    RETURNED,
+    /** An instance that seemed to hang has responded. */
+    RESUMED
   }
 
   private final ServiceBaseline baseline;

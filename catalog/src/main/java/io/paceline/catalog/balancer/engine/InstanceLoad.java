@@ -5,7 +5,12 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.balancer.engine.Ejection.Change;
 import java.time.Instant;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one caller has observed of one instance: the cost of one more call to it, and whether it is
@@ -22,8 +27,13 @@ final class InstanceLoad {
    * be chance, and instances that are alike simply take turns. No factor is below 1, so an instance
    * that answers quickly with nonsense is not rewarded.
    *
-   * An instance that is avoided gets no calls that could clear it. But its samples age, until they
-   * no longer rule out chance. Then it gets its turn again, and that call is a new sample.
+   * An instance that is avoided gets no calls that could clear it, so it gets trial calls:
+   *
+   * - A call that is overdue may be long, or the instance may hang. One trial tells them apart. If
+   *   it succeeds, the long call no longer counts as load. If it is overdue too, the instance is
+   *   hung, and gets no calls until it responds.
+   * - Any instance gets a trial after 10 s without a call. A good response clears the evidence
+   *   against it, if that has not been confirmed for as long.
    *
    * In an overload all instances have the same cost, and so take turns. The calls of a faulty one
    * would only make the queues of the working ones grow, until their calls time out too.
@@ -46,7 +56,7 @@ final class InstanceLoad {
   /** The difference in duration that is ignored: calls may take up to 30 % longer. */
   private static final double DURATION_TOLERANCE = Math.log(1.3);
 
-  /** Ignores one call that takes 150 times as long as usual, such as the first call to a JVM. */
+  /** Ignores one long call. No call counts as more than 150 times as long as usual. */
   private static final double DURATION_ALLOWANCE = Math.log(150);
 
   /**
@@ -60,6 +70,18 @@ final class InstanceLoad {
    * Otherwise an instance that rejects calls at once would look idle, and attract them.
    */
   private static final double ERROR_HOLD = 2;
+
+  /** The longest time for which an instance is avoided without a trial. */
+  private static final long TRIAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** No call is overdue sooner, so that a pause for garbage collection changes nothing. */
+  private static final long OVERDUE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
+
+  /** Fewer unanswered calls in a row may all be long by chance. */
+  private static final int HUNG_CALLS_MIN = 3;
+
+  /** A call to the instance. Calls are numbered from 1 in the order of their start. */
+  record Call(long number, long beganNanos) {}
 
   /** Identifies the instance that was observed. After a restart, at least one component differs. */
   record Identity(
@@ -93,30 +115,47 @@ final class InstanceLoad {
   private volatile int outstanding;
   private volatile boolean isSilent;
   private volatile boolean isUnreachable;
+  private volatile @Nullable Call trial; // the first call since the silence became overdue
+  private volatile long lastBegunNanos;
   private volatile long silentSinceNanos;
   private volatile double heldErrors;
   private volatile long heldSinceNanos;
 
-  // Guarded by this. Attempts are numbered from 1 in the order of their start.
+  // Guarded by this.
+  private final Set<Call> running = new LinkedHashSet<>(); // without the long ones
   private final Ejection ejection;
   private long lastBegun;
   private long lastAnswered;
   private long lastBegunBeforeResponse;
   private long lastBegunBeforeEjection;
+  private long lastErrorNanos;
+  private long lastSlowNanos;
+  private boolean isHung;
+  private long hungUntilNanos;
 
-  InstanceLoad(ServiceBaseline baseline, boolean canEject) {
+  InstanceLoad(ServiceBaseline baseline, boolean canEject, long nowNanos) {
     this.baseline = baseline;
     this.canEject = canEject;
     this.ejection = new Ejection(baseline);
+    this.lastSlowNanos = nowNanos;
   }
 
   /** Returns the relative cost of one more call; at least {@link Loads#IDLE}. */
   double cost(long nowNanos) {
-    if (baseline.isOverloaded()) {
+    long unusedNanos = nowNanos - lastBegunNanos;
+    if (baseline.isOverloaded() || unusedNanos >= TRIAL_NANOS) {
       return Loads.IDLE;
     }
+    double quality = errorFactor() * durationFactor();
+    if (trial == null && unusedNanos >= overdueNanos()) {
+      return quality;
+    }
     double calls = 1 + outstanding + Math.rint(heldErrors(nowNanos));
-    return calls * errorFactor() * durationFactor() * silenceFactor(nowNanos);
+    return calls * quality * silenceFactor(nowNanos);
+  }
+
+  private double overdueNanos() {
+    return Math.max(OVERDUE_NANOS_MIN, 2 * baseline.longNanos());
   }
 
   /** Returns how many times as often as the service's calls this instance's calls fail. */
@@ -128,9 +167,10 @@ final class InstanceLoad {
 
   /** Returns how many times as long as the service's calls this instance's calls take. */
   private double durationFactor() {
-    return Math.exp(
+    double excess =
         durations.excessOver(
-            baseline.durations, baseline.age(), DURATION_TOLERANCE, DURATION_ALLOWANCE));
+            baseline.durations, baseline.age(), DURATION_TOLERANCE, DURATION_ALLOWANCE);
+    return excess == 0 ? 1 : Math.exp(excess);
   }
 
   /** Returns how many times as long as a long call this instance has owed a response. */
@@ -150,46 +190,99 @@ final class InstanceLoad {
     return heldErrors * Math.exp(-elapsed / (ERROR_HOLD * baseline.meanNanos()));
   }
 
-  /** Returns the attempt's number. */
-  synchronized long begin(long nowNanos) {
+  synchronized Call begin(long nowNanos) {
+    Call call = new Call(++lastBegun, nowNanos);
     if (!isSilent) {
       silentSinceNanos = nowNanos;
       isSilent = true;
+    } else if (trial == null && nowNanos - silentSinceNanos >= overdueNanos()) {
+      trial = call;
     }
-    outstanding = outstanding + 1;
-    return ++lastBegun;
+    lastBegunNanos = nowNanos;
+    running.add(call);
+    outstanding = running.size();
+    return call;
   }
 
-  synchronized Change end(long attempt, CallOutcome outcome, long beganNanos, long nowNanos) {
-    outstanding = outstanding - 1;
+  /**
+   * Ejects the instance until its next response or trial if it hangs, and returns whether that is
+   * new. The cost alone would not move calls to another zone or datacenter, nor those with a key.
+   */
+  boolean ejectIfHung(long nowNanos) {
+    Call unanswered = trial;
+    if (unanswered == null || nowNanos - unanswered.beganNanos < overdueNanos() || !canEject) {
+      return false;
+    }
+    synchronized (this) {
+      boolean isNew =
+          outstanding > 0
+              && lastBegun - lastBegunBeforeResponse >= HUNG_CALLS_MIN
+              && nowNanos - lastBegunNanos < TRIAL_NANOS
+              && ejectionLeftNanos(nowNanos) == 0;
+      if (isNew) {
+        isHung = true;
+        hungUntilNanos = lastBegunNanos + TRIAL_NANOS;
+      }
+      return isNew;
+    }
+  }
+
+  synchronized Change end(Call call, CallOutcome outcome, long nowNanos) {
+    running.remove(call);
+    if (outcome == CallOutcome.SUCCESS && !running.isEmpty()) {
+      forgetLongCalls(call);
+    }
+    outstanding = running.size();
+    boolean resumes = outcome.isResponse() && isHung;
     if (outcome.isResponse()) {
-      lastAnswered = Math.max(lastAnswered, attempt);
-      lastBegunBeforeResponse = lastBegun;
-      // A call that a later one has overtaken is merely long, and no sign of silence.
-      isSilent = outstanding > 0 && lastAnswered < lastBegun;
-      silentSinceNanos = nowNanos;
+      onResponse(call, nowNanos);
     }
-    if (attempt <= lastBegunBeforeEjection) {
-      return Change.NONE; // the calls that one fault hits together count once
+    // The calls that one fault hits together count once.
+    Change change =
+        call.number > lastBegunBeforeEjection ? count(call, outcome, nowNanos) : Change.NONE;
+    return resumes && change == Change.NONE ? Change.RESUMED : change;
+  }
+
+  /** A call that was overdue when a successful one began is long by nature, and is in no queue. */
+  private void forgetLongCalls(Call successful) {
+    Iterator<Call> oldest = running.iterator();
+    while (oldest.hasNext() && successful.beganNanos - oldest.next().beganNanos >= overdueNanos()) {
+      oldest.remove();
     }
+  }
+
+  private void onResponse(Call call, long nowNanos) {
+    lastAnswered = Math.max(lastAnswered, call.number);
+    lastBegunBeforeResponse = lastBegun;
+    // A call that a later one has overtaken is no sign of silence.
+    isSilent = outstanding > 0 && lastAnswered < lastBegun;
+    silentSinceNanos = nowNanos;
+    isHung = false;
+    trial = null;
+  }
+
+  private Change count(Call call, CallOutcome outcome, long nowNanos) {
     if (outcome == CallOutcome.CANCELLED) {
       // A caller may enforce its timeout by cancelling. The call would have taken at least so long.
-      long waitedNanos = nowNanos - beganNanos;
-      if (attempt > lastBegunBeforeResponse && waitedNanos > baseline.longNanos()) {
-        durations.add(ServiceBaseline.logOf(waitedNanos), baseline.age(), ServiceBaseline.WINDOW);
+      if (call.number > lastBegunBeforeResponse
+          && nowNanos - call.beganNanos > baseline.longNanos()) {
+        addDuration(call, nowNanos);
+      } else if (outstanding == 0 && trial == null) {
+        isSilent = false;
       }
       return Change.NONE;
     }
     isUnreachable = outcome == CallOutcome.CONNECT_FAILURE;
-    addSample(outcome, nowNanos - beganNanos, nowNanos);
-    Change change = canEject ? judge(attempt, outcome, nowNanos) : Change.NONE;
+    addSample(call, outcome, nowNanos);
+    Change change = canEject ? judge(call.number, outcome, nowNanos) : Change.NONE;
     if (change == Change.EJECTED) {
       lastBegunBeforeEjection = lastBegun;
     }
     return change;
   }
 
-  private void addSample(CallOutcome outcome, long durationNanos, long nowNanos) {
+  private void addSample(Call call, CallOutcome outcome, long nowNanos) {
+    long durationNanos = nowNanos - call.beganNanos;
     double error =
         switch (outcome) {
           case SUCCESS -> 0;
@@ -204,10 +297,26 @@ final class InstanceLoad {
     if (error > 0) {
       heldErrors = heldErrors(nowNanos) + 1;
       heldSinceNanos = nowNanos;
+      lastErrorNanos = call.beganNanos;
     } else {
+      if (errors.mean() > 0 && call.beganNanos - lastErrorNanos >= TRIAL_NANOS) {
+        errors.clear();
+      }
       baseline.addSuccess(durationNanos);
-      durations.add(ServiceBaseline.logOf(durationNanos), baseline.age(), ServiceBaseline.WINDOW);
+      addDuration(call, nowNanos);
     }
+  }
+
+  private void addDuration(Call call, long nowNanos) {
+    double usual = baseline.durations.mean();
+    double sample =
+        Math.min(ServiceBaseline.logOf(nowNanos - call.beganNanos), usual + DURATION_ALLOWANCE);
+    if (sample > (usual + durations.mean()) / 2) {
+      lastSlowNanos = call.beganNanos;
+    } else if (call.beganNanos - lastSlowNanos >= TRIAL_NANOS) {
+      durations.clear();
+    }
+    durations.add(sample, baseline.age(), ServiceBaseline.WINDOW);
   }
 
   private Change judge(long attempt, CallOutcome outcome, long nowNanos) {
@@ -226,7 +335,7 @@ final class InstanceLoad {
 
   /** Returns the time until the instance returns; 0 if it is not ejected. */
   synchronized long ejectionLeftNanos(long nowNanos) {
-    return ejection.leftNanos(nowNanos);
+    return Math.max(ejection.leftNanos(nowNanos), isHung ? hungUntilNanos - nowNanos : 0);
   }
 
   /** Returns whether the last call could not connect. */

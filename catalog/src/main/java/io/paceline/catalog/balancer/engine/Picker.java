@@ -2,6 +2,7 @@ package io.paceline.catalog.balancer.engine;
 
 import io.paceline.catalog.balancer.Strategy;
 import io.paceline.catalog.balancer.eligibility.Shares;
+import io.paceline.common.hash.StableHash;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -11,6 +12,9 @@ import java.util.random.RandomGenerator;
 final class Picker {
   /** The golden ratio as a fraction of 2^64. */
   private static final long GOLDEN = 0x9e3779b97f4a7c15L;
+
+  /** How many instances one pick compares, so that its cost does not grow with the service. */
+  private static final int CANDIDATES_MAX = 8;
 
   private interface Rule {
     int choose(Shares shares, AtomicLong turn, Loads loads, long nowNanos);
@@ -67,7 +71,7 @@ final class Picker {
   }
 
   /**
-   * Returns the instance with the lowest cost, and of several the next in turn. The search ends at
+   * Returns the candidate with the lowest cost, and of several the next in turn. The search ends at
    * the first idle instance, which usually is the one whose turn it is.
    */
   private static int cheapest(Shares shares, AtomicLong turns, Loads loads, long nowNanos) {
@@ -76,8 +80,12 @@ final class Picker {
     int best = owner;
     double bestCost = loads.cost(owner, nowNanos);
     int skipped = 0;
-    for (int step = 0; step < shares.size() && bestCost > Loads.IDLE; step++) {
-      int other = (int) ((turn + step) % shares.size());
+    int candidates = Math.min(shares.size(), CANDIDATES_MAX);
+    for (int step = 0; step < candidates && bestCost > Loads.IDLE; step++) {
+      // Neighbors often fail together, so half of a large service's candidates are scattered.
+      boolean isInTurn = candidates == shares.size() || step < CANDIDATES_MAX / 2;
+      long position = isInTurn ? turn + step : StableHash.mix(turn * CANDIDATES_MAX + step) >>> 1;
+      int other = (int) (position % shares.size());
       // An instance with a small share is often idle, and must not get more calls for that reason.
       double handicap =
           shares.isUniform() ? 1 : Math.max(1, shares.share(owner) / shares.share(other));
@@ -85,7 +93,7 @@ final class Picker {
       if (cost < bestCost) {
         best = other;
         bestCost = cost;
-        skipped = step;
+        skipped = isInTurn ? step : 0;
       }
     }
     if (skipped > 0 && shares.isUniform()) {

@@ -32,8 +32,10 @@ final class RecentMean {
     updatedAtAge = age;
   }
 
-  boolean isEmpty() {
-    return weight == 0;
+  void clear() {
+    mean = 0;
+    variance = 0;
+    weight = 0;
   }
 
   double mean() {

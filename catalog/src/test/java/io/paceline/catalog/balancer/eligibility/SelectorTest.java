@@ -200,15 +200,6 @@ class SelectorTest {
   }
 
   @Test
-  void a_threshold_of_zero_keeps_everything_near_while_anything_there_is_fit() {
-    List<ServiceEntry> entries =
-        List.of(inZone("far", "a"), inZone("near", "b"), criticalNear("c"), criticalNear("d"));
-    SelectionPolicy policy =
-        SelectionPolicy.builder().locality(Locality.SAME_ZONE).spillBelowPercent(0).build();
-    assertThat(nodes(Selector.select(entries, policy, callerNear()))).containsExactly("b");
-  }
-
-  @Test
   void a_caller_whose_zone_is_unknown_or_without_instances_uses_all() {
     List<ServiceEntry> entries = List.of(inZone("x", "a"), inZone("y", "b"));
     assertThat(inZoneNear(entries).size()).isEqualTo(2);
@@ -241,10 +232,8 @@ class SelectorTest {
     SelectionContext context =
         SelectionContext.builder(Instant.ofEpochMilli(NOW)).roundTrips(restless).build();
     SelectionPolicy policy =
-        SelectionPolicy.builder()
-            .locality(Locality.SHORTEST_ROUND_TRIP)
-            .spillBelowPercent(0)
-            .build();
+        SelectionPolicy.builder().locality(Locality.SHORTEST_ROUND_TRIP).build();
+
     List<ServiceEntry> entries = many(101);
     assertThat(Selector.select(entries, policy, context).size()).isEqualTo(51);
     assertThat(asked).hasValue(101);
@@ -301,17 +290,12 @@ class SelectorTest {
 
   @Test
   void policies_out_of_range_are_refused_with_the_rule() {
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> SelectionPolicy.builder().spillBelowPercent(101).build())
-        .withMessageContaining("101");
+
     assertThatIllegalArgumentException()
         .isThrownBy(() -> SelectionPolicy.builder().subsetMax(-1).build())
         .withMessageContaining("-1");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> SelectionPolicy.builder().worstHealth(HealthStatus.CRITICAL).build());
-    assertThatIllegalArgumentException()
-        .isThrownBy(
-            () -> SelectionPolicy.builder().roundTripTolerance(Duration.ofMillis(-1)).build());
   }
 
   private static Shares select(ServiceEntry... entries) {

@@ -11,8 +11,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.balancer.ChooserListener;
 import io.paceline.catalog.balancer.NoInstanceException;
@@ -33,6 +35,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -107,16 +110,16 @@ class ServiceChooserTest {
   }
 
   @Test
-  void the_last_instance_is_not_kept_if_its_member_has_crashed() {
-    catalog.put(on("a"));
-    ServiceChooser chooser = chooser().build();
+  void the_last_instance_is_kept_until_its_owner_is_dead() {
+    ServiceChooser chooser = chooserOf("a");
     assertThat(chosenNode(chooser)).isEqualTo("a");
 
     catalog.crash("a");
+    assertThat(chosenNode(chooser)).isEqualTo("a");
 
-    assertThat(Balancer.of(chooser).choose()).isEmpty();
-    assertThat(Balancer.of(chooser).noInstance().reason())
-        .isEqualTo(NoInstanceException.Reason.UNKNOWN);
+    catalog.builder.freshness("web", Freshness.CURRENT);
+    catalog.fail("a");
+    assertThat(chooser.choose()).isEmpty();
   }
 
   @Test
@@ -130,22 +133,6 @@ class ServiceChooserTest {
     List.of("b", "bb", "d").forEach(node -> catalog.put(on(node)));
 
     assertThat(Balancer.of(chooser).choose(Routing.DEFAULT, isC)).containsSame(before);
-  }
-
-  @Test
-  void a_kept_instance_is_dropped_when_its_member_crashes_later() {
-    ServiceChooser chooser = chooserOf("a", "b", "c");
-    assertThat(Balancer.of(chooser).selection().size()).isEqualTo(3);
-    catalog.crash("a");
-    catalog.deregister("b");
-    catalog.deregister("c");
-    assertThat(nodes(Balancer.of(chooser).selection().entries())).containsExactly("b", "c");
-
-    // The service is already unknown, so its freshness does not change.
-    catalog.builder.putNode(on("b").node().toBuilder().crashed(true).build());
-    catalog.source.publish(catalog.builder.snapshot());
-
-    assertThat(nodes(Balancer.of(chooser).selection().entries())).containsExactly("c");
   }
 
   @Test
@@ -257,9 +244,9 @@ class ServiceChooserTest {
 
   @Test
   @Promise("B3")
-  void an_ejection_doubles_up_to_a_minute_until_a_call_succeeds() {
+  void an_ejection_doubles_up_to_20_seconds_until_a_call_succeeds() {
     ServiceChooser chooser = chooserOf("a", "b");
-    for (int seconds : new int[] {5, 10, 20, 40, 60, 60}) {
+    for (int seconds : new int[] {5, 10, 20, 20}) {
       call(chooser, "b", CONNECT_FAILURE);
       assertReturnsAfter(chooser, seconds);
     }
@@ -388,6 +375,93 @@ class ServiceChooserTest {
   @Promise("B2")
   void an_instance_that_is_a_little_slower_keeps_its_share() {
     assertThat(callsToB(chooserOf("a", "b"), Duration.ofMillis(3))).isEqualTo(500);
+  }
+
+  @ParameterizedTest
+  @Promise("B5")
+  @CsvSource({
+    "CONNECT_FAILURE, 1000",
+    "NO_RESPONSE, 2000",
+    "SERVER_ERROR, 1",
+    "CLIENT_ERROR, 1",
+    "CANCELLED, 500",
+    "SUCCESS, 30",
+    "SUCCESS, 500"
+  })
+  void load_is_even_within_30_seconds_of_the_end_of_a_fault(CallOutcome fault, int millis) {
+    for (int rate : new int[] {1, 4, 50}) {
+      for (int seconds : new int[] {8, 45, 100}) {
+        ServiceChooser chooser = chooserOf("a", "b", "c");
+        shareOfB(chooser, rate, 20, SUCCESS, 5);
+        shareOfB(chooser, rate, seconds, fault, millis);
+        shareOfB(chooser, rate, 30, SUCCESS, 5);
+
+        assertThat(shareOfB(chooser, rate, 9, SUCCESS, 5))
+            .as("%s calls a second, after a fault of %s s", rate, seconds)
+            .isBetween(0.3, 0.37);
+      }
+    }
+  }
+
+  /** Makes calls one after the other. Those to the other instances succeed in 5 ms. */
+  private double shareOfB(
+      ServiceChooser chooser, int rate, int seconds, CallOutcome atB, int millisAtB) {
+    List<String> called = new ArrayList<>();
+    for (long end = nanos.get() + seconds * 1_000_000_000L; nanos.get() < end; ) {
+      CallAttempt attempt = Balancer.of(chooser).choose().orElseThrow().begin();
+      boolean isB = node(attempt).equals("b");
+      pass(Duration.ofMillis(isB ? millisAtB : 5));
+      attempt.end(isB ? atB : SUCCESS);
+      pass(Duration.ofMillis(1_000 / rate - 5));
+      called.add(node(attempt));
+    }
+    return Collections.frequency(called, "b") / (double) called.size();
+  }
+
+  @Test
+  @Promise("B5")
+  void a_long_call_does_not_idle_its_instance() {
+    ServiceChooser chooser = chooserOf("a", "b");
+    shareOfB(chooser, 100, 1, SUCCESS, 5);
+
+    CallAttempt report = chosen(chooser, "b").begin();
+    assertThat(shareOfB(chooser, 100, 5, SUCCESS, 5)).isGreaterThan(0.45);
+    report.end(SUCCESS);
+    assertThat(shareOfB(chooser, 100, 1, SUCCESS, 5)).isEqualTo(0.5);
+  }
+
+  @Test
+  @Promise("B3")
+  void calls_leave_a_hung_zone_before_any_timeout_and_return_with_its_first_response() {
+    catalog.put(Instances.inZone("here", "a"));
+    catalog.put(Instances.inZone("there", "b"));
+    ServiceChooser chooser = chooser().zone("here").build();
+    succeedAtA(chooser, 10, 5);
+    List<CallAttempt> hung = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      hung.add(chosen(chooser, "a").begin());
+      pass(Duration.ofMillis(300));
+    }
+    assertThat(choicesOf(chooser, "a")).isZero();
+
+    hung.get(0).end(SUCCESS);
+    assertThat(choicesOf(chooser, "b")).isZero();
+  }
+
+  @Test
+  void an_equal_filter_runs_again_only_when_the_service_has_changed() {
+    ServiceChooser chooser = chooserOf("a", "b");
+    AtomicLong runs = new AtomicLong();
+    Predicate<ServiceEntry> counting = entry -> runs.incrementAndGet() > 0;
+    chooser.choose(Routing.prefer(ServiceFilter.zone("").and(counting)));
+    runs.set(0);
+
+    Routing equal = Routing.prefer(ServiceFilter.zone("").and(counting));
+    assertThat(chosenNodes(chooser, equal)).containsExactly("a", "b");
+    assertThat(runs).hasValue(0);
+
+    catalog.put(on("c"));
+    assertThat(chosenNodes(chooser, equal)).containsExactly("a", "b", "c");
   }
 
   /** Makes 1,000 calls, 20 ms apart. Those to "a" take 2 ms. */
@@ -642,7 +716,7 @@ class ServiceChooserTest {
   @MethodSource("failuresToConnect")
   void a_call_that_cannot_connect_ejects_the_instance_and_goes_to_another(IOException failure)
       throws Exception {
-    ServiceChooser chooser = refusing("a", "b");
+    ServiceChooser chooser = chooserOf("a", "b");
     List<ServiceEntry> tried = new ArrayList<>();
     ServiceEntry responder =
         chooser.call(
@@ -665,19 +739,19 @@ class ServiceChooserTest {
   @ParameterizedTest
   @MethodSource("failuresAfterSending")
   void a_call_that_may_have_arrived_ejects_the_instance_and_is_not_repeated(IOException failure) {
-    ServiceChooser chooser = refusing("a", "b");
+    ServiceChooser chooser = chooserOf("a", "b");
     assertThat(attemptsOf(chooser, failure)).hasSize(1).allMatch(Balancer.of(chooser)::isEjected);
   }
 
   @Test
   void a_call_fails_with_its_last_failure_when_no_instance_accepts() {
-    assertThat(nodes(attemptsOf(refusing("a", "b"), new ConnectException())))
+    assertThat(nodes(attemptsOf(chooserOf("a", "b"), new ConnectException())))
         .containsExactlyInAnyOrder("a", "b");
   }
 
   @Test
   void an_interrupted_call_ejects_nothing_and_is_not_repeated() {
-    ServiceChooser chooser = refusing("a", "b");
+    ServiceChooser chooser = chooserOf("a", "b");
     Thread.currentThread().interrupt();
     try {
       assertThat(attemptsOf(chooser, new ConnectException()))
@@ -686,14 +760,6 @@ class ServiceChooserTest {
     } finally {
       assertThat(Thread.interrupted()).isTrue();
     }
-  }
-
-  /** A call probes its instance, so these have an address that answers at once. */
-  private ServiceChooser refusing(String... nodes) {
-    for (String node : nodes) {
-      catalog.put(on(node, instance -> instance.address("127.0.0.1").port(0)));
-    }
-    return chooser().build();
   }
 
   /** Makes a call that always fails, and returns the instances that it tried. */
@@ -710,7 +776,7 @@ class ServiceChooserTest {
 
   @Test
   void a_call_returns_a_server_error_and_counts_it() throws Exception {
-    ServiceChooser chooser = refusing("a");
+    ServiceChooser chooser = chooserOf("a");
     for (int i = 0; i < 5; i++) {
       assertThat(Balancer.of(chooser).isEjected(Balancer.of(chooser).selection().entries().get(0)))
           .isFalse();

@@ -116,15 +116,22 @@ class StrategyTest {
   void an_instance_that_goes_moves_only_its_own_keys() {
     List<ServiceEntry> ten = many(10);
     Shares before = select(ten);
-    Shares after = select(ten.subList(0, 9));
+    Shares after = select(ten.subList(0, 8));
     int moved = 0;
     for (int i = 0; i < 10_000; i++) {
       int was = before.rendezvous(StableHash.of("key-" + i));
       int is = after.rendezvous(StableHash.of("key-" + i));
-      moved += was == 9 ? 1 : 0;
-      assertThat(is == was || was == 9).as("key %s", i).isTrue();
+      moved += was >= 8 ? 1 : 0;
+      assertThat(is == was || was >= 8).as("key %s", i).isTrue();
     }
-    assertThat(moved / 10_000.0).isEqualTo(0.1, offset(0.02));
+    assertThat(moved / 10_000.0).isEqualTo(0.2, offset(0.02));
+  }
+
+  @Test
+  void a_pick_among_many_busy_instances_compares_only_a_few() {
+    AtomicLong compared = new AtomicLong();
+    choose(Picker.leastLoaded(), select(many(200)), (i, now) -> 2.0 + compared.incrementAndGet());
+    assertThat(compared).hasValueLessThanOrEqualTo(8);
   }
 
   private int choose(Picker strategy, Shares selection, Loads loads) {

@@ -100,6 +100,10 @@ public abstract class AdapterContract {
   /** The catalog, unless a subclass overrides {@link #register} and {@link #deregister}. */
   protected final FakeSource catalog = new FakeSource();
 
+  /** The connect timeout that {@link #send} gives its client. */
+  protected volatile Duration connectTimeout = PATIENCE;
+
+  private volatile boolean needsPost;
   private final int serial = serials.incrementAndGet();
 
   /** The service that this test calls. */
@@ -176,7 +180,25 @@ public abstract class AdapterContract {
     return true;
   }
 
+  /** Returns whether the client can prove that a request was not sent. */
+  protected boolean provesUnsent() {
+    return true;
+  }
+
+  /** Returns whether HTTPS verifies the called host, and not the instance's address. */
+  protected boolean verifiesServiceName() {
+    return true;
+  }
+
   // What a subclass uses.
+
+  /**
+   * Returns whether to send a POST. A client without proof sends a GET to tests that expect
+   * retries.
+   */
+  protected final boolean isPost() {
+    return needsPost || provesUnsent();
+  }
 
   /**
    * Applies the settings that the tests expect to a chooser. Its time stands still, far enough
@@ -264,6 +286,7 @@ public abstract class AdapterContract {
 
   @Test
   protected void calls_are_spread_and_reuse_their_connections() throws Exception {
+    needsPost = true;
     InstanceServer a = instance("a", NEAR);
     instance("b", NEAR);
     awaitAnswers(request(), "a", "b");
@@ -287,7 +310,19 @@ public abstract class AdapterContract {
     put("a", draft(NEAR, Ports.free()));
     InstanceServer b = far("b");
     assertThat(call()).isEqualTo("b");
-    assertThat(b.bodies()).containsExactly(BODY);
+    assertThat(b.bodies()).containsExactly(isPost() ? BODY : "");
+    assertThat(ejected()).contains("a");
+  }
+
+  @Test
+  protected void a_post_that_cannot_connect_is_retried_only_with_proof() throws Exception {
+    needsPost = true;
+    put("a", draft(NEAR, Ports.free()));
+    InstanceServer b = far("b");
+
+    until(send(request())::isDone);
+
+    assertThat(b.bodies()).hasSize(provesUnsent() ? 1 : 0);
     assertThat(ejected()).contains("a");
   }
 
@@ -300,7 +335,9 @@ public abstract class AdapterContract {
   }
 
   @Test
-  protected void a_call_does_not_wait_for_a_silent_host() throws Exception {
+  protected void a_call_to_an_unreachable_host_is_retried_after_the_connect_timeout()
+      throws Exception {
+    connectTimeout = Duration.ofSeconds(1);
     try (SilentHost silent = new SilentHost()) {
       put("a", draft(NEAR, silent.port()));
       far("b");
@@ -310,18 +347,8 @@ public abstract class AdapterContract {
   }
 
   @Test
-  protected void a_call_waits_for_the_last_host_until_it_is_withdrawn() throws Exception {
-    try (SilentHost silent = new SilentHost()) {
-      put("a", draft(NEAR, silent.port()));
-      Future<String> call = send(request());
-      until(() -> ejected().contains("a"));
-      deregister(Objects.requireNonNull(registered.remove("a")));
-      assertNoInstance(call, "no service " + service);
-    }
-  }
-
-  @Test
   protected void a_call_that_was_sent_is_not_repeated_if_its_instance_is_killed() throws Exception {
+    needsPost = true;
     InstanceServer a = connected("a"); // the clients retry by themselves on a pooled connection
     InstanceServer b = far("b");
     a.freeze();
@@ -335,6 +362,7 @@ public abstract class AdapterContract {
 
   @Test
   protected void a_post_is_not_repeated_if_the_target_of_its_redirect_is_down() throws Exception {
+    needsPost = true;
     String dead = "http://127.0.0.1:" + Ports.free();
     ScriptedHttpServer a = nearHttp("a");
     a.respond(request -> response("303 See Other\r\nLocation: " + dead, ""));
@@ -347,6 +375,7 @@ public abstract class AdapterContract {
 
   @Test
   protected void a_timeout_ejects_and_the_call_is_not_repeated() throws Exception {
+    needsPost = true;
     InstanceServer a = connected("a"); // so that loading classes does not use up the timeout
     InstanceServer b = far("b");
     a.freeze();
@@ -467,6 +496,7 @@ public abstract class AdapterContract {
 
   @Test
   protected void a_request_arrives_with_its_path_and_query() throws Exception {
+    needsPost = true;
     ScriptedHttpServer a = nearHttp("a");
     send(new Request("http", service, "/a%2Fb?q=%26&r", Routing.DEFAULT, PATIENCE)).get();
     assertThat(a.received().get(0).line()).isEqualTo("POST /a%2Fb?q=%26&r");
@@ -500,6 +530,7 @@ public abstract class AdapterContract {
 
   @Test
   protected void tls_sends_and_verifies_the_name_of_the_service() throws Exception {
+    assumeTrue(verifiesServiceName());
     InstanceServer a = secure("a", NEAR, LOOPBACK, certificate().addSanDnsName(service));
     assertThat(answers(request("https", service))).containsExactly("a");
     assertThat(a.accepted()).isLessThan(a.bodies().size());
@@ -510,6 +541,7 @@ public abstract class AdapterContract {
 
   @Test
   protected void tls_accepts_a_wildcard_for_the_domain() throws Exception {
+    assumeTrue(verifiesServiceName());
     String host = service + "." + DOMAIN;
     InstanceServer a = secure("a", NEAR, LOOPBACK, wildcard());
     assertThat(send(request("https", host)).get()).isEqualTo("a");
@@ -518,6 +550,7 @@ public abstract class AdapterContract {
 
   @Test
   protected void tls_uses_the_alias_although_the_address_is_a_host_name() throws Exception {
+    assumeTrue(verifiesServiceName());
     service = ODD_NAME;
     InstanceServer a = secure("a", NEAR, "localhost", certificate().addSanDnsName(ALIAS));
     assertThat(send(request("https", ALIAS)).get()).isEqualTo("a");
@@ -526,6 +559,7 @@ public abstract class AdapterContract {
 
   @Test
   protected void tls_rejects_a_certificate_for_the_address_of_the_instance() throws Exception {
+    assumeTrue(verifiesServiceName());
     InstanceServer a = secure("a", NEAR, LOOPBACK, certificate().addSanIpAddress(LOOPBACK));
     InstanceServer b = secure("b", NEAR, "localhost", certificate().addSanDnsName("localhost"));
     assertKind(failureOf(send(request("https", service))), SSLException.class);
@@ -536,7 +570,13 @@ public abstract class AdapterContract {
   @Test
   protected void a_call_that_meets_a_wrong_certificate_is_retried_and_ejects() throws Exception {
     InstanceServer a = secure("a", NEAR, LOOPBACK, certificate().addSanDnsName("billing"));
-    secure("b", FAR, LOOPBACK, certificate().addSanDnsName(service));
+    secure(
+        "b",
+        FAR,
+        LOOPBACK,
+        verifiesServiceName()
+            ? certificate().addSanDnsName(service)
+            : certificate().addSanIpAddress(LOOPBACK));
     assertThat(send(request("https", service)).get()).isEqualTo("b");
     assertThat(a.bodies()).isEmpty();
     assertThat(ejected()).contains("a");

@@ -20,6 +20,7 @@ import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.source.MemorySource;
 import io.paceline.catalog.source.SourceListener;
+import java.net.ConnectException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -189,6 +190,28 @@ class LinkedDatacentersTest {
         .containsExactly("dc2");
 
     world.put("dc1", web(PASSING).tags(List.of("v2")));
+    assertThat(places(chooser.selection().entries())).containsExactly("dc1");
+  }
+
+  @Test
+  void a_call_fails_over_when_the_local_instances_are_ejected() throws Exception {
+    AtomicReference<Instant> now = new AtomicReference<>(Instant.now());
+    ServiceChooser chooser =
+        ServiceChooser.builder(catalog, "web").clock(() -> requireNonNull(now.get())).build();
+    world.put("dc1", web(PASSING)).put("dc2", web(PASSING)).put("dc3", web(PASSING));
+    List<ServiceEntry> tried = new ArrayList<>();
+
+    chooser.call(
+        instance -> {
+          tried.add(instance);
+          if (tried.size() < 3) {
+            throw new ConnectException();
+          }
+          return instance;
+        });
+
+    assertThat(places(tried)).containsExactly("dc1", "dc2", "dc3");
+    now.updateAndGet(time -> time.plusSeconds(5));
     assertThat(places(chooser.selection().entries())).containsExactly("dc1");
   }
 }

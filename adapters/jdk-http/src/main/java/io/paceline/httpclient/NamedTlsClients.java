@@ -1,19 +1,13 @@
-package io.paceline.httpclient.attempt;
+package io.paceline.httpclient;
 
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.balancer.adapter.ServerNames;
-import io.paceline.common.concurrent.SharedThreads;
-import java.net.InetAddress;
-import java.net.URI;
-import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.security.KeyManagementException;
 import java.security.SecureRandom;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.WeakHashMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLContextSpi;
@@ -60,25 +54,7 @@ final class NamedTlsClients {
     return named;
   }
 
-  /** Replaces a host name in the URI with its IP address, without blocking the caller. */
-  static CompletableFuture<URI> withIpAddress(URI uri) {
-    return isIpAddress(uri.getHost())
-        ? CompletableFuture.completedFuture(uri)
-        : CompletableFuture.supplyAsync(() -> resolve(uri), SharedThreads.EXECUTOR);
-  }
-
-  private static URI resolve(URI uri) {
-    try {
-      String address = InetAddress.getByName(uri.getHost()).getHostAddress();
-      HostAndPort authority = HostAndPort.of(address, uri.getPort() < 0 ? 443 : uri.getPort());
-      String query = uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery();
-      return URI.create("https://" + authority + uri.getRawPath() + query);
-    } catch (UnknownHostException e) {
-      throw new CompletionException(e);
-    }
-  }
-
-  private static boolean isIpAddress(String host) {
+  static boolean isIpAddress(String host) {
     return host.contains(":") || HostAndPort.of(host, 0).isIpAddress();
   }
 

@@ -1,6 +1,5 @@
-package io.paceline.httpclient.attempt;
+package io.paceline.httpclient;
 
-import java.io.IOException;
 import java.net.Authenticator;
 import java.net.CookieHandler;
 import java.net.ProxySelector;
@@ -12,41 +11,17 @@ import java.net.http.WebSocket;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 
 /** A client with the settings of another one. Subclasses decide how a request is sent. */
-public abstract class ForwardingHttpClient extends HttpClient {
+abstract class ForwardingHttpClient extends HttpClient {
   private final HttpClient client;
 
   /** Takes its settings from the given client. */
-  protected ForwardingHttpClient(HttpClient client) {
+  ForwardingHttpClient(HttpClient client) {
     this.client = client;
-  }
-
-  /**
-   * Waits for a response as {@link HttpClient#send} does. An interrupt cancels the exchange.
-   *
-   * @throws IOException the failure of the exchange, or one that has it as its cause
-   */
-  protected static <T> T await(CompletableFuture<T> exchange)
-      throws IOException, InterruptedException {
-    try {
-      return exchange.get();
-    } catch (InterruptedException e) {
-      exchange.cancel(true);
-      throw e;
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof IOException failure) {
-        throw failure;
-      }
-      if (e.getCause() instanceof IllegalArgumentException invalid) {
-        throw invalid;
-      }
-      throw new IOException(e.getCause());
-    }
   }
 
   @Override

@@ -1,0 +1,48 @@
+package io.paceline.spring;
+
+import io.paceline.catalog.balancer.ServiceChooser;
+import io.paceline.catalog.balancer.ServiceHosts;
+import io.paceline.httpclient.DiscoveryHttpClient;
+import java.net.http.HttpClient;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * A bean that makes a JDK {@link HttpClient} call services by name, as the transport of a {@code
+ * RestClient}, a {@code RestTemplate}, a {@code WebClient} or the servlet gateway. Use it in place
+ * of {@code @LoadBalanced}. Thread-safe.
+ *
+ * <p>Spring Cloud LoadBalancer hides the connection from Paceline, and this transport does not. So
+ * it also retries a POST that could not connect, and HTTPS verifies the service's name. The
+ * discovery properties and each {@link ChooserCustomizer} apply; Spring's hints and a {@link
+ * CallRouter} do not.
+ */
+public final class ServiceHttpClients {
+  private final Function<String, ServiceChooser> choosers;
+  private final ServiceHosts hosts;
+
+  ServiceHttpClients(Function<String, ServiceChooser> choosers, ServiceHosts hosts) {
+    this.choosers = choosers;
+    this.hosts = hosts;
+  }
+
+  /**
+   * Wraps a client, as {@link DiscoveryHttpClient} does. The result survives a restart of the
+   * context.
+   */
+  public HttpClient wrap(HttpClient client) {
+    return DiscoveryHttpClient.wrap(client, choosers, hosts);
+  }
+
+  /** Builds a chooser with the application's settings. */
+  static ServiceChooser chooser(
+      PacelineLifecycle lifecycle,
+      String service,
+      DiscoveryRules rules,
+      List<ChooserCustomizer> customizers) {
+    ServiceChooser.Builder builder =
+        rules.restrict(ServiceChooser.builder(lifecycle.catalog(), service));
+    customizers.forEach(customizer -> customizer.customize(service, builder));
+    return builder.build();
+  }
+}

@@ -1,0 +1,270 @@
+package io.paceline.catalog.balancer.engine;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceFilter;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.balancer.Routing;
+import io.paceline.catalog.balancer.eligibility.SelectionContext;
+import io.paceline.catalog.balancer.eligibility.Selector;
+import io.paceline.catalog.balancer.eligibility.Shares;
+import io.paceline.catalog.balancer.engine.InstanceLoad.Identity;
+import io.paceline.catalog.snapshot.Failover;
+import io.paceline.catalog.source.RoundTrips;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A service's instances with their loads and ejections at one moment, and the candidates that
+ * follow from them. All work that grows with the service is done here, once for each change.
+ * Thread-safe.
+ *
+ * <p>An ejected instance counts as unhealthy. That one rule moves calls out of a subset, a zone and
+ * a datacenter.
+ */
+@SuppressWarnings("ReferenceEquality") // an entry is replaced only when it has changed
+final class Roster {
+  /** A filter may come from a request header, so the number of remembered ones is limited. */
+  private static final int FILTERS_MAX = 64;
+
+  private record Filters(
+      Optional<Predicate<ServiceEntry>> required, Optional<Predicate<ServiceEntry>> preferred) {}
+
+  private final Balancer balancer;
+  private final Balancer.Settings settings;
+  private final long atNanos;
+  private final boolean isOverloaded;
+
+  /** By the name of their origin, and in the order of its view. */
+  private final Map<String, List<Chosen>> instances = new HashMap<>();
+
+  private final Map<Identity, InstanceLoad> ejected = new HashMap<>();
+
+  /** The time until the first ejected instance returns; 0 if none is ejected. */
+  private final long validNanos;
+
+  /** The datacenter that would get the calls if no instance were ejected. */
+  private final Origin home;
+
+  private final Origin active;
+  private final Candidates unfiltered;
+  private final Map<Filters, Candidates> filtered = new ConcurrentHashMap<>();
+
+  /**
+   * Takes the loads over from the last roster.
+   *
+   * @param origins in failover order
+   * @param freshness replaces that of the views, if it is not null
+   */
+  Roster(
+      Balancer balancer,
+      List<Origin> origins,
+      @Nullable Freshness freshness,
+      @Nullable Roster last) {
+    this.balancer = balancer;
+    this.settings = balancer.settings();
+    this.atNanos = settings.nanoTime().getAsLong();
+    this.isOverloaded = balancer.baseline().isOverloaded();
+    for (Origin origin : origins) {
+      instances.put(
+          origin.name(),
+          carryOver(last == null ? List.of() : last.instancesOf(origin), origin.view()));
+    }
+    this.validNanos = findEjected();
+    this.home = preferred(origins, entry -> false).orElse(origins.get(0));
+    this.active =
+        preferred(origins, this::isEjected)
+            .or(() -> preferred(origins, this::isUnreachable))
+            .orElse(home);
+    Candidates all = select(active, settings.filter());
+    this.unfiltered =
+        freshness == null
+            ? all
+            : new Candidates(all.selection().withFreshness(freshness), all.chosen(), all.turn());
+    if (last != null) {
+      unfiltered.continueFrom(last.unfiltered);
+    }
+  }
+
+  /** Returns the datacenter that gets the calls. */
+  Origin origin() {
+    return active;
+  }
+
+  /** Returns the number of candidates for a call without a filter. */
+  int size() {
+    return unfiltered.chosen().size();
+  }
+
+  /** Returns whether no ejection has ended, and no drain or warm-up has moved on. */
+  boolean isCurrent() {
+    return isValid(unfiltered)
+        && (validNanos == 0
+            || (settings.nanoTime().getAsLong() - atNanos < validNanos
+                && isOverloaded == balancer.baseline().isOverloaded()));
+  }
+
+  boolean isEjected(ServiceEntry entry) {
+    return !ejected.isEmpty() && ejected.containsKey(Identity.of(entry));
+  }
+
+  /** A call's filter needs a selection of its own, because it applies before zones and subsets. */
+  Candidates candidates(Routing routing) {
+    if (!routing.hasFilter() || unfiltered.chosen().isEmpty()) {
+      return unfiltered;
+    }
+    Filters filters = new Filters(routing.required(), routing.preferred());
+    Candidates known = filtered.get(filters);
+    if (known == null || !isValid(known)) {
+      known = matching(filters);
+      if (filtered.size() >= FILTERS_MAX) {
+        filtered.clear();
+      }
+      filtered.put(filters, known);
+    }
+    return known;
+  }
+
+  private boolean isValid(Candidates candidates) {
+    long until = candidates.selection().validUntilEpochMillis();
+    return until == Long.MAX_VALUE || settings.clock().millis() < until;
+  }
+
+  // Loads and ejections.
+
+  private List<Chosen> instancesOf(Origin origin) {
+    return instances.getOrDefault(origin.name(), List.of());
+  }
+
+  /** Both lists have the same order, so an unchanged instance costs no lookup and no allocation. */
+  private List<Chosen> carryOver(List<Chosen> before, ServiceView view) {
+    List<Chosen> all = new ArrayList<>(view.entries().size());
+    int at = 0;
+    for (ServiceEntry entry : view.entries()) {
+      while (at < before.size() && compare(before.get(at).entry(), entry) < 0) {
+        at++;
+      }
+      boolean isKnown = at < before.size() && compare(before.get(at).entry(), entry) == 0;
+      Chosen old = isKnown ? before.get(at++) : null;
+      all.add(old != null && old.entry() == entry ? old : successor(old, entry));
+    }
+    return all;
+  }
+
+  private static int compare(ServiceEntry one, ServiceEntry other) {
+    return one == other ? 0 : ServiceView.ORDER.compare(one, other);
+  }
+
+  /** An instance keeps its load while it is in the view. One that is critical starts afresh. */
+  private Chosen successor(@Nullable Chosen old, ServiceEntry entry) {
+    if (old != null
+        && entry.instance().health() != HealthStatus.CRITICAL
+        && Identity.of(old.entry()).equals(Identity.of(entry))) {
+      return new Chosen(balancer, entry, old.load());
+    }
+    return new Chosen(
+        balancer, entry, new InstanceLoad(balancer.baseline(), settings.ejection(), atNanos));
+  }
+
+  /** Fills {@link #ejected}, and returns the time until the first of them returns. */
+  private long findEjected() {
+    long first = 0;
+    for (List<Chosen> datacenter : instances.values()) {
+      for (Chosen instance : datacenter) {
+        instance.load().ejectIfHung(atNanos); // instances that hang together cost one roster
+        long left = instance.load().ejectionLeftNanos(atNanos);
+        if (left > 0) {
+          ejected.put(Identity.of(instance.entry()), instance.load());
+          first = first == 0 ? left : Math.min(first, left);
+        }
+      }
+    }
+    return first;
+  }
+
+  private boolean isUnreachable(ServiceEntry entry) {
+    InstanceLoad load = ejected.get(Identity.of(entry));
+    return load != null && load.isUnreachable();
+  }
+
+  // Selecting.
+
+  /**
+   * Applies the failover rule without the excluded instances. It is empty if no others are usable.
+   */
+  private Optional<Origin> preferred(List<Origin> origins, Predicate<ServiceEntry> isExcluded) {
+    Predicate<ServiceEntry> wanted =
+        ServiceFilter.atLeast(settings.policy().worstHealth())
+            .and(settings.filter())
+            .and(isExcluded.negate());
+    List<RemoteDatacenter> remotes =
+        origins.stream().skip(1).map(it -> requireNonNull(it.remote())).toList();
+    RemoteDatacenter target =
+        Failover.target(origins.get(0).view().entries(), remotes, balancer.service(), wanted);
+    return Optional.of(origins.get(target == null ? 0 : 1 + remotes.indexOf(target)))
+        .filter(it -> it.view().entries().stream().anyMatch(wanted));
+  }
+
+  private Candidates matching(Filters filters) {
+    Predicate<ServiceEntry> allowed = filters.required.orElse(Failover.ANY).and(settings.filter());
+    if (filters.preferred.isPresent()) {
+      Candidates preferred = select(active, allowed.and(filters.preferred.get()));
+      // A selection has ejected or draining instances only as a last resort.
+      if (preferred.selection().entries().stream()
+          .anyMatch(it -> !isEjected(it) && it.instance().drainingUntil().isEmpty())) {
+        return preferred;
+      }
+    }
+    Candidates required = select(active, allowed);
+    return required.chosen().isEmpty() ? select(home, allowed) : required;
+  }
+
+  private Candidates select(Origin origin, Predicate<? super ServiceEntry> filter) {
+    // Round trips are known by node name, which is unique only in the local datacenter.
+    RoundTrips roundTrips =
+        origin.remote() == null ? balancer.catalog().caller().roundTrips() : RoundTrips.UNKNOWN;
+    Shares shares = shares(origin.view().select(filter), settings.context(roundTrips));
+    long validUntil = shares.validUntilEpochMillis();
+    if (validNanos > 0) {
+      long untilReturn = TimeUnit.NANOSECONDS.toMillis(validNanos) + 1;
+      validUntil = Math.min(validUntil, settings.clock().millis() + untilReturn);
+    }
+    // The near and the far instances are each in the view's order, so this takes two passes.
+    List<Chosen> all = instancesOf(origin);
+    List<Chosen> chosen = new ArrayList<>(shares.size());
+    for (int i = 0; i < 2 * all.size() && chosen.size() < shares.size(); i++) {
+      Chosen next = all.get(i % all.size());
+      if (next.entry() == shares.entries().get(chosen.size())) {
+        chosen.add(next);
+      }
+    }
+    return new Candidates(
+        new Selection(shares, validUntil, origin.view().freshness()), chosen, balancer.newTurn());
+  }
+
+  /**
+   * In an overload, the ejected instances get their turns back, because the others have no room for
+   * their calls. That is pointless for an unreachable one, whose calls are retried at the others.
+   * And they must not displace the working instances, as those of a preferred zone would.
+   */
+  private Shares shares(List<ServiceEntry> entries, SelectionContext context) {
+    Shares working = Selector.select(entries, settings.policy(), context, this::isEjected);
+    if (!isOverloaded || validNanos == 0) {
+      return working;
+    }
+    Shares reachable = Selector.select(entries, settings.policy(), context, this::isUnreachable);
+    return Set.copyOf(reachable.entries()).containsAll(working.entries()) ? reachable : working;
+  }
+}
