@@ -53,7 +53,8 @@ final class HttpServiceCall<T> {
   }
 
   HttpResponse<T> send() throws IOException, InterruptedException {
-    CallAttempt next = choosers.awaitAndBegin(service, RoutedRequest.routingOf(request));
+    CallAttempt next =
+        choosers.awaitAndBegin(service, RoutedRequest.routingOf(request), request.timeout());
     while (true) {
       try (CallAttempt attempt = next) {
         try {
@@ -69,7 +70,7 @@ final class HttpServiceCall<T> {
   CompletableFuture<HttpResponse<T>> sendAsync(@Nullable PushPromiseHandler<T> pushes) {
     CompletableFuture<HttpResponse<T>> result = new CallFuture<>(null);
     choosers
-        .loaded(service)
+        .loaded(service, request.timeout())
         .whenComplete(
             (done, never) -> {
               try {

@@ -21,6 +21,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -120,7 +121,7 @@ public final class DiscoveryInterceptor {
       return chain.proceed(chain.request());
     }
     long begunNanos = System.nanoTime();
-    CallAttempt next = begin(service, chain.request());
+    CallAttempt next = begin(service, chain);
     while (true) {
       try (CallAttempt attempt = next) {
         Progress progress = new Progress(attempt);
@@ -157,10 +158,12 @@ public final class DiscoveryInterceptor {
     return next.orElseThrow(() -> failure);
   }
 
-  private CallAttempt begin(String service, Request request) throws IOException {
+  private CallAttempt begin(String service, Interceptor.Chain chain) throws IOException {
+    Routing routing = requireNonNullElse(chain.request().tag(Routing.class), Routing.DEFAULT);
+    Duration timeout = Duration.ofNanos(chain.call().timeout().timeoutNanos());
     try {
       return choosers.awaitAndBegin(
-          service, requireNonNullElse(request.tag(Routing.class), Routing.DEFAULT));
+          service, routing, timeout.isZero() ? Optional.empty() : Optional.of(timeout));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while loading " + service);

@@ -21,7 +21,7 @@ public interface ChooserListener {
   default void onEjection(ServiceEntry instance, CallOutcome cause, Duration duration) {}
 
   /**
-   * Called when a call that was never sent goes to another instance.
+   * Called when a call that could not connect goes to another instance.
    *
    * @param failed the instance that the call could not reach
    * @param next the instance of the next attempt

@@ -37,7 +37,7 @@ public final class ChooserMeters implements ChooserListener {
 
   @Override
   public void onRetry(ServiceEntry failed, ServiceEntry next) {
-    counter("retries", "Attempts that were never sent, and went to another instance.", failed)
+    counter("retries", "Attempts that could not connect, and went to another instance.", failed)
         .register(registry)
         .increment();
   }

@@ -104,7 +104,7 @@ public final class ServiceChooser {
    * unreachable host waits that long before it is retried.
    *
    * <p>Without an instance, it first {@linkplain ServiceCatalog#load waits for the catalog} for up
-   * to a second. It sets no other time limit, so give the call a timeout.
+   * to 15 s. It sets no other time limit, so give the call a timeout.
    *
    * @throws NoInstanceException if no instance is eligible
    * @throws IOException the failure of the last attempt

@@ -7,9 +7,12 @@ import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.balancer.engine.Balancer;
 import io.paceline.catalog.balancer.engine.CallAttempt;
 import io.paceline.catalog.balancer.engine.Selection;
+import io.paceline.common.concurrent.SharedThreads;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
@@ -71,11 +74,14 @@ public final class ServiceChoosers {
     }
   }
 
-  /** Like {@link #begin}, but first blocks until the service is {@linkplain #loaded loaded}. */
-  public CallAttempt awaitAndBegin(String name, Routing routing)
+  /**
+   * Like {@link #begin}, but first blocks until the service is loaded, at most for the call's
+   * timeout.
+   */
+  public CallAttempt awaitAndBegin(String name, Routing routing, Optional<Duration> timeout)
       throws IOException, InterruptedException {
     try {
-      loaded(name).get();
+      loaded(name, timeout).get();
     } catch (ExecutionException e) {
       throw failure(name, e);
     }
@@ -96,6 +102,14 @@ public final class ServiceChoosers {
     } catch (IllegalStateException closed) {
       return CompletableFuture.completedFuture(null);
     }
+  }
+
+  /** Like {@link #loaded(String)}, but completes at the call's timeout at the latest. */
+  public CompletableFuture<Void> loaded(String name, Optional<Duration> timeout) {
+    CompletableFuture<Void> loaded = loaded(name);
+    return loaded.isDone() || timeout.isEmpty()
+        ? loaded
+        : SharedThreads.completeAfter(timeout.get(), loaded.copy(), null);
   }
 
   private synchronized @Nullable Balancer get(String name) {
