@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import okhttp3.ConnectionPool;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
@@ -52,7 +53,8 @@ public final class HttpFailoverExample {
 
   private static Callable<String> jdkCall(ServiceCatalog catalog) {
     // region jdk
-    HttpClient http = DiscoveryHttpClient.wrap(HttpClient.newHttpClient(), catalog);
+    HttpClient client = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
+    HttpClient http = DiscoveryHttpClient.wrap(client, catalog);
 
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://orders/"))
@@ -64,7 +66,11 @@ public final class HttpFailoverExample {
 
   private static Callable<String> okHttpCall(ServiceCatalog catalog) {
     // region okhttp
-    OkHttpClient http = DiscoveryInterceptor.install(new OkHttpClient.Builder(), catalog).build();
+    OkHttpClient.Builder builder =
+        new OkHttpClient.Builder()
+            .connectTimeout(Duration.ofSeconds(1))
+            .connectionPool(new ConnectionPool(256, 5, TimeUnit.MINUTES));
+    OkHttpClient http = DiscoveryInterceptor.install(builder, catalog).build();
 
     Request request = new Request.Builder().url("http://orders/").build();
     // endregion
