@@ -97,7 +97,7 @@ class CheckDefinitionsTest {
           400 | {'Name':'a','TTL':'1s','FailuresBeforeWarning':2}         | can't be higher
           501 | {'Name':'a','Args':['/bin/sh','-c','id'],'Interval':'1s'} | scripts run only from
           501 | {'Name':'a','Script':'false','Interval':'1s'}             | scripts run only from
-          501 | {'Name':'a','DockerContainerID':'x','Interval':'1s'}      | no Docker checks
+          501 | {'Name':'a','DockerContainerID':'x','Interval':'1s'}      | for Docker, run
           501 | {'Name':'a','GRPC':'unix:///run/a.sock','Interval':'1s'}  | not a Unix socket
           403 | {'Name':'a','UDP':'10.0.0.1:53','Interval':'1s'}          | --check-allow
           403 | {'Name':'a','H2PING':'10.0.0.1:443','Interval':'1s'}      | may reach
