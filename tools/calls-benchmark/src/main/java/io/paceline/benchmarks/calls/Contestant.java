@@ -10,8 +10,9 @@ import java.util.Objects;
 /** The systems that are compared, in the order of the tables. */
 @SuppressWarnings("ImmutableEnumChecker") // List.of
 enum Contestant {
-  PACELINE("Paceline"),
-  PACELINE_NO_KEEP_ALIVE("Paceline, no keep-alive", "paceline-no-keep-alive.properties"),
+  PACELINE("Paceline", "paceline.properties"),
+  PACELINE_NO_KEEP_ALIVE(
+      "Paceline, no keep-alive", "paceline.properties", "paceline-no-keep-alive.properties"),
   HAZELCAST("Hazelcast"),
   JGROUPS("JGroups"),
   SERF("serf"),

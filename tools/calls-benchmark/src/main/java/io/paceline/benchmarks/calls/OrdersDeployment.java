@@ -3,6 +3,7 @@ package io.paceline.benchmarks.calls;
 import static io.paceline.benchmarks.calls.ProcessGroup.command;
 import static io.paceline.benchmarks.calls.ProcessGroup.java;
 
+import io.paceline.benchmarks.calls.apps.CallLoad;
 import io.paceline.benchmarks.calls.apps.PlainCaller;
 import io.paceline.benchmarks.calls.apps.PlainOrders;
 import io.paceline.benchmarks.calls.apps.SpringCaller;
@@ -49,11 +50,11 @@ final class OrdersDeployment {
       listen orders
       bind 127.0.0.1:%d
       mode http
-      timeout connect 2s
+      timeout connect %dms
       timeout client 1m
       timeout server 2s
       """
-          .formatted(PROXY_PORT);
+          .formatted(PROXY_PORT, CallLoad.CONNECT_TIMEOUT.toMillis());
 
   private final Contestant system;
   private final Stack stack;
@@ -152,6 +153,7 @@ final class OrdersDeployment {
         List.of("-cp", classPath(), SpringCaller.class.getName()),
         List.of("--spring.application.name=caller", "--spring.main.web-application-type=none"),
         "--caller.path=" + path,
+        "--caller.connect-timeout=" + CallLoad.CONNECT_TIMEOUT,
         properties(callerHost));
   }
 

@@ -36,6 +36,9 @@ public final class CallLoad {
     void call(IntConsumer ports) throws Exception;
   }
 
+  /** The same for every system, in all trials with network faults. */
+  public static final Duration CONNECT_TIMEOUT = Duration.ofMillis(250);
+
   static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("load.timeout", 1));
 
   /** A cold JVM needs a second for its first calls, so the rate rises over this time. */

@@ -46,7 +46,7 @@ public final class FourClients {
 
   private static CallLoad.Client jdk(ServiceCatalog catalog) {
     HttpClient client =
-        DiscoveryHttpClient.wrap(SpringCaller.httpClient(CallLoad.TIMEOUT), catalog);
+        DiscoveryHttpClient.wrap(SpringCaller.httpClient(CallLoad.TIMEOUT).build(), catalog);
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://orders/"))
             .POST(BodyPublishers.noBody())

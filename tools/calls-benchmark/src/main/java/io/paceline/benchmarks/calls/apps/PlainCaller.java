@@ -24,6 +24,7 @@ public final class PlainCaller {
   private PlainCaller(Paceline member) {
     OkHttpClient.Builder client =
         new OkHttpClient.Builder()
+            .connectTimeout(CallLoad.CONNECT_TIMEOUT)
             .callTimeout(CallLoad.TIMEOUT)
             .retryOnConnectionFailure(false)
             // The default of five idle connections would be no keep-alive for eight instances.

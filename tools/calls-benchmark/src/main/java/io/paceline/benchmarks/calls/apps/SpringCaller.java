@@ -3,12 +3,12 @@ package io.paceline.benchmarks.calls.apps;
 import static io.paceline.benchmarks.calls.apps.CallLoad.TIMEOUT;
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.spring.ServiceHttpClients;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.IntConsumer;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
@@ -26,20 +26,13 @@ import org.springframework.web.client.RestClient;
  */
 @EnableAutoConfiguration
 public final class SpringCaller {
-  private static final ThreadLocal<IntConsumer> PORTS = new ThreadLocal<>();
+  private static final PortObserver PORTS = new PortObserver();
 
   /** The same HTTP client for every registry; otherwise its starter would choose one. */
   @Bean
   @LoadBalanced
   RestClient.Builder balanced(Environment settings) {
-    var factory =
-        factory(settings.getProperty("caller.connect-timeout", Duration.class, TIMEOUT), TIMEOUT);
-    return RestClient.builder()
-        .requestFactory(
-            (uri, method) -> {
-              PORTS.get().accept(uri.getPort());
-              return factory.createRequest(uri, method);
-            });
+    return RestClient.builder().requestFactory(factory(transport(settings), TIMEOUT));
   }
 
   /** For Eureka's own requests, which must not be load-balanced. */
@@ -53,33 +46,52 @@ public final class SpringCaller {
   @Bean
   RestClient healthChecks(Environment settings) {
     Duration timeout = settings.getProperty("caller.check-timeout", Duration.class, TIMEOUT);
-    return RestClient.builder().requestFactory(factory(timeout, timeout)).build();
+    return RestClient.builder()
+        .requestFactory(factory(httpClient(timeout).build(), timeout))
+        .build();
   }
 
-  private static JdkClientHttpRequestFactory factory(Duration connect, Duration read) {
+  private static JdkClientHttpRequestFactory factory(HttpClient client, Duration read) {
     // Without an executor, Spring starts a thread for the body of each request.
-    var factory =
-        new JdkClientHttpRequestFactory(httpClient(connect), Executors.newCachedThreadPool());
+    var factory = new JdkClientHttpRequestFactory(client, Executors.newCachedThreadPool());
     factory.setReadTimeout(read);
     return factory;
   }
 
-  static HttpClient httpClient(Duration connectTimeout) {
+  static HttpClient.Builder httpClient(Duration connectTimeout) {
     return HttpClient.newBuilder()
         .version(HttpClient.Version.HTTP_1_1)
-        .connectTimeout(connectTimeout)
+        .connectTimeout(connectTimeout);
+  }
+
+  private static HttpClient transport(Environment settings) {
+    return httpClient(settings.getProperty("caller.connect-timeout", Duration.class, TIMEOUT))
+        .proxy(PORTS)
         .build();
   }
 
+  private static RestClient restClient(ApplicationContext context) {
+    Environment settings = context.getEnvironment();
+    if (!settings.getProperty("caller.wrap-transport", Boolean.class, false)) {
+      return context.getBean("balanced", RestClient.Builder.class).build();
+    }
+    HttpClient wrapped = context.getBean(ServiceHttpClients.class).wrap(transport(settings));
+    return RestClient.builder().requestFactory(factory(wrapped, TIMEOUT)).build();
+  }
+
   static CallLoad.Client client(ApplicationContext context) {
-    RestClient rest = context.getBean("balanced", RestClient.Builder.class).build();
+    RestClient rest = restClient(context);
     String url = "http://orders" + context.getEnvironment().getProperty("caller.path", "/");
     AtomicLong ids = new AtomicLong();
     return ports -> {
-      PORTS.set(ports);
       String id = Long.toString(ids.incrementAndGet());
-      String responder = rest.post().uri(url).body(id).retrieve().body(String.class);
-      ports.accept(Integer.parseInt(requireNonNull(responder))); // a proxy hides it otherwise
+      PORTS.add(id, ports);
+      try {
+        String responder = rest.post().uri(url + "?" + id).body(id).retrieve().body(String.class);
+        ports.accept(Integer.parseInt(requireNonNull(responder))); // a proxy hides it otherwise
+      } finally {
+        PORTS.remove(id);
+      }
     };
   }
 
