@@ -57,6 +57,7 @@
     <module>examples/grpc</module>
     <module>examples/spring</module>
     <module>tools/simulator</module>
+    <module>tests/differential</module>
     <module>tests/faults</module>
     <module>tests/system</module>
     <module>tests/architecture</module>
@@ -82,6 +83,7 @@
     <micrometer.version>1.15.12</micrometer.version>
     <!-- Not in dependencyManagement, which would override the version of Spring Boot's modules. -->
     <logback.version>1.6.8</logback.version>
+    <jmh.version>1.37</jmh.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <!-- Spring Cloud 2025.0 is the release train for Spring Boot 3.5. -->
@@ -604,6 +606,7 @@
       <id>benchmarks</id>
       <modules>
         <module>tools/benchmarks</module>
+        <module>tools/balancer-benchmark</module>
         <module>tools/calls-benchmark</module>
       </modules>
     </profile>

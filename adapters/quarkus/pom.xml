@@ -87,5 +87,10 @@
       <artifactId>netty-pkitesting</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.smallrye.stork</groupId>
+      <artifactId>stork-service-discovery-static-list</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

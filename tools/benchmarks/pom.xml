@@ -15,7 +15,6 @@
 
   <properties>
     <module.name>io.paceline.benchmarks</module.name>
-    <jmh.version>1.37</jmh.version>
     <!-- No module depends on this one. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>

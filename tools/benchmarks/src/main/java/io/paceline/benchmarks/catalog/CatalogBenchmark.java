@@ -7,17 +7,11 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.balancer.Routing;
-import io.paceline.catalog.balancer.ServiceChooser;
-import io.paceline.catalog.balancer.Strategy;
-import io.paceline.catalog.balancer.engine.Balancer;
-import io.paceline.catalog.balancer.engine.Chosen;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.source.MemorySource;
 import io.paceline.gossip.replication.RecordCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -56,14 +50,7 @@ public class CatalogBenchmark {
 
   private final MemorySource source = new MemorySource();
   private final CatalogFront catalog = CatalogFront.open(source);
-  private Balancer roundRobin = chooser(Strategy.ROUND_ROBIN);
-  private Balancer leastLoaded = chooser(Strategy.LEAST_LOADED);
-  private Balancer rendezvous = chooser(Strategy.LEAST_LOADED);
   private int port;
-
-  private Balancer chooser(Strategy strategy) {
-    return Balancer.of(ServiceChooser.builder(catalog, "service-7").strategy(strategy).build());
-  }
 
   /** Fills the replica through the protocol itself. */
   @Setup
@@ -85,9 +72,6 @@ public class CatalogBenchmark {
     if (shown != OWNERS * INSTANCES_PER_OWNER) {
       throw new IllegalStateException("the replica shows " + shown + " instances");
     }
-    roundRobin = chooser(Strategy.ROUND_ROBIN);
-    leastLoaded = chooser(Strategy.LEAST_LOADED);
-    rendezvous = chooser(Strategy.LEAST_LOADED);
   }
 
   @Benchmark
@@ -98,21 +82,6 @@ public class CatalogBenchmark {
   @Benchmark
   public List<ServiceEntry> filteredLookup() {
     return catalog.lookup("service-7", filter).entries();
-  }
-
-  @Benchmark
-  public Optional<Chosen> chooseRoundRobin() {
-    return roundRobin.choose();
-  }
-
-  @Benchmark
-  public Optional<Chosen> chooseLeastLoaded() {
-    return leastLoaded.choose();
-  }
-
-  @Benchmark
-  public Optional<Chosen> chooseRendezvous() {
-    return rendezvous.choose(Routing.key("order-42"));
   }
 
   /** One changed record: made, encoded and sent by its owner, taken in and shown by the replica. */

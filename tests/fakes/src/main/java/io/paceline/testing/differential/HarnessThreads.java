@@ -1,0 +1,36 @@
+package io.paceline.testing.differential;
+
+import java.lang.management.ManagementFactory;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The threads that the test provides itself, and does not count against either side. */
+public final class HarnessThreads {
+  /** The name of each thread that runs a server. */
+  public static final String SERVER_NAME = "backend";
+
+  private static final AtomicInteger started = new AtomicInteger();
+
+  public static final ExecutorService SERVERS = pool(SERVER_NAME);
+
+  /** For the callers, and in place of a client's cached pool, whose size depends on timing. */
+  public static final ExecutorService CLIENTS = pool("caller");
+
+  private HarnessThreads() {}
+
+  /** Returns how many other threads this JVM has started so far. */
+  static long othersStarted() {
+    return ManagementFactory.getThreadMXBean().getTotalStartedThreadCount() - started.get();
+  }
+
+  private static ExecutorService pool(String name) {
+    return Executors.newCachedThreadPool(
+        task -> {
+          started.incrementAndGet();
+          Thread thread = new Thread(task, name);
+          thread.setDaemon(true);
+          return thread;
+        });
+  }
+}

@@ -1,0 +1,38 @@
+package io.paceline.testing.differential;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import javax.net.ServerSocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/** Binds one client library or gateway to the differential test. */
+public interface Host {
+  /** Returns a new client for the deployment, which has the same settings on both sides. */
+  Client open(Side side, Deployment deployment) throws Exception;
+
+  /** Starts the server of one instance; by default for HTTP/1.1. */
+  default Closeable serve(InetSocketAddress address, Deployment deployment, Backend backend)
+      throws IOException {
+    ServerSocketFactory sockets =
+        deployment.settings().tls()
+            ? deployment.tls().getServerSocketFactory()
+            : ServerSocketFactory.getDefault();
+    return new BackendServer(sockets, address, backend);
+  }
+
+  /**
+   * Whether the host's own retry avoids the instance that has just failed. If not, the cost of a
+   * rejecting instance is a matter of chance, and is not compared.
+   */
+  default boolean retriesElsewhere() {
+    return false;
+  }
+
+  /** Sends requests. Thread-safe. */
+  @FunctionalInterface
+  interface Client {
+    /** Blocks, and returns the body of the response. An error status may throw instead. */
+    @Nullable String send(Order order) throws Exception;
+  }
+}

@@ -1,0 +1,174 @@
+package io.paceline.testing.differential;
+
+import static io.paceline.testing.differential.ClientSettings.PATIENCE;
+import static io.paceline.testing.differential.ClientSettings.UNLIMITED;
+
+import io.paceline.testing.differential.Order.Kind;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/**
+ * A service, a client's settings and a list of requests. A workload has one kind of fault, so that
+ * the requests that have to fail do not depend on timing.
+ *
+ * @param roundTripMillis a multiple of 10
+ * @param concurrency the short requests in flight; the long ones are in addition
+ */
+public record Workload(
+    long seed,
+    int roundTripMillis,
+    int instances,
+    int concurrency,
+    int requests,
+    int longRequests,
+    int drains,
+    Fault fault,
+    ClientSettings client) {
+
+  /** What goes wrong. A faulty instance stays in the catalog. */
+  public enum Fault {
+    NONE,
+    REFUSING_INSTANCE,
+    UNREACHABLE_INSTANCE,
+    /** Responds to every GET with 503. The host's retries are on. */
+    REJECTING_INSTANCE,
+    REJECTED_REQUESTS,
+    DROPPED_REQUESTS,
+    OVERDUE_REQUEST;
+
+    boolean isInstanceDown() {
+      return this == REFUSING_INSTANCE || this == UNREACHABLE_INSTANCE;
+    }
+  }
+
+  /** Many requests on a fast network, with a filter, drains and lost responses. */
+  static final Workload NEAR =
+      new Workload(
+          0,
+          0,
+          8,
+          4,
+          160,
+          1,
+          2,
+          Fault.DROPPED_REQUESTS,
+          new ClientSettings(false, UNLIMITED, PATIENCE, PATIENCE, false, true, false));
+
+  /** Distant instances with TLS, a small pool and the host's retries. One instance is down. */
+  static final Workload FAR =
+      new Workload(
+          0,
+          280,
+          3,
+          12,
+          18,
+          0,
+          0,
+          Fault.REFUSING_INSTANCE,
+          new ClientSettings(true, 4, PATIENCE, PATIENCE, true, false, true));
+
+  /** Healthy instances on loopback and a basic client, for a caller that makes its own requests. */
+  public static Workload healthy(int instances) {
+    return new Workload(
+        0,
+        0,
+        instances,
+        0,
+        0,
+        0,
+        0,
+        Fault.NONE,
+        new ClientSettings(false, UNLIMITED, PATIENCE, PATIENCE, false, false, false));
+  }
+
+  /** Generates a workload of a few seconds. Consecutive seeds go through all faults. */
+  static Workload random(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    Fault fault = Fault.values()[Math.floorMod(seed, Fault.values().length)];
+    // Where a timeout has to expire it is short, so no other request may wait in a queue.
+    boolean expires = fault == Fault.UNREACHABLE_INSTANCE || fault == Fault.OVERDUE_REQUEST;
+    int roundTrip = oneOf(random, 0, 0, 10, 50, 150, 280, 400);
+    int instances = oneOf(random, 2, 3, 6, 12, 50);
+    int concurrency = expires ? oneOf(random, 4, 16) : oneOf(random, 1, 4, 16, 64, 200);
+    int requests = Math.max(8, Math.min(400, concurrency * 1_600 / (roundTrip + 10)));
+    if (fault.isInstanceDown()) {
+      // Enough that a round robin meets the instance several times, wherever it starts.
+      concurrency = Math.max(concurrency, instances);
+      requests = 4 * concurrency;
+    }
+    ClientSettings client =
+        new ClientSettings(
+            random.nextBoolean(),
+            expires || (concurrency <= 16 && random.nextBoolean())
+                ? UNLIMITED
+                : 2 + concurrency / 8,
+            Duration.ofSeconds(fault == Fault.UNREACHABLE_INSTANCE ? 5 : oneOf(random, 30, 60)),
+            Duration.ofSeconds(fault == Fault.OVERDUE_REQUEST ? 10 : oneOf(random, 60, 90)),
+            // OkHttp's own retries would repeat a dropped POST.
+            fault == Fault.REJECTING_INSTANCE
+                || (fault != Fault.DROPPED_REQUESTS && random.nextBoolean()),
+            random.nextBoolean(),
+            random.nextBoolean());
+    int drains = Math.min(random.nextInt(3), instances - 2);
+    return new Workload(
+        seed,
+        roundTrip,
+        instances,
+        concurrency,
+        requests,
+        random.nextInt(3),
+        drains,
+        fault,
+        client);
+  }
+
+  private static int oneOf(SplittableRandom random, int... values) {
+    return values[random.nextInt(values.length)];
+  }
+
+  /** The requests that share {@link #concurrency} callers. */
+  List<Order> shortOrders() {
+    SplittableRandom random = new SplittableRandom(seed);
+    List<Order> orders = new ArrayList<>();
+    for (int id = 0; id < requests; id++) {
+      boolean isGet = random.nextInt(3) == 0;
+      Kind faulty =
+          switch (fault) {
+            case REJECTED_REQUESTS -> Kind.REJECTED_ONCE;
+            case DROPPED_REQUESTS -> isGet ? Kind.SHORT : Kind.DROPPED;
+            default -> Kind.SHORT;
+          };
+      String body = isGet || random.nextBoolean() ? "" : "order-" + id;
+      orders.add(order(id, id % 16 == 5 ? faulty : Kind.SHORT, isGet ? "GET" : "POST", body));
+    }
+    for (int drain = 0; drain < drains; drain++) {
+      int id = random.nextInt(requests);
+      orders.set(id, order(id, Kind.DRAINING, "POST", ""));
+    }
+    return orders;
+  }
+
+  /** The requests that each have a caller of their own. */
+  List<Order> longOrders() {
+    List<Order> orders = new ArrayList<>();
+    for (int i = 0; i < longRequests; i++) {
+      orders.add(order(requests + i, Kind.LONG, "POST", "report"));
+    }
+    if (fault == Fault.OVERDUE_REQUEST) {
+      orders.add(order(requests + longRequests, Kind.OVERDUE, "POST", "report"));
+    }
+    return orders;
+  }
+
+  /**
+   * The host's retries disturb its round robin, so it is chance how many requests meet an instance
+   * that is down. Then all must be requests that it may retry.
+   */
+  private Order order(int id, Kind kind, String method, String body) {
+    return fault.isInstanceDown() && client.retries()
+        ? new Order(id, kind, "GET", "")
+        : new Order(id, kind, method, body);
+  }
+}

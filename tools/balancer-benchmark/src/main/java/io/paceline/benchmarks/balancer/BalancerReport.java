@@ -1,0 +1,130 @@
+package io.paceline.benchmarks.balancer;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import org.openjdk.jmh.annotations.Mode;
+import org.openjdk.jmh.results.RunResult;
+import org.openjdk.jmh.runner.Runner;
+import org.openjdk.jmh.runner.RunnerException;
+import org.openjdk.jmh.runner.format.OutputFormatFactory;
+import org.openjdk.jmh.runner.options.OptionsBuilder;
+import org.openjdk.jmh.runner.options.TimeValue;
+import org.openjdk.jmh.runner.options.VerboseMode;
+
+/**
+ * Runs the benchmarks, and prints their ratios beside the goals. JMH's log goes to standard error.
+ */
+public final class BalancerReport {
+  private static final List<String> TABLES = List.of("spring", "picks", "requests");
+
+  private final boolean quick;
+
+  private BalancerReport(boolean quick) {
+    this.quick = quick;
+  }
+
+  /** The arguments are {@code --quick} and the names of tables; all are optional. */
+  public static void main(String[] args) throws RunnerException {
+    List<String> tables = new ArrayList<>(List.of(args));
+    BalancerReport report = new BalancerReport(tables.remove("--quick"));
+    if (!TABLES.containsAll(tables)) {
+      System.err.println(
+          "usage: tools/balancer-benchmark/run [--quick] [spring] [picks] [requests]");
+      System.exit(2);
+    }
+    for (String table : tables.isEmpty() ? TABLES : tables) {
+      switch (table) {
+        case "spring" -> report.spring();
+        case "picks" -> report.picks();
+        default -> report.requests();
+      }
+    }
+  }
+
+  private void spring() throws RunnerException {
+    Collection<RunResult> results = run(SpringPickBenchmark.class, 3, 2);
+    head("Spring's default path, ns | Spring | Paceline | ratio (goal: at most 3)");
+    for (String size : List.of("3", "2000")) {
+      row(size + " instances", nanos(results, size, "PLAIN"), nanos(results, size, "PACELINE"));
+    }
+  }
+
+  private void picks() throws RunnerException {
+    Collection<RunResult> results = run(PickBenchmark.class, 2, 1);
+    head("a pick, ns | 3 instances | 2000 instances | ratio (goal: at most 4)");
+    for (String pick : List.of("underLoad", "byKey", "withPreference", "armeria")) {
+      row(pick, nanos(results, pick, "3"), nanos(results, pick, "2000"));
+    }
+  }
+
+  private void requests() throws RunnerException {
+    Collection<RunResult> results = run(RequestBenchmark.class, 9, 3);
+    head("CPU per HTTP request, ns | plain | Paceline | ratio (goal: at most 1.15)");
+    for (RunResult result : results) {
+      double requests = total(result, "requests");
+      row(
+          result.getParams().getParam("client"),
+          total(result, "plainNanos") / requests,
+          total(result, "pacelineNanos") / requests);
+    }
+  }
+
+  /** An iteration takes one second in a quick run, and five otherwise. */
+  private Collection<RunResult> run(Class<?> benchmark, int warmups, int iterations)
+      throws RunnerException {
+    TimeValue time = TimeValue.seconds(quick ? 1 : 5);
+    var options =
+        new OptionsBuilder()
+            .include(benchmark.getName())
+            .mode(Mode.AverageTime)
+            .timeUnit(TimeUnit.NANOSECONDS)
+            .warmupIterations(warmups)
+            .warmupTime(time)
+            .measurementIterations(iterations)
+            .measurementTime(time)
+            .forks(quick ? 1 : 2)
+            .shouldFailOnError(true)
+            .jvmArgs(
+                "-Xms512m",
+                "-Xmx512m",
+                "-XX:+UseSerialGC",
+                "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
+                "-Djmh.shutdownTimeout=0",
+                // With two cores, JDK 17 would start a thread for each asynchronous response.
+                "-Djava.util.concurrent.ForkJoinPool.common.parallelism=2");
+    return new Runner(
+            options.build(),
+            OutputFormatFactory.createFormatInstance(System.err, VerboseMode.NORMAL))
+        .run();
+  }
+
+  /** Returns the score of the run that has all these labels, as its method or its parameters. */
+  private static double nanos(Collection<RunResult> results, String... labels) {
+    for (RunResult result : results) {
+      List<String> own = new ArrayList<>(List.of(result.getPrimaryResult().getLabel()));
+      result.getParams().getParamsKeys().forEach(key -> own.add(result.getParams().getParam(key)));
+      if (own.containsAll(List.of(labels))) {
+        return result.getPrimaryResult().getScore();
+      }
+    }
+    throw new IllegalArgumentException("no result for " + List.of(labels));
+  }
+
+  private static double total(RunResult result, String counter) {
+    return requireNonNull(result.getSecondaryResults().get(counter)).getScore();
+  }
+
+  private static void head(String columns) {
+    System.out.printf("%n| %s |%n|---|---|---|---|%n", columns);
+  }
+
+  private static void row(String label, double base, double value) {
+    System.out.printf(
+        Locale.ROOT, "| %s | %,.0f | %,.0f | %.2f |%n", label, base, value, value / base);
+  }
+}

@@ -1,0 +1,69 @@
+package io.paceline.benchmarks.balancer;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.differential.SpringApplications;
+import io.paceline.testing.differential.Deployment;
+import io.paceline.testing.differential.Side;
+import java.net.URI;
+import org.openjdk.jmh.annotations.Benchmark;
+import org.openjdk.jmh.annotations.Param;
+import org.openjdk.jmh.annotations.Scope;
+import org.openjdk.jmh.annotations.Setup;
+import org.openjdk.jmh.annotations.State;
+import org.openjdk.jmh.annotations.TearDown;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.loadbalancer.DefaultRequest;
+import org.springframework.cloud.client.loadbalancer.RequestData;
+import org.springframework.cloud.client.loadbalancer.RequestDataContext;
+import org.springframework.cloud.client.loadbalancer.reactive.ReactiveLoadBalancer;
+import org.springframework.cloud.client.loadbalancer.reactive.ReactorLoadBalancerExchangeFilterFunction;
+import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.http.HttpMethod;
+import org.springframework.web.reactive.function.client.ClientRequest;
+import reactor.core.publisher.Mono;
+
+/**
+ * One pick by the load balancer that a Spring application gets by default. Spring's has its cache.
+ */
+@State(Scope.Thread)
+@SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup
+public class SpringPickBenchmark {
+  @Param({"3", "2000"})
+  public int instances;
+
+  @Param public Side side;
+
+  private final ClientRequest get =
+      ClientRequest.create(HttpMethod.GET, URI.create("http://" + Deployment.SERVICE)).build();
+  private final DefaultRequest<RequestDataContext> request =
+      new DefaultRequest<>(new RequestDataContext(new RequestData(get), "default"));
+
+  private ConfigurableApplicationContext application;
+  private ReactiveLoadBalancer<ServiceInstance> balancer;
+
+  /** Starts the application, and requests that stay in flight. */
+  @Setup
+  public void start() {
+    application = SpringApplications.builder(side, Instances.create(instances)).run();
+    balancer =
+        requireNonNull(
+            application.getBean(LoadBalancerClientFactory.class).getInstance(Deployment.SERVICE));
+    pick(); // fills Spring's cache
+    var filter = application.getBean(ReactorLoadBalancerExchangeFilterFunction.class);
+    for (int i = 0; i < instances * Instances.IN_FLIGHT_EACH; i++) {
+      filter.filter(get, routed -> Mono.never()).subscribe();
+    }
+  }
+
+  @TearDown
+  public void stop() {
+    application.close();
+  }
+
+  @Benchmark
+  public ServiceInstance pick() {
+    return requireNonNull(requireNonNull(Mono.from(balancer.choose(request)).block()).getServer());
+  }
+}
