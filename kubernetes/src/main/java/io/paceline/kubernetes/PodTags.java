@@ -2,9 +2,7 @@ package io.paceline.kubernetes;
 
 import io.paceline.common.concurrent.Futures;
 import io.paceline.gossip.embedded.DefaultGossipNode;
-import java.util.NavigableSet;
 import java.util.Set;
-import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,25 +32,11 @@ final class PodTags {
     }
     servedTag = newServedTag;
     incomplete = newIncomplete;
-    NavigableSet<String> named = new TreeSet<>(incomplete);
-    Set<String> omitted = new TreeSet<>();
-    while (true) {
-      try {
-        Futures.logFailure(member.setIncompleteServices("kubernetes", Set.copyOf(named)));
-        Futures.logFailure(member.setReservedTag(NodeAgents.TAG, servedTag));
-        break;
-      } catch (IllegalArgumentException tooMany) {
-        if (named.isEmpty()) {
-          log.error("no agent can stand in for this one: {}", tooMany.getMessage());
-          break;
-        }
-        omitted.add(named.pollLast());
-      }
-    }
-    if (!omitted.isEmpty()) {
-      log.error(
-          "could not tell the cluster that pods of {} may be missing: the member's tags are full",
-          omitted);
+    Futures.logFailure(member.setIncompleteServices("kubernetes", incomplete));
+    try {
+      Futures.logFailure(member.setReservedTag(NodeAgents.TAG, servedTag));
+    } catch (IllegalArgumentException e) {
+      log.error("no agent can stand in for this one: {}", e.getMessage());
     }
   }
 }

@@ -1,24 +1,39 @@
 package io.paceline.gossip.embedded;
 
-import io.paceline.common.validation.Arguments;
+import io.paceline.catalog.Bytes;
+import io.paceline.gossip.engine.LayeredEngine;
 import io.paceline.gossip.replication.CatalogProtocol;
+import io.paceline.gossip.wire.WireLimits;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Combines the user's tags with the reserved ones that the node sets while it runs, so that
- * changing one kind keeps the other. Thread-safe.
+ * changing one kind keeps the other. All share 512 bytes. The names of incomplete services have no
+ * bound, so they get the room that the others leave, and never make another change fail.
+ * Thread-safe.
  */
 final class AnnouncedTags {
+  private static final Logger LOG = LoggerFactory.getLogger(AnnouncedTags.class);
+
+  /** The most that the msgpack headers of a tag and of the map can add. */
+  private static final int HEADER_BYTES = 6;
+
+  private final UnaryOperator<Map<String, String>> withFixedTags;
   private final Function<Map<String, String>, CompletableFuture<Void>> announcer;
   private Map<String, String> own;
-  private Map<String, Set<String>> incompleteBySource = Map.of();
+  private final Map<String, Set<String>> incompleteBySource = new TreeMap<>();
 
   /**
    * The reserved tags. An empty value means that the tag is absent but still closed to the user.
@@ -26,10 +41,13 @@ final class AnnouncedTags {
   private Map<String, String> reserved =
       new TreeMap<>(Map.of(CatalogProtocol.INCOMPLETE_TAG, "", CatalogProtocol.RESTART_TAG, ""));
 
-  /** Creates the tags. If they are invalid, {@code announcer} throws and nothing is changed. */
+  /** Creates the tags. If they are invalid, {@code withFixedTags} throws and nothing is changed. */
   AnnouncedTags(
-      Map<String, String> own, Function<Map<String, String>, CompletableFuture<Void>> announcer) {
+      Map<String, String> own,
+      UnaryOperator<Map<String, String>> withFixedTags,
+      Function<Map<String, String>, CompletableFuture<Void>> announcer) {
     this.own = own;
+    this.withFixedTags = withFixedTags;
     this.announcer = announcer;
   }
 
@@ -38,16 +56,8 @@ final class AnnouncedTags {
   }
 
   synchronized CompletableFuture<Void> setIncomplete(String source, Set<String> services) {
-    services.forEach(
-        name -> Arguments.require(!name.contains(","), "service name", name, "have no comma"));
-    Map<String, Set<String>> bySource = new TreeMap<>(incompleteBySource);
-    bySource.put(source, Set.copyOf(services));
-    Set<String> all = new TreeSet<>();
-    bySource.values().forEach(all::addAll);
-    CompletableFuture<Void> announced =
-        setReserved(CatalogProtocol.INCOMPLETE_TAG, String.join(",", all));
-    incompleteBySource = bySource;
-    return announced;
+    incompleteBySource.put(source, Set.copyOf(services));
+    return announce(own, reserved);
   }
 
   synchronized CompletableFuture<Void> setRestarting(Duration grace) {
@@ -63,9 +73,35 @@ final class AnnouncedTags {
   private CompletableFuture<Void> announce(Map<String, String> tags, Map<String, String> added) {
     Map<String, String> all = new LinkedHashMap<>(tags);
     added.forEach((tag, value) -> all.compute(tag, (name, old) -> value.isEmpty() ? null : value));
-    CompletableFuture<Void> announced = announcer.apply(all);
+    CompletableFuture<Void> announced = announcer.apply(withIncomplete(withFixedTags.apply(all)));
     own = tags;
     reserved = added;
     return announced;
+  }
+
+  private Map<String, String> withIncomplete(Map<String, String> others) {
+    String tag = CatalogProtocol.INCOMPLETE_TAG;
+    int room =
+        WireLimits.META_BYTES - LayeredEngine.meta(others).size() - tag.length() - HEADER_BYTES;
+    Set<String> services = new TreeSet<>();
+    incompleteBySource.values().forEach(services::addAll);
+    Map<String, String> all = new LinkedHashMap<>(others);
+    List<String> omitted = new ArrayList<>();
+    for (String service : services) {
+      int bytes = Bytes.utf8(service + ",").size();
+      if (bytes <= room && !service.contains(",")) {
+        all.merge(tag, service, (list, name) -> list + "," + name);
+        room -= bytes;
+      } else {
+        omitted.add(service);
+      }
+    }
+    if (!omitted.isEmpty()) {
+      LOG.error(
+          "could not tell the cluster that instances of {} may be missing: the names do not fit in the"
+              + " member's tags",
+          omitted);
+    }
+    return all;
   }
 }

@@ -111,9 +111,8 @@ public final class DefaultGossipNode implements GossipNode {
     this.announcedTags =
         new AnnouncedTags(
             config.tags(),
-            tags ->
-                driver.command(
-                    new Command.SetTags(config.announced(tags, links.tags())), () -> null));
+            tags -> config.announced(tags, links.tags()),
+            tags -> driver.command(new Command.SetTags(tags), () -> null));
     this.rules = new RequestRules(config.serf(), config.node());
     this.queries = new NodeQueries(driver, events, rules);
     this.hasKeys = keys.isPresent();
@@ -308,11 +307,10 @@ public final class DefaultGossipNode implements GossipNode {
    * Declares that this member may have more instances of the given services than it has registered.
    * Use it when the instances are imported from a source that has not responded yet, such as
    * multicast DNS. All members then show these services as unknown instead of absent, until a later
-   * call for the same source omits them.
+   * call for the same source omits them. A name that has a comma, or does not fit in the member's
+   * tags, is logged instead.
    *
    * @param source an arbitrary name that distinguishes this source from others
-   * @throws IllegalArgumentException if a name has a comma, or the names do not fit in the 512
-   *     bytes of the member's tags
    */
   public CompletableFuture<Void> setIncompleteServices(String source, Set<String> services) {
     return announcedTags.setIncomplete(source, services);
