@@ -390,13 +390,11 @@ tests:
               summary: "Agents of east without current data from west: 2."
               runbook_url: docs/how-to/troubleshoot.md#pacelinedatacenterstale
 
-  - name: a problem lasts, or the datacenters stay unknown
+  - name: a problem lasts
     interval: 1m
     input_series:
       - {series: 'paceline_wan_problems{node="a"}', values: 2x6}
-      - {series: 'paceline_wan_datacenters_unknown{node="b"}', values: 1x6}
       - {series: 'paceline_wan_problems{node="c"}', values: 1 1 0x4}
-      - {series: 'paceline_wan_datacenters_unknown{node="c"}', values: 1 0x5}
     alert_rule_test:
       - {alertname: PacelineDatacenterLinkProblem, eval_time: 4m, exp_alerts: []}
       - alertname: PacelineDatacenterLinkProblem
@@ -405,10 +403,6 @@ tests:
           - exp_labels: {severity: warning, node: a}
             exp_annotations:
               summary: a has a problem with the links to other datacenters.
-              runbook_url: docs/how-to/troubleshoot.md#pacelinedatacenterlinkproblem
-          - exp_labels: {severity: warning, node: b}
-            exp_annotations:
-              summary: b has a problem with the links to other datacenters.
               runbook_url: docs/how-to/troubleshoot.md#pacelinedatacenterlinkproblem
 
   - name: registration keeps failing, not just while a server restarts

@@ -196,7 +196,7 @@ groups:
           runbook_url: docs/how-to/troubleshoot.md#pacelinedatacenterstale
 
       - alert: PacelineDatacenterLinkProblem
-        expr: paceline_wan_problems > 0 or paceline_wan_datacenters_unknown == 1
+        expr: paceline_wan_problems > 0
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -580,9 +580,12 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.WAN_JOIN, List.of(addresses));
     }
 
-    /** Rejects the links of these datacenters, and forgets their services. */
-    public Builder wanUnlink(String... datacenters) {
-      return set(Settings.WAN_UNLINK, List.of(datacenters));
+    /**
+     * Names the linked datacenters; all others are refused. The list may include the local one. A
+     * gateway candidate does not start without it, and other members learn it from the candidates.
+     */
+    public Builder wanDatacenters(String... datacenters) {
+      return set(Settings.WAN_DATACENTERS, List.of(datacenters));
     }
 
     /**

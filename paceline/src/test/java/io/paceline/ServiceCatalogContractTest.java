@@ -160,9 +160,16 @@ final class ServiceCatalogContractTest {
     /** Starts the given member as a gateway, and a second datacenter that owns the services. */
     Setup startLinked(Paceline.Builder reader, Function<Paceline, Owner> localOwner)
         throws IOException {
-      Paceline far = start(gossip().dc("far").wanBind("127.0.0.1:0").wanExport("*"));
+      Paceline far =
+          start(
+              gossip()
+                  .dc("far")
+                  .wanBind("127.0.0.1:0")
+                  .wanDatacenters("dc1", "far")
+                  .wanExport("*"));
       String address = "127.0.0.1:" + far.gossip().orElseThrow().localMember().tags().get("pl_wan");
-      Paceline near = start(reader.wanBind("127.0.0.1:0").wanJoin(address));
+      Paceline near =
+          start(reader.wanBind("127.0.0.1:0").wanDatacenters("dc1", "far").wanJoin(address));
       ServiceCatalog linked = near.catalog();
       eventually(
           () -> linked.snapshot().remote("far").filter(dc -> !dc.mayHave("none")).isPresent());

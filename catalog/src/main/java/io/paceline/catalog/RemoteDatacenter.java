@@ -2,6 +2,7 @@ package io.paceline.catalog;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /** An immutable snapshot of a linked datacenter, as the local member sees it. */
 public interface RemoteDatacenter {
@@ -28,6 +29,15 @@ public interface RemoteDatacenter {
    * CatalogSnapshot#freshness(String)}.
    */
   boolean mayHave(String service);
+
+  /**
+   * Returns the services that the datacenter exports to this one, ordered by name, each with the
+   * sorted tags of its exported instances. Every member has this list without importing anything.
+   */
+  Map<String, List<String>> directory();
+
+  /** Returns the freshness of {@link #directory}. Unless it is current, services may be missing. */
+  Freshness directoryFreshness();
 
   /**
    * Returns whether lookups may fail over to this datacenter. They may not if a failover order is

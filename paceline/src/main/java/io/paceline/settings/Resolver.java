@@ -170,6 +170,7 @@ public final class Resolver {
         !values.has(Settings.BIND) && config.bind() == bind && config.advertise().isEmpty();
     GossipConfig announced = announcing(config, dc, consul);
     WanRules.check(wan, announced);
+    requireDatacenters(wan, dc);
     return new MemberConfig(
         config.node(),
         dc,
@@ -291,10 +292,7 @@ public final class Resolver {
     InetAddress ip = plain.bind().map(InetSocketAddress::getAddress).orElse(gossip);
     if (ip.isLoopbackAddress()) {
       // For trying it out: the datacenter that is joined needs no further setting.
-      return builders
-          .wan
-          .candidate(!plain.exports().isEmpty() || !plain.imports().isEmpty())
-          .build();
+      return builders.wan.candidate(!plain.datacenters().isEmpty()).build();
     }
     if (plain.isCandidate()) {
       throw new UnsafeBindException(
@@ -302,6 +300,14 @@ public final class Resolver {
               .formatted(DisplayText.of(ip), values.names(files)));
     }
     return plain;
+  }
+
+  private void requireDatacenters(WanConfig wan, String local) {
+    if (wan.isCandidate() && wan.datacenters().isEmpty()) {
+      throw new IllegalArgumentException(
+          "a gateway candidate needs %s with the names of the linked datacenters, such as %s,other"
+              .formatted(values.name(Settings.WAN_DATACENTERS), local));
+    }
   }
 
   /** Makes a gateway candidate export Consul's services too, if its catalog shows them. */

@@ -429,15 +429,17 @@ public final class Settings {
 
   // ---- Other datacenters ----
 
+  public static final Setting<List<String>> WAN_DATACENTERS =
+      wan("wan-datacenters", list("DATACENTER"), "names of the linked datacenters")
+          .details(
+              "All others are refused. The list may include the local datacenter. Every gateway"
+                  + " candidate needs it, and other members learn it from the candidates.")
+          .sets((to, names) -> to.wan.datacenters(names));
+
   public static final Setting<List<String>> WAN_JOIN =
       wan("wan-join", list("HOST[:PORT]"), "WAN addresses of members in other datacenters")
           .details("The default port is 8302. The addresses apply to the whole local datacenter.")
           .sets((to, addresses) -> to.wan.join(addresses));
-
-  public static final Setting<List<String>> WAN_UNLINK =
-      wan("wan-unlink", list("DATACENTER"), "datacenters to unlink")
-          .details("This datacenter rejects their links and forgets their services.")
-          .sets((to, names) -> to.wan.unlink(names));
 
   public static final Setting<List<String>> WAN_EXPORT =
       wan("wan-export", list("SERVICE"), "services that other datacenters may import")

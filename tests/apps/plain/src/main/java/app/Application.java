@@ -64,6 +64,7 @@ public final class Application {
 
   private static Paceline.Builder gateway(String datacenter, Path tls) {
     return member(datacenter)
+        .wanDatacenters("paris", "berlin")
         .wanBind(ANY_PORT)
         .wanCaFile(tls.resolve("ca.pem"))
         .wanCertFile(tls.resolve("gateway.pem"))

@@ -144,7 +144,7 @@ final class ImportedNames {
     return taken;
   }
 
-  /** Ends an import of all services that is no longer queried. */
+  /** Ends a scan that is no longer queried. */
   void expire() {
     if (queried.contains(ALL) && clockNanos.getAsLong() - allQueriedNanos > ALL_NANOS) {
       endAll();

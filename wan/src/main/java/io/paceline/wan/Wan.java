@@ -74,6 +74,7 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
   // What the engine was last given; written by its thread.
   private volatile @Nullable List<Member> members;
   private @Nullable CatalogSnapshot catalog;
+  private volatile boolean joined;
 
   /** The last pool, cached so that a status reads only the members that have changed since. */
   private volatile @Nullable LanPool idlePool;
@@ -163,7 +164,7 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
   /** Passes the node's state to the engine. Only a candidate needs the catalog. */
   @Override
   public void onState(NodeState state) {
-    if (config.isCandidate() || state.members() != members) {
+    if (config.isCandidate() || !joined || state.members() != members) {
       feedSoon();
     }
   }
@@ -185,12 +186,20 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
       running.input((engine, now) -> engine.onMembers(now, state.localMember(), state.members()));
     }
     members = state.members();
+    if (!joined && isJoined()) {
+      joined = true;
+      running.input((engine, now) -> engine.onJoined(now, !wasUnlinked));
+    }
     CatalogSnapshot exported = exported();
     if (exported != null && exported != catalog) {
       catalog = exported;
       running.input((engine, now) -> engine.onCatalog(now, exported));
     }
     Map<String, Boolean> imports = names.takeChanges();
+    Boolean scan = imports.remove(ALL);
+    if (scan != null) {
+      running.input((engine, now) -> engine.onScan(now, scan));
+    }
     if (!imports.isEmpty()) {
       running.input((engine, now) -> engine.onImports(now, imports));
     }
@@ -220,10 +229,9 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
   }
 
   private void publish(WanEngine engine) {
-    Freshness latest = wasUnlinked ? Freshness.CURRENT : engine.freshness();
-    if (engine.datacenters() != datacenters || latest != freshness) {
+    if (engine.datacenters() != datacenters || !freshness.isCurrent()) {
       datacenters = engine.datacenters();
-      freshness = latest; // after the list: readers take them in the other order
+      freshness = Freshness.CURRENT; // after the list: readers take them in the other order
       listeners.forEach(Runnable::run);
     }
     names.expire();
@@ -262,15 +270,18 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
   }
 
   /**
-   * Returns whether the node has finished starting: it has joined its cluster, knows the linked
-   * datacenters, and has the services of {@link WanConfig#imports}. Datacenters that do not respond
-   * delay this by at most 20 seconds. Once the node has finished starting, the result stays true.
-   * It is also true while the node cannot find its cluster, because there is nothing to wait for
-   * then.
+   * Returns whether the node has finished starting: it has joined its cluster, knows what the
+   * linked datacenters export, and has the services of {@link WanConfig#imports}. Datacenters that
+   * do not respond delay this by at most 20 seconds. Once the node has finished starting, the
+   * result stays true. It is also true while the node cannot find its cluster, because there is
+   * nothing to wait for then.
    */
   public boolean isReady() {
     if (!ready && isJoined()) {
-      ready = !isLoading(freshness) && config.imports().stream().noneMatch(this::isPending);
+      ready =
+          !isLoading(freshness)
+              && datacenters.stream().noneMatch(each -> isLoading(each.freshness()))
+              && config.imports().stream().noneMatch(this::isPending);
     }
     return ready || hasMissedItsCluster();
   }

@@ -34,11 +34,7 @@ final class WanMetrics {
               "1 while the datacenter is unreachable or its catalog is not current, also"
                   + " after its instances were removed; otherwise 0.")
           .tag("datacenter");
-  private static final MetricFamily UNKNOWN =
-      gauge(
-          "paceline.wan.datacenters.unknown",
-          "1 until this node has learned which datacenters are linked; then 0. It waits for"
-              + " that for at most 20 s.");
+
   private static final MetricFamily PROBLEMS =
       gauge(
           "paceline.wan.problems",
@@ -78,16 +74,14 @@ final class WanMetrics {
    * problem.
    */
   static List<Metric> of(WanStatus status, RemoteCatalogs wan) {
-    boolean known = wan.freshness().isCurrent();
     List<RemoteDatacenter> remotes = wan.datacenters();
-    if (known && status.gateways().isEmpty() && remotes.isEmpty() && status.problems().isEmpty()) {
+    if (status.gateways().isEmpty() && remotes.isEmpty() && status.problems().isEmpty()) {
       return List.of();
     }
     WanMetrics gathered = new WanMetrics();
     gathered.add(GATEWAY, status.isGateway() ? 1 : 0);
     gathered.add(SUBSCRIBERS, status.subscribers());
     gathered.add(PROBLEMS, status.problems().size());
-    gathered.add(UNKNOWN, known ? 0 : 1);
     gathered.add(LIMITS_REACHED, status.limitsReached());
     gathered.addSize(status.datacenter(), status.members(), status.gateways());
     remotes.forEach(

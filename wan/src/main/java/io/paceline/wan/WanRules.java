@@ -35,7 +35,9 @@ public final class WanRules {
       announced.build();
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          e.getMessage() + ", the WAN join addresses and the exports; export by prefix or tag", e);
+          e.getMessage()
+              + " and the WAN datacenters, join addresses and exports; export by prefix or tag",
+          e);
     }
   }
 

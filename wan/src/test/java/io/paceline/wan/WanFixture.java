@@ -3,6 +3,7 @@ package io.paceline.wan;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
@@ -42,7 +43,7 @@ abstract class WanFixture {
   }
 
   static WanConfig.Builder candidate() {
-    return WanConfig.builder().bind(ANY_PORT);
+    return WanConfig.builder().bind(ANY_PORT).datacenters(List.of("east", "west"));
   }
 
   List<String> at(GossipNode node) {
@@ -68,6 +69,14 @@ abstract class WanFixture {
 
   WanStatus status(GossipNode node) {
     return wan(node).status().join();
+  }
+
+  /** Returns the datacenters that are reachable and current. */
+  List<String> linked(GossipNode node) {
+    return wan(node).datacenters().stream()
+        .filter(each -> each.freshness().isCurrent())
+        .map(RemoteDatacenter::name)
+        .toList();
   }
 
   int imported(GossipNode node, String service) {

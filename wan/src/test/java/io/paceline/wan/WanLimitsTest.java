@@ -1,19 +1,20 @@
 package io.paceline.wan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
+import io.paceline.testing.Extended;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** A gateway whose clients are unauthorized, silent or slow. */
@@ -65,25 +66,25 @@ final class WanLimitsTest extends WanFixture {
   }
 
   @Test
+  @Extended
   @Promise({"L6", "L8"})
   void closes_a_link_whose_peer_does_not_read() throws Exception {
-    GossipNode gateway = start(member("west", "w"), candidate().exports(List.of("web")).build());
-    gateway
-        .registry()
-        .register(
-            ServiceInstance.builder("web")
-                .port(0)
-                .meta(Map.of("large", "x".repeat(20_000)))
-                .build())
-        .join();
+    GossipNode gateway = start(member("west", "w"), candidate().build());
     await(() -> status(gateway).isGateway());
     // The hello of the gateway "e" in "east".
-    String hello = "57001e" + "01a16501c3a465617374919201a4656173740000c2010190c20190900090";
-    String subscribe = "570012" + "05a477657374a3776562a46561737407c300"; // to "web" of "west"
+    String hello = "570016" + "01a16501c3919201a465617374000000010190c20090";
+    byte[] heartbeats = HexFormat.of().parseHex("57000c03c2d37fffffffffffffff00".repeat(10_000));
 
     try (Socket peer =
         new Socket(ANY_PORT.getAddress(), wan(gateway).address().orElseThrow().getPort())) {
-      peer.getOutputStream().write(HexFormat.of().parseHex(hello + subscribe.repeat(4_000)));
+      peer.getOutputStream().write(HexFormat.of().parseHex(hello));
+      assertThatThrownBy(
+              () -> {
+                while (true) { // Updates wait for room, but each heartbeat is acknowledged.
+                  peer.getOutputStream().write(heartbeats);
+                }
+              })
+          .isInstanceOf(IOException.class);
       await(() -> hasFault(gateway, "WAN link too slow"));
       await(() -> status(gateway).links().isEmpty());
     }

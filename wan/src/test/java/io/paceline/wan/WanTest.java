@@ -44,7 +44,7 @@ final class WanTest extends WanFixture {
               }
             },
             Runnable::run);
-    await(() -> !wan(importer).datacenters().isEmpty());
+    await(() -> !linked(importer).isEmpty());
 
     other
         .registry()
@@ -80,7 +80,10 @@ final class WanTest extends WanFixture {
   @Interop
   void pools_without_a_key_link_on_any_loopback_address(String ip) throws Exception {
     WanConfig.Builder wan =
-        WanConfig.builder().bind(new InetSocketAddress(ip, 0)).exports(List.of("*"));
+        WanConfig.builder()
+            .datacenters(List.of("dc1", "west"))
+            .bind(new InetSocketAddress(ip, 0))
+            .exports(List.of("*"));
     DefaultGossipNode origin =
         start(GossipConfig.lan("w").bind(ip, 0).tag("dc", "west"), wan.build());
     wan.join(List.of(text(wan(origin).address().orElseThrow())));
@@ -102,7 +105,7 @@ final class WanTest extends WanFixture {
           candidate().advertise("localhost:" + advertised.getLocalPort()).join(at(west)).build();
       DefaultGossipNode gateway = start(member("east", "e1"), behindNat);
       DefaultGossipNode plain = start(peer(gateway, "e2"));
-      await(() -> !wan(plain).datacenters().isEmpty() && !wan(west).datacenters().isEmpty());
+      await(() -> !linked(plain).isEmpty() && !linked(west).isEmpty());
 
       gateway.abort();
 
@@ -112,14 +115,17 @@ final class WanTest extends WanFixture {
   }
 
   @Test
-  void a_datacenter_that_is_closed_says_goodbye() throws Exception {
-    DefaultGossipNode west = start(member("west", "w"), candidate().build());
-    DefaultGossipNode east = start(member("east", "e"), candidate().join(at(west)).build());
-    await(() -> !wan(east).datacenters().isEmpty());
+  void the_last_gateway_of_a_datacenter_removes_its_instances_when_it_leaves() throws Exception {
+    DefaultGossipNode west = start(member("west", "w"), candidate().exports(List.of("*")).build());
+    DefaultGossipNode east =
+        start(member("east", "e"), candidate().join(at(west)).imports(List.of("web")).build());
+    west.registry().register(ServiceInstance.builder("web").port(0).build()).join();
+    await(() -> imported(east, "web") == 1);
 
     west.close();
 
-    await(() -> wan(east).datacenters().isEmpty());
+    await(() -> linked(east).isEmpty());
+    assertThat(imported(east, "web")).isZero();
   }
 
   @Test
@@ -129,14 +135,14 @@ final class WanTest extends WanFixture {
     GossipConfig.Builder config = member("east", "e").dataDir(dir);
     WanConfig wan = candidate().join(at(west)).build();
     DefaultGossipNode east = start(config, wan);
-    await(() -> !wan(east).datacenters().isEmpty() && !wan(west).datacenters().isEmpty());
+    await(() -> !linked(east).isEmpty() && !linked(west).isEmpty());
     west.abort();
-    await(() -> dir.resolve("datacenters").toFile().length() > 60); // more than the pool's id
+    await(() -> dir.resolve("datacenters").toFile().length() > 100); // with the gateway
     east.abort();
 
     DefaultGossipNode again = start(config, wan);
 
-    await(() -> again.catalog().snapshot().remote("west").isPresent());
+    await(() -> status(again).allGateways().stream().anyMatch(each -> each.name().equals("w")));
     assertThat(again.catalog().lookup("web").isUnknown()).isTrue();
   }
 
@@ -157,7 +163,7 @@ final class WanTest extends WanFixture {
   void the_meters_of_a_link_end_with_it() throws IOException {
     DefaultGossipNode far = start(member("west", "far"), candidate().build());
     DefaultGossipNode near = start(member("east", "near"), candidate().join(at(far)).build());
-    await(() -> !wan(near).datacenters().isEmpty());
+    await(() -> !linked(near).isEmpty());
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
     new GossipMeters(near).bindTo(registry);
 

@@ -3,7 +3,6 @@ package io.paceline.wan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.embedded.DefaultGossipNode;
@@ -47,7 +46,7 @@ final class WanTlsTest extends WanFixture {
     }
     origin.registry().register(ServiceInstance.builder("private").port(0).build()).join();
 
-    await(() -> !wan(plain).datacenters().isEmpty());
+    await(() -> !linked(plain).isEmpty());
     plain.catalog().load("private").join();
     plain.catalog().load("WEB").join();
     await(() -> imported(plain, "web") == 8);
@@ -76,12 +75,12 @@ final class WanTlsTest extends WanFixture {
     awaitProblem(east, "could not link");
     awaitProblem(distrusting, "the peer has no valid certificate of a CA in this node's CA file");
     awaitProblem(plaintext, "could not link");
-    assertThat(wan(west).datacenters()).isEmpty();
+    assertThat(linked(west)).isEmpty();
     assertThat(status(east).problems()).noneMatch(problem -> problem.contains("gossip port"));
 
     Files.writeString(ca.file(), both);
-    await(() -> !wan(west).datacenters().isEmpty());
-    assertThat(wan(west).datacenters()).extracting(RemoteDatacenter::name).containsExactly("east");
+    await(() -> !linked(west).isEmpty());
+    assertThat(linked(west)).containsExactly("east");
 
     Files.writeString(ca.file(), onlyOwn);
     await(() -> status(west).links().isEmpty());
@@ -103,7 +102,7 @@ final class WanTlsTest extends WanFixture {
         .anyMatch(metric -> metric.name().contains("tls.expiry") && metric.value() == 1);
 
     ca.issue("w");
-    await(() -> !wan(east).datacenters().isEmpty());
+    await(() -> !linked(east).isEmpty());
   }
 
   @Test
@@ -149,14 +148,15 @@ final class WanTlsTest extends WanFixture {
 
     awaitProblem(server, "lacks the DNS name gateway.north.paceline");
     awaitProblem(client, "lacks the DNS name gateway.south.paceline");
-    await(() -> !wan(west).datacenters().isEmpty());
-    assertThat(wan(west).datacenters()).extracting(RemoteDatacenter::name).containsExactly("east");
+    await(() -> !linked(west).isEmpty());
+    assertThat(linked(west)).containsExactly("east");
   }
 
   private static WanConfig.Builder tls(TestCa trusted, TestCa issuer, String name)
       throws IOException {
     TestCa.Issued issued = issuer.issue(name);
     return candidate()
+        .datacenters(List.of("east", "west", "north", "south"))
         .caFile(trusted.file())
         .certificateFile(issued.certificate())
         .keyFile(issued.key());

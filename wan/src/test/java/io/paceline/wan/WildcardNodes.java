@@ -97,6 +97,7 @@ final class WildcardNodes {
   private static WanConfig.Builder candidate(TestCa ca, String name) throws IOException {
     TestCa.Issued issued = ca.issue(name);
     return WanConfig.builder()
+        .datacenters(List.of("dc1", "dc2"))
         .candidate(true)
         .caFile(ca.file())
         .certificateFile(issued.certificate())

@@ -151,7 +151,9 @@ class PacelineAutoConfigurationTest {
 
   @Test
   void two_applications_link_their_datacenters() {
-    ApplicationContextRunner gateway = runner.withPropertyValues("paceline.wan.bind=127.0.0.1:0");
+    ApplicationContextRunner gateway =
+        runner.withPropertyValues(
+            "paceline.wan.bind=127.0.0.1:0", "paceline.wan.datacenters=dc1,west");
     gateway
         .withPropertyValues(
             "paceline.dc=west", "paceline.wan.export=app*", "paceline.registration.port=9090")

@@ -58,7 +58,7 @@ class StartupFailureAnalyzerTest {
       throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String address = "127.0.0.1:" + taken.getLocalPort();
-      failToStart(property + "=" + address);
+      failToStart(property + "=" + address, "paceline.wan.datacenters=dc1");
       assertThat(output)
           .containsSubsequence("Description:", address, "Action:", property, "free port");
     }

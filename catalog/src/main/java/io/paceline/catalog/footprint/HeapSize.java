@@ -106,7 +106,7 @@ public final class HeapSize {
     return bytes;
   }
 
-  static long ofTags(List<String> tags) {
+  public static long ofTags(List<String> tags) {
     long bytes = tags.isEmpty() ? 0 : LIST;
     for (String tag : tags) {
       bytes += REFERENCE + of(tag);

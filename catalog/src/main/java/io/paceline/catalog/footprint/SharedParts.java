@@ -1,6 +1,8 @@
 package io.paceline.catalog.footprint;
 
 import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.TxtAttributes;
 import io.paceline.common.collect.OrderedMap;
@@ -14,6 +16,7 @@ import java.util.Map;
  */
 public final class SharedParts {
   private final CountingInterner<String> texts = new CountingInterner<>(HeapSize::of);
+  private final CountingInterner<NodeEntry> nodes = new CountingInterner<>(HeapSize::of);
   private final CountingInterner<String> services = new CountingInterner<>(HeapSize::ofService);
   private final CountingInterner<List<String>> tags = new CountingInterner<>(HeapSize::ofTags);
   private final CountingInterner<TxtAttributes> attributes = new CountingInterner<>(HeapSize::of);
@@ -40,6 +43,21 @@ public final class SharedParts {
         .build();
   }
 
+  /**
+   * Returns an equal entry that also shares its node. The caller must {@link #release} it later.
+   */
+  public ServiceEntry acquire(ServiceEntry entry) {
+    NodeEntry node = nodes.acquire(entry.node());
+    ServiceInstance instance = acquire(entry.instance().toBuilder().node(node.name()).build());
+    return ServiceEntry.of(instance, node, entry.suspicion());
+  }
+
+  /** Ends the use of an entry that {@link #acquire} has returned. */
+  public void release(ServiceEntry entry) {
+    nodes.release(entry.node());
+    release(entry.instance());
+  }
+
   /** Ends the use of an instance that {@link #acquire} has returned. */
   public void release(ServiceInstance instance) {
     services.release(instance.service());
@@ -53,6 +71,7 @@ public final class SharedParts {
   /** Returns how much less the instances take than the sum of their {@link HeapSize}. */
   public long savedBytes() {
     return texts.savedBytes()
+        + nodes.savedBytes()
         + services.savedBytes()
         + tags.savedBytes()
         + attributes.savedBytes()

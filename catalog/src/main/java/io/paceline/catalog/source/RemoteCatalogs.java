@@ -53,8 +53,8 @@ public interface RemoteCatalogs {
 
   /**
    * Imports a service from now on, if a datacenter may have it. Beyond 1,024 such names, old ones
-   * without instances are evicted. {@link CatalogSource#ALL} lasts for ten minutes after the last
-   * call. An invalid name is ignored.
+   * without instances are evicted. {@link CatalogSource#ALL} loads the lists of services and nodes
+   * into separate memory, for ten minutes after the last call. An invalid name is ignored.
    *
    * @return whether the response of a reachable datacenter is pending
    */

@@ -10,8 +10,9 @@ import java.util.Set;
  * reserve. What it holds beyond that is borrowed from one pool, so the shares together are never
  * granted more than {@value #TOTAL_PERCENT} % of the heap. Thread-safe.
  *
- * <p>The catalog may borrow the whole pool. Any other share may borrow only as much as it leaves
- * free, so that a cache or a flood of connections does not stop the catalog from changing.
+ * <p>The catalog, local or imported, may borrow the whole pool. Any other share may borrow only as
+ * much as it leaves free, so that a cache or a flood of connections does not stop the catalog from
+ * changing.
  */
 public final class HeapBudget {
   /**
@@ -84,7 +85,8 @@ public final class HeapBudget {
   /** Returns how much a share may grow. It is negative if the share should give memory back. */
   synchronized long room(HeapShare share) {
     long available = Math.max(0, unlentBytes + borrowedBytes(share));
-    long loan = share == HeapShare.REPLICAS ? available : available / 2;
+    boolean isCatalog = share == HeapShare.REPLICAS || share == HeapShare.WAN_TOPICS;
+    long loan = isCatalog ? available : available / 2;
     long limit = Math.min(share.bytes(heapBytes), share.reservedBytes(heapBytes) + loan);
     return limit - usedBytes[share.ordinal()];
   }

@@ -15,7 +15,9 @@ public enum HeapShare {
   /** Messages on gossip's streams, until they are handled or sent. */
   GOSSIP_STREAMS(4, 8),
   /** Imported instances, and subscriptions with the copies that serve them. */
-  WAN_TOPICS(1, 7),
+  WAN_TOPICS(1, 29),
+  /** The same for reads that span a whole datacenter. It borrows nothing that imports may need. */
+  WAN_SCANS(3),
   /** Unsent and partly received messages of the WAN port. */
   WAN_QUEUES(1, 3),
   /** Open HTTP connections, each with a small request. */

@@ -167,7 +167,7 @@ final class HostNames {
 
   /**
    * Looks up a node of a linked datacenter. Nodes arrive with their services, and another agent may
-   * have returned this name, so all services are imported.
+   * have returned this name, so an unknown one starts a scan (rule X4).
    */
   private @Nullable NameRecords remoteNode(
       String name, RemoteDatacenter remote, Zone.Lookup lookup) {

@@ -79,6 +79,7 @@ public final class DatacenterLab {
   /** Starts a datacenter with a link to each earlier one. */
   private Peer start(String datacenter, Duration roundTrip) throws IOException {
     List<String> options = new ArrayList<>(List.of("--dc", datacenter, "--wan-export", "web"));
+    options.addAll(List.of("--wan-datacenters", "dc1,dc2,dc3"));
     options.addAll(List.of("--wan-bind", "127.0.0.1:0", "--wan-join-only")); // only by the relays
     for (Map.Entry<String, Peer> earlier : agents.entrySet()) {
       SlowLink link = new SlowLink(earlier.getValue().wanPort(), roundTrip);

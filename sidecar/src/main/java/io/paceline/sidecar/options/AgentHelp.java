@@ -49,6 +49,7 @@ final class AgentHelp {
         Settings.DNS,
         Settings.CONSUL,
         AgentSettings.CONSUL_CONFIG_DIR,
+        Settings.WAN_DATACENTERS,
         Settings.WAN_JOIN,
         Settings.WAN_EXPORT,
         Settings.WAN_CA_FILE,

@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
 
 class AgentCertificatesTest {
   private static final String WAN =
-      "--wan-bind 127.0.0.1:0 --wan-ca-file %1$s --wan-cert-file %2$s --wan-key-file %3$s";
+      "--wan-datacenters dc1 --wan-bind 127.0.0.1:0"
+          + " --wan-ca-file %1$s --wan-cert-file %2$s --wan-key-file %3$s";
   private static final String HTTP = "--http-cert-file %2$s --http-key-file %3$s";
   private static final String CONSUL =
       "--consul 127.0.0.1:1 --consul-ca-file %1$s --consul-cert-file %2$s --consul-key-file %3$s";

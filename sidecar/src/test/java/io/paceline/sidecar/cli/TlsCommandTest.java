@@ -30,7 +30,8 @@ class TlsCommandTest {
         .as("the CA's date, and that of both renewed certificates, are equal")
         .satisfies(dates -> assertThat(dates.subList(2, 4)).allMatch(dates.get(0)::equals));
     String validate =
-        "validate --dc berlin --wan-verify-names --wan-ca-file %1$s/ca.pem"
+        "validate --dc berlin --wan-datacenters paris"
+            + " --wan-verify-names --wan-ca-file %1$s/ca.pem"
             + " --wan-cert-file %1$s/berlin-gateway.pem --wan-key-file %1$s/berlin-gateway.key";
     assertThat(run(validate.formatted(directory))).as("%s", out).isZero();
   }

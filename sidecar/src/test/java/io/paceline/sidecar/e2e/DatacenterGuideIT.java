@@ -18,15 +18,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the commands of the guides that link and unlink datacenters with the packaged jar, one agent
- * for each datacenter.
+ * Runs the commands of the guide that links datacenters with the packaged jar, one agent for each
+ * datacenter.
  */
 @Interop
 class DatacenterGuideIT {
   @TempDir Path directory;
 
   private final MarkdownPage linkGuide = MarkdownPage.read("docs/how-to/link-datacenters.md");
-  private final MarkdownPage unlinkGuide = MarkdownPage.read("docs/how-to/unlink-a-datacenter.md");
+
   private final List<RunningAgent> agents = new ArrayList<>();
 
   @AfterEach
@@ -35,7 +35,7 @@ class DatacenterGuideIT {
   }
 
   @Test
-  void datacenters_are_linked_rotated_renamed_shut_down_unlinked_and_linked_again() {
+  void datacenters_are_linked_rotated_unlinked_and_linked_again() {
     List<String> link = linkGuide.blocks("Link two datacenters", "sh");
     String list = link.get(3);
     shell(link.get(0));
@@ -48,27 +48,16 @@ class DatacenterGuideIT {
     await().until(() -> paris.log().contains("reloaded TLS files"));
     awaitListed(paris, list, "berlin +linked");
 
-    // The link of the old CA is closed about now, so berlin may be unable to say goodbye.
-    // Paris then recognizes the pool by the identity in its data directory.
     berlin.terminate();
     berlin.awaitEnd();
-    List<String> rename = unlinkGuide.blocks("Rename a datacenter", "sh");
-    shell(rename.get(0));
-    RunningAgent munich = start("b", rename.get(1));
-    awaitListed(paris, list, "\\A(?!.*berlin).*munich +linked");
-
-    cli(munich, unlinkGuide.block("Shut a datacenter down", "sh"));
-    assertThat(munich.awaitEnd()).isZero();
-    awaitListed(paris, list, "\\A(?!.*munich +(linked|stale))");
-
-    // With a join address, only the option can be what keeps the two apart.
-    List<String> unlink = unlinkGuide.blocks("Unlink a datacenter", "sh");
-    RunningAgent refusing = start("u", unlink.get(0) + " --wan-join " + paris.wan());
-    awaitListed(refusing, unlink.get(1), "\\A(?!.*paris +linked).*problem.*unlinked");
+    // With a join address, only the list can be what keeps the two apart.
+    String remove = linkGuide.block("Add, remove or rename a datacenter", "sh");
+    RunningAgent refusing = start("b", remove + " --wan-join " + paris.wan());
+    awaitListed(refusing, list, "\\A(?!.*paris +(linked|stale)).*problem.*does not list paris");
 
     refusing.terminate();
     refusing.awaitEnd();
-    RunningAgent relinked = start("u", unlinkGuide.block("Link it again", "sh"));
+    RunningAgent relinked = start("b", link.get(2));
     awaitListed(relinked, list, "paris +linked");
   }
 

@@ -115,6 +115,7 @@ class DatacentersIT {
     List<String> all = new ArrayList<>(List.of(options));
     all.addAll(
         List.of(
+            "--wan-datacenters=dc1,dc2",
             "--wan-bind=127.0.0.1:0",
             "--wan-ca-file=" + ca.file(),
             "--wan-cert-file=" + issued.certificate(),

@@ -106,6 +106,7 @@ final class HeapLimitsIT {
             directory,
             "agent",
             "--key-file=" + key,
+            "--wan-datacenters=east,west",
             "--wan-bind=127.0.0.1:0",
             "--wan-import=*");
     held.add(agent);
@@ -143,6 +144,7 @@ final class HeapLimitsIT {
     for (String datacenter : List.of("east", "west")) {
       WanConfig wan =
           WanConfig.builder()
+              .datacenters(List.of("dc1"))
               .bind("127.0.0.1", 0)
               .join(List.of(agent.wan()))
               .exports(List.of("*"))

@@ -84,8 +84,12 @@ class PageIT {
 
   @Test
   void shows_linked_datacenters_and_where_a_service_is_served() {
-    try (RunningAgent far = RunningAgent.start(directory, "far", "--dc=dc2", "--wan-export=web");
-        RunningAgent near = RunningAgent.start(directory, "near", "--wan-join", far.wan())) {
+    try (RunningAgent far =
+            RunningAgent.start(
+                directory, "far", "--dc=dc2", "--wan-datacenters=dc1", "--wan-export=web");
+        RunningAgent near =
+            RunningAgent.start(
+                directory, "near", "--wan-datacenters=dc2", "--wan-join", far.wan())) {
       CatalogCalls api = new CatalogCalls();
       api.register(far, "web-far", 80);
       // Before the import, the browser would log a 500.

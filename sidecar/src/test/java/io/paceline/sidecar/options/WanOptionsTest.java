@@ -28,14 +28,21 @@ class WanOptionsTest {
         settings(
             "192.0.2.1",
             "--wan-export web,tag:public --wan-import db --wan-failover dc3,dc2 --wan-stale-time 1h"
-                + " --wan-unlink Old");
+                + " --wan-datacenters Old");
 
     assertThat(config.exports()).containsExactly("web", "tag:public");
     assertThat(config.imports()).containsExactly("db");
     assertThat(config.failoverOrder()).containsExactly("dc3", "dc2");
-    assertThat(config.unlink()).containsExactly("old");
+    assertThat(config.datacenters()).containsExactly("old");
     assertThat(config.staleTime()).contains(Duration.ofHours(1));
     assertThat(config.isCandidate()).isFalse();
+  }
+
+  @Test
+  void candidate_needs_the_list_of_datacenters_which_on_loopback_is_enough() throws IOException {
+    assertThat(Agents.error(2, "--wan-join 127.0.0.1")).contains("needs --wan-datacenters");
+    assertThat(settings("127.0.0.1", "--wan-datacenters dc2").isCandidate()).isTrue();
+    assertThat(settings("127.0.0.1", "--wan-export web").isCandidate()).isFalse();
   }
 
   @Test
@@ -50,7 +57,7 @@ class WanOptionsTest {
     TestCa ca = new TestCa(directory, "ca");
     TestCa.Issued issued = ca.issue("gateway.dc1.paceline");
     String tls =
-        "--wan-ca-file %s --wan-cert-file %s --wan-key-file %s"
+        "--wan-datacenters dc2 --wan-ca-file %s --wan-cert-file %s --wan-key-file %s"
             .formatted(ca.file(), issued.certificate(), issued.key());
 
     WanConfig config =

@@ -140,11 +140,11 @@ enum Fault {
   GATEWAYS_LOST(
       BERLINS_GATEWAYS, at -> Machine.allStopped(at.machines(), "KILL", at.hold(5, 20)), PROCESS),
 
-  /** All members leave, so that the datacenter says goodbye. Later it returns. */
+  /** All members of a datacenter leave. Later it returns. */
   DATACENTER_SHUT_DOWN(BERLIN, Fault::datacenterShutDown, WHOLE_POOL, LINK),
 
-  /** One agent unlinks the other datacenter, and later links it again. */
-  UNLINK(BERLINS_AGENT, Fault::unlink, WHOLE_POOL, LINK),
+  /** The gateways drop the other datacenter from their list, and later add it again. */
+  UNLINK(BERLINS_GATEWAYS, Fault::unlink, WHOLE_POOL, LINK),
 
   /** A second pool with the same name dials in, and stays while the real one is cut off. */
   TWIN(BERLINS_GATEWAYS, Fault::twin, PROCESS, NETWORK, LINK),
@@ -280,7 +280,7 @@ enum Fault {
     at.pool().rotateKey();
   }
 
-  /** The gateways leave last, as docs/how-to/unlink-a-datacenter.md prescribes. */
+  /** The gateways leave last, as docs/how-to/link-datacenters.md prescribes. */
   private static void datacenterShutDown(Scene at) throws IOException {
     List<Machine> members = new ArrayList<>();
     at.pool().members().stream().map(MemberHost::machine).forEach(members::add);
@@ -291,7 +291,9 @@ enum Fault {
   private static void unlink(Scene at) throws IOException {
     Backbone wan = at.testbed().wan();
     Machine.Step unlinked = () -> wan.during(Outage.Kind.UNLINKED, at.hold(22, 30));
-    wan.during(Outage.Kind.UNLINKING, () -> at.member().withOption("--wan-unlink=paris", unlinked));
+    String option = "--wan-datacenters=" + at.pool().datacenter();
+    Machine.Step atSecond = () -> at.pool().agents().get(1).withOption(option, unlinked);
+    wan.during(Outage.Kind.UNLINKING, () -> at.pool().agents().get(0).withOption(option, atSecond));
   }
 
   /** A name belongs to the first pool that links with it, so the real one must be linked first. */

@@ -16,7 +16,7 @@ import java.util.Optional;
  * How a node takes part in linking datacenters. Immutable. A member that only imports needs none of
  * this. The name of the datacenter is the member's tag {@code dc}, by default {@code dc1}.
  *
- * <p>Join addresses, exports and unlinked datacenters apply to the whole datacenter. They are
+ * <p>The listed datacenters, join addresses and exports apply to the whole datacenter. They are
  * announced in the member's tags, and count towards their 512 bytes.
  */
 @AutoValue
@@ -39,7 +39,7 @@ public abstract class WanConfig {
         .join(List.of())
         .verifyNames(false)
         .joinOnly(false)
-        .unlink(List.of())
+        .datacenters(List.of())
         .exports(List.of())
         .imports(List.of())
         .failoverOrder(List.of())
@@ -66,8 +66,8 @@ public abstract class WanConfig {
   /** Returns the gateway candidates of other datacenters, each as {@code HOST[:PORT]}. */
   public abstract List<String> join();
 
-  /** Returns the datacenters that this one refuses to link to, in lower case. */
-  public abstract List<String> unlink();
+  /** Returns the datacenters that this one links to, in lower case. */
+  public abstract List<String> datacenters();
 
   /** Returns the configured address of the WAN port. */
   public abstract Optional<InetSocketAddress> bind();
@@ -86,6 +86,11 @@ public abstract class WanConfig {
 
   /** Returns the services that this member imports before any query. */
   public abstract List<String> imports();
+
+  /** Returns whether this member imports every exported service before any query. */
+  public final boolean importsAll() {
+    return imports().contains("*");
+  }
 
   /**
    * Returns how long the instances of an unreachable datacenter are kept, or empty for the default.
@@ -143,11 +148,11 @@ public abstract class WanConfig {
     }
 
     /**
-     * Sets the datacenters that this one no longer links to, whatever their join addresses say.
-     * Neither side shows the other's services, not even through a third datacenter.
+     * Sets the datacenters that this one links to; all others are refused. The list may include the
+     * local datacenter. A candidate needs it, and other members ignore it.
      */
-    public Builder unlink(List<String> value) {
-      return setUnlink(datacenters("unlinked datacenters", value));
+    public Builder datacenters(List<String> value) {
+      return setDatacenters(names("datacenters", value));
     }
 
     /**
@@ -273,10 +278,10 @@ public abstract class WanConfig {
      * Default: the setting of the member's gateway, or else all datacenters, ordered by round trip.
      */
     public Builder failoverOrder(List<String> value) {
-      return setFailoverOrder(datacenters("failover order", value));
+      return setFailoverOrder(names("failover order", value));
     }
 
-    private static List<String> datacenters(String what, List<String> value) {
+    private static List<String> names(String what, List<String> value) {
       Arguments.require(
           value.size() <= WanLimits.DATACENTERS,
           what,
@@ -323,7 +328,7 @@ public abstract class WanConfig {
 
     abstract Builder setJoin(List<String> value);
 
-    abstract Builder setUnlink(List<String> value);
+    abstract Builder setDatacenters(List<String> value);
 
     abstract Builder setBind(InetSocketAddress value);
 

@@ -5,20 +5,20 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Suspicion;
+import io.paceline.common.hash.StableHash;
 import io.paceline.common.validation.Names;
 import io.paceline.gossip.replication.RecordCodec;
 import io.paceline.gossip.wire.MsgpackReader;
 import io.paceline.gossip.wire.MsgpackWriter;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireFormatException.Reason;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Encodes an instance with its node as a key and a value of a topic. Only importers decode them.
- */
+/** Encodes the entries of topics as keys and values (docs/reference/wire.md). */
 final class EntryCodec {
   /** Separates the parts of a key. Names cannot contain control characters. */
   private static final char SEPARATOR = '\n';
@@ -26,18 +26,58 @@ final class EntryCodec {
   private static final List<Suspicion> SUSPICION_CODES =
       List.of(Suspicion.NONE, Suspicion.SUSPECTED, Suspicion.CONFIRMED);
 
+  /** The msgpack headers of a key and its value. */
+  private static final int HEADER_BYTES = 6;
+
   private EntryCodec() {}
 
   static String key(ServiceEntry entry) {
     return entry.node().name() + SEPARATOR + entry.instance().id();
   }
 
-  static String node(String key) {
+  private static String node(String key) {
     return key.substring(0, Math.max(0, key.indexOf(SEPARATOR)));
   }
 
-  static String id(String key) {
+  private static String id(String key) {
     return key.substring(key.indexOf(SEPARATOR) + 1);
+  }
+
+  static long hash(String key, Bytes value) {
+    return StableHash.with(StableHash.of(key), StableHash.of(value.toByteArray()));
+  }
+
+  /** Returns an upper bound for the size of an entry in a message. */
+  static int size(String key, Bytes value) {
+    return Bytes.utf8(key).size() + value.size() + HEADER_BYTES;
+  }
+
+  static Bytes value(TopicEntry entry) {
+    if (entry instanceof TopicEntry.Instance instance) {
+      return instance.received() == null ? encode(instance.entry()) : instance.received();
+    }
+    return ((TopicEntry.Service) entry).encoded();
+  }
+
+  static TopicEntry.Service service(String name, List<String> tags) {
+    MsgpackWriter out = new MsgpackWriter().string(name).arrayHeader(tags.size());
+    tags.forEach(out::string);
+    String key = Names.lowerCase(name);
+    Bytes value = out.toBytes();
+    return new TopicEntry.Service(key, hash(key, value), name, List.copyOf(tags), value);
+  }
+
+  static TopicEntry.Service decodeService(String key, Bytes value) throws WireFormatException {
+    MsgpackReader in = new MsgpackReader(value.toByteArray());
+    String name = in.string();
+    if (!Names.isValid(name) || !Names.lowerCase(name).equals(key)) {
+      throw new WireFormatException(Reason.INVALID_VALUE, "invalid service name");
+    }
+    List<String> tags = new ArrayList<>();
+    for (int left = in.arrayHeader(); left > 0; left--) {
+      tags.add(in.string());
+    }
+    return new TopicEntry.Service(key, hash(key, value), name, List.copyOf(tags), value);
   }
 
   static Bytes encode(ServiceEntry entry) {
@@ -64,7 +104,7 @@ final class EntryCodec {
               .taggedAddresses(RecordCodec.readMap(in))
               .build();
       ServiceInstance instance = RecordCodec.decode(node.name(), id(key), in.bytes());
-      if (!Names.lowerCase(instance.service()).equals(topic.service())
+      if (!topic.service().equals(Optional.of(Names.lowerCase(instance.service())))
           || !instance.node().equals(Optional.of(node.name()))) {
         throw new WireFormatException(Reason.INVALID_VALUE, "record of another service or node");
       }

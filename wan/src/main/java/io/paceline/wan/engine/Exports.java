@@ -6,20 +6,22 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.Difference;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.common.validation.Names;
 import io.paceline.wan.config.WanConfig;
 import io.paceline.wan.config.WanLimits;
+import io.paceline.wan.engine.WanMessage.OriginState;
 import io.paceline.wan.engine.WanMessage.Route;
-import java.util.IdentityHashMap;
+import io.paceline.wan.engine.WanMessage.Unavailable;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -41,33 +43,15 @@ final class Exports {
    */
   private static final long HOLD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private static final Freshness AT_LIMIT = Cause.LIMIT.unknown("too little memory");
+  private final EngineClock clock;
+  private final LocalMember local;
+  private final ProblemLog problems;
 
   /**
-   * What a topic was last filled from. A catalog keeps the objects that did not change.
-   *
-   * @param refusedBytes the size of the content if there was no room for it; otherwise 0
+   * The view that each topic was last filled from. A catalog keeps the views that did not change.
    */
-  private record Source(
-      ServiceView view,
-      IdentityHashMap<ServiceEntry, Bytes> encoded,
-      Map<String, Bytes> content,
-      long refusedBytes) {
-    static Source none() {
-      return empty(ServiceView.of("", List.of(), Freshness.CURRENT), 0);
-    }
+  private final Map<Topic, ServiceView> services = new LinkedHashMap<>();
 
-    static Source empty(ServiceView view, long refusedBytes) {
-      return new Source(view, new IdentityHashMap<>(), new LinkedHashMap<>(), refusedBytes);
-    }
-
-    Freshness freshness() {
-      return refusedBytes > 0 ? AT_LIMIT : view.freshness();
-    }
-  }
-
-  private final WanState state;
-  private final Map<Topic, Source> services = new LinkedHashMap<>();
   private final Set<Topic> directories = new LinkedHashSet<>();
   private CatalogSnapshot catalog = new SnapshotBuilder().snapshot();
 
@@ -76,15 +60,19 @@ final class Exports {
   private long currentUntilNanos;
   private long noticedNanos;
 
-  Exports(WanState state) {
-    this.state = state;
+  Exports(EngineClock clock, LocalMember local, ProblemLog problems) {
+    this.clock = clock;
+    this.local = local;
+    this.problems = problems;
   }
 
-  void add(Topic topic) {
-    if (!topic.name.isDirectory()) {
-      services.computeIfAbsent(topic, key -> fill(topic, Source.none()));
-    } else if (directories.add(topic)) {
+  /** Responds to the requests for a topic, and keeps it filled until {@link #remove}. */
+  void serve(Topic topic) {
+    if (topic.name.isDirectory()) {
+      directories.add(topic);
       listAll(topic);
+    } else {
+      services.put(topic, fill(topic));
     }
   }
 
@@ -98,143 +86,160 @@ final class Exports {
     CatalogSnapshot before = catalog;
     Freshness freshness = snapshot.freshness();
     if (before.freshness().isCurrent()) {
-      noticedNanos = state.nowNanos;
+      noticedNanos = clock.now();
     }
     if (freshness.isStale() || before.freshness().isCurrent()) {
-      currentUntilNanos = state.nowNanos - freshness.ageAt(state.nowNanos).toNanos();
+      currentUntilNanos = currentUntil(freshness);
     }
     catalog = snapshot;
-    boolean sameFreshness = freshness.equals(before.freshness());
-    services.replaceAll(
-        (topic, last) ->
-            sameFreshness && catalog.service(topic.name.service()) == last.view()
-                ? last
-                : fill(topic, last));
-    if (!sameFreshness) {
-      directories.forEach(this::listAll);
-    } else if (!directories.isEmpty()) {
+    if (!freshness.equals(before.freshness())) {
+      fillAll();
+      return;
+    }
+    services.replaceAll((topic, last) -> view(topic) == last ? last : fill(topic));
+    if (!directories.isEmpty()) {
       List<String> changed = changedSince(before);
       directories.forEach(topic -> list(topic, changed));
     }
   }
 
-  void onPatternsChanged() {
-    services.replaceAll(this::fill);
+  void fillAll() {
+    services.replaceAll((topic, last) -> fill(topic));
     directories.forEach(this::listAll);
   }
 
   /**
-   * Updates the topics, because holds end, instances expire and memory is freed even while the
-   * catalog stays the same.
+   * Updates the topics, because holds end and instances expire while the catalog stays the same.
    */
-  void onTick() {
+  void review() {
     services.replaceAll(
         (topic, last) ->
-            last.refusedBytes() > 0 && topic.chargeExport(last.refusedBytes())
-                ? fill(topic, last)
-                : last);
-    services.forEach(
-        (topic, source) -> {
-          if (!catalog.freshness().isCurrent() || !source.freshness().isCurrent()) {
-            export(topic, source);
-          }
-        });
+            catalog.freshness().isCurrent() && last.freshness().isCurrent() ? last : fill(topic));
   }
 
-  /** Responds to the waiting subscribers, unless their own copies may be more recent. */
-  void respond(Topic topic) {
-    Source source = services.get(topic);
-    if (source != null) {
-      respond(topic, !holds(source));
-      return;
-    }
-    respond(topic, catalog.freshness().isCurrent());
+  OriginState state() {
     if (catalog.freshness().isCurrent()) {
-      topic.subscribers.replaceMergedCopies();
-    } else {
-      topic.subscribers.mergeIntoCopies(); // an extra name is harmless, unlike an extra instance
+      return OriginState.CURRENT;
     }
+    return catalog.freshness().isPartial() ? OriginState.PARTIAL : OriginState.STALE;
+  }
+
+  /** Returns the {@link Route#ageNanos} of the local datacenter. */
+  long ageNanos() {
+    return state() == OriginState.STALE ? clock.since(currentUntilNanos) : 0;
+  }
+
+  private long currentUntil(Freshness freshness) {
+    return clock.now() - freshness.ageAt(clock.now()).toNanos();
   }
 
   /**
-   * Responds to the waiting subscribers. Old content must not replace a copy, because a subscriber
-   * that has expired that content would immediately ask again.
+   * Publishes a copy and responds to the waiting subscribers, or rejects all if it does not fit.
+   *
+   * @param respondFresh responds to a subscriber whose own copy may be more recent
    */
-  private static void respond(Topic topic, boolean replacesCopies) {
-    topic.subscribers.onRequest();
-    topic.subscribers.respondToAll(replacesCopies && topic.ageNanos() == 0, topic.ageNanos());
-  }
-
-  /** Returns the {@link Route#ageNanos} of the local datacenter, which is usually 0. */
-  long ageNanos() {
-    if (catalog.freshness().isCurrent()) {
-      return 0;
+  private void publish(Topic topic, Copy next, Consumer<Subscriber> respondFresh) {
+    long growth =
+        next.changesSince(topic.copy()).stream()
+            .mapToLong(
+                each ->
+                    EntryPool.exportedBytes(each.after()) - EntryPool.exportedBytes(each.before()))
+            .sum();
+    if (!topic.charge(growth)) {
+      problems.reportLimit("not exporting " + topic.name.describe() + ": too little memory");
+      topic.subscribers().forEach(Subscriber::suspend);
+      topic.subscribers().forEach(each -> each.defer(Unavailable.Reason.LIMIT));
+      return;
     }
-    return catalog.freshness().isPartial() ? Route.PARTIAL : staleNanos();
-  }
-
-  private long staleNanos() {
-    return Math.max(Route.PARTIAL + 1, state.since(currentUntilNanos));
+    topic.publish(next);
+    for (Subscriber each : topic.subscribers()) {
+      if (each.request() != Subscriber.Request.ANSWERED && !each.needsFreshResponse()) {
+        each.respond(next);
+      } else {
+        respondFresh.accept(each);
+      }
+    }
   }
 
   // Services.
 
-  private Source fill(Topic topic, Source last) {
-    ServiceView view = catalog.service(topic.name.service());
-    Source next = Source.empty(view, 0);
-    for (ServiceEntry entry : view.select(each -> isExported(each, topic.name.reader()))) {
-      String key = EntryCodec.key(entry);
-      Bytes value = last.encoded().computeIfAbsent(entry, EntryCodec::encode);
-      next.encoded().put(entry, value);
-      if (TopicContent.bytes(key, value) <= WanLimits.ENTRY_BYTES) {
-        next.content().put(key, value);
-      } else {
-        state.limitReached(
-            "not exporting instance %s of node %s: it exceeds %s bytes"
-                .formatted(entry.instance().id(), entry.node().name(), WanLimits.ENTRY_BYTES));
+  private ServiceView view(Topic topic) {
+    return catalog.service(topic.name.service().orElseThrow());
+  }
+
+  /** Fills the topic of a service, and returns the view that it has used. */
+  private ServiceView fill(Topic topic) {
+    ServiceView view = view(topic);
+    List<ServiceEntry> exported = exported(view, topic.name.reader());
+    boolean held = holds(exported);
+    Copy next = copyOf(exported, view.freshness(), topic.copy(), held);
+    // A stale copy must not replace another, or a subscriber that has expired it would ask again.
+    publish(
+        topic,
+        next,
+        !held && next.isCurrent()
+            ? each -> each.respond(next)
+            : each -> each.defer(Unavailable.Reason.NOT_YET));
+    return view;
+  }
+
+  private Copy copyOf(List<ServiceEntry> exported, Freshness freshness, Copy last, boolean held) {
+    boolean old = freshness.isStale() && !freshness.isPartial();
+    boolean expired = old && local.policy().hasExpired(clock, currentUntil(freshness));
+    Set<String> missing = new LinkedHashSet<>(last.entries().values(TopicEntry::key));
+    Copy next = last.marked(freshness.isCurrent(), OptionalLong.empty());
+    if (!expired) {
+      for (ServiceEntry entry : exported) {
+        missing.remove(EntryCodec.key(entry));
+        next = with(next, entry);
       }
+      next = old ? next.staleSince(currentUntil(freshness)) : next;
     }
-    long bytes = TopicContent.bytes(next.content());
-    if (!topic.chargeExport(bytes)) {
-      state.limitReached("not exporting " + topic.name.service() + ": too little memory");
-      next = Source.empty(view, bytes);
+    if (held
+        && !freshness.isCurrent()
+        && !missing.isEmpty()
+        && !local.policy().hasExpired(clock, currentUntilNanos)) {
+      long ownNanos = next.staleSinceNanos().orElse(clock.now());
+      return next.staleSince(ownNanos - currentUntilNanos < 0 ? ownNanos : currentUntilNanos);
     }
-    export(topic, next);
+    for (String key : missing) {
+      next = next.without(key);
+    }
     return next;
   }
 
-  private void export(Topic topic, Source source) {
-    Freshness freshness = source.freshness();
-    Map<String, Bytes> content = new LinkedHashMap<>(source.content());
-    long ageNanos = freshness.isPartial() ? 0 : freshness.ageAt(state.nowNanos).toNanos();
-    if (state.policy.expires(ageNanos) && ageNanos > 0) {
-      content.clear();
-      ageNanos = 0;
+  private Copy with(Copy copy, ServiceEntry entry) {
+    String key = EntryCodec.key(entry);
+    if (copy.entries().get(key) instanceof TopicEntry.Instance known
+        && known.entry().equals(entry)) {
+      return copy;
     }
-    if (!freshness.isCurrent()) {
-      content.put(TopicContent.INCOMPLETE, TopicContent.PRESENT);
-      int seen = content.size();
-      if (holds(source) && !state.policy.expires(staleNanos())) {
-        topic.entries.values().forEach(content::putIfAbsent);
-      }
-      ageNanos = content.size() > seen ? Math.max(ageNanos, staleNanos()) : ageNanos;
+    Bytes value = EntryCodec.encode(entry);
+    if (EntryCodec.size(key, value) <= WanLimits.ENTRY_BYTES) {
+      return copy.with(new TopicEntry.Instance(key, EntryCodec.hash(key, value), entry, null));
     }
-    topic.export(topic.entries.changesTo(content), ageNanos);
-    respond(topic, !holds(source));
+    problems.reportLimit(
+        "not exporting instance %s of node %s: it exceeds %s bytes"
+            .formatted(entry.instance().id(), entry.node().name(), WanLimits.ENTRY_BYTES));
+    return copy.without(key);
   }
 
-  private boolean holds(Source source) {
-    return !catalog.freshness().isCurrent()
-        && (!catalog.freshness().isPartial()
-            || state.since(noticedNanos) < HOLD_NANOS
-            || source.content().isEmpty());
+  private boolean holds(List<ServiceEntry> exported) {
+    return switch (state()) {
+      case CURRENT -> false;
+      case PARTIAL -> exported.isEmpty() || !clock.hasPassed(noticedNanos, HOLD_NANOS);
+      case STALE -> true;
+    };
   }
 
-  private boolean isExported(ServiceEntry entry, String reader) {
-    return Names.equal(entry.node().datacenter(), state.pool.datacenter())
-        && !state.pool.unlinked().contains(reader)
-        && (ServiceFilter.tag(WanConfig.EXPORT_TAG).test(entry)
-            || state.pool.exports().stream().anyMatch(rule -> rule.exports(entry, reader)));
+  private List<ServiceEntry> exported(ServiceView view, String reader) {
+    LanPool pool = local.pool();
+    return view.select(
+        entry ->
+            pool.lists(reader)
+                && Names.equal(entry.node().datacenter(), pool.datacenter())
+                && (ServiceFilter.tag(WanConfig.EXPORT_TAG).test(entry)
+                    || pool.exports().stream().anyMatch(rule -> rule.exports(entry, reader))));
   }
 
   // Directories.
@@ -251,46 +256,54 @@ final class Exports {
     Stream<String> known =
         Stream.concat(catalog.services().stream(), catalog.unknownServices().stream())
             .map(view -> Names.lowerCase(view.service()));
-    Stream<String> listed = directory.entries.values().keySet().stream();
-    list(
-        directory,
-        Stream.of(known, listed, Stream.of(TopicContent.INCOMPLETE))
-            .flatMap(keys -> keys)
-            .toList());
+    Stream<String> listed = directory.copy().entries().values(TopicEntry::key).stream();
+    list(directory, Stream.concat(known, listed).distinct().toList());
   }
 
-  /**
-   * Adds each key to the directory or removes it, to match the catalog, and responds to the waiting
-   * subscribers.
-   */
-  private void list(Topic directory, List<String> keys) {
-    Map<String, Bytes> changes = new LinkedHashMap<>();
-    for (String key : keys) {
-      boolean was = directory.entries.values().containsKey(key);
-      boolean is =
-          key.equals(TopicContent.INCOMPLETE)
-              ? !catalog.freshness().isCurrent()
-              : isListed(catalog.service(key), directory.name.reader(), was);
-      if (is != was) {
-        changes.put(key, is ? TopicContent.PRESENT : Bytes.EMPTY);
-      }
+  /** Makes the directory's entries for these services match the catalog. */
+  private void list(Topic directory, List<String> names) {
+    Copy listed = directory.copy();
+    for (String name : names) {
+      listed = list(listed, name, directory.name.reader());
     }
-    directory.export(changes, 0);
-    respond(directory);
+    Copy next = listed.marked(catalog.freshness().isCurrent(), OptionalLong.empty());
+    // An extra name is harmless, unlike an extra instance.
+    publish(
+        directory, next, next.complete() ? each -> each.respond(next) : each -> each.merge(next));
   }
 
-  /**
-   * Returns whether the directory lists a service. The tags of missing instances are unknown, and a
-   * name that is not exported must stay private.
-   */
-  private boolean isListed(ServiceView view, String reader, boolean wasListed) {
-    if (view.entries().stream().anyMatch(entry -> isExported(entry, reader))) {
-      return true;
+  private Copy list(Copy directory, String name, String reader) {
+    ServiceView view = catalog.service(name);
+    List<ServiceEntry> exported = exported(view, reader);
+    if (!exported.isEmpty()) {
+      return directory.with(describe(exported));
     }
-    return !view.freshness().isCurrent()
-        && !state.pool.unlinked().contains(reader)
-        && (wasListed
-            || state.pool.exports().stream()
-                .anyMatch(rule -> rule.exportsAll(view.service(), reader)));
+    if (view.freshness().isCurrent() || !local.pool().lists(reader)) {
+      return directory.without(name);
+    }
+    // The tags of missing instances are unknown, and a name that is not exported must stay private.
+    boolean exportedByName =
+        local.pool().exports().stream().anyMatch(rule -> rule.exportsAll(name, reader));
+    return exportedByName && directory.entries().get(name) == null
+        ? directory.with(EntryCodec.service(name, List.of()))
+        : directory;
+  }
+
+  private TopicEntry describe(List<ServiceEntry> instances) {
+    String name = instances.get(0).instance().service();
+    List<String> tags =
+        instances.stream()
+            .flatMap(each -> each.instance().tags().stream())
+            .distinct()
+            .sorted()
+            .toList();
+    TopicEntry.Service service = EntryCodec.service(name, tags);
+    if (service.encoded().size() <= WanLimits.LISTED_TAGS_BYTES) {
+      return service;
+    }
+    problems.reportLimit(
+        "listing %s without its tags: they exceed %s bytes"
+            .formatted(name, WanLimits.LISTED_TAGS_BYTES));
+    return EntryCodec.service(name, List.of());
   }
 }

@@ -21,9 +21,9 @@ record FailoverPolicy(long staleNanos, List<String> order) {
         config.failoverOrder().isEmpty() ? order : config.failoverOrder());
   }
 
-  /** Returns whether a copy of this age would exceed the stale time before the next tick. */
-  boolean expires(long ageNanos) {
-    return ageNanos + WanLimits.TICK_NANOS > staleNanos;
+  /** Returns whether data that is stale since then would exceed the stale time before a review. */
+  boolean hasExpired(EngineClock clock, long sinceNanos) {
+    return clock.hasPassed(sinceNanos, staleNanos - WanLimits.REVIEW_NANOS);
   }
 
   boolean allows(String datacenter) {

@@ -1,24 +1,24 @@
 package io.paceline.wan.engine;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.RemoteDatacenter;
-import io.paceline.catalog.snapshot.Cause;
 import io.paceline.wan.engine.WanMessage.Gateway;
-import io.paceline.wan.engine.WanMessage.Route;
+import io.paceline.wan.engine.WanMessage.PoolInfo;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** The remote datacenters as the local member shows them, each with the imported services. */
 final class Imports {
-  /** The limit on the total number of service names kept for unlinked datacenters. */
-  private static final int UNLINKED_NAMES_MAX = 10_000;
 
   private record Shown(
       String name,
@@ -41,30 +41,52 @@ final class Imports {
     }
 
     @Override
+    public Map<String, List<String>> directory() {
+      return catalog.tagsByService();
+    }
+
+    @Override
+    public Freshness directoryFreshness() {
+      return catalog.ofDirectory();
+    }
+
+    @Override
     public String toString() {
       return "datacenter " + name + " (" + freshness() + ")";
     }
   }
 
-  private final WanState state;
+  private final EngineClock clock;
+  private final LocalMember local;
   private final Routes routes;
   private final Topics topics;
+
+  /** The directories of an earlier run, until their datacenters are listed. */
+  private final Map<String, Copy> restored;
+
   private final Map<String, ImportedCatalog> catalogs = new TreeMap<>();
-  private final Set<String> wanted = new HashSet<>(); // looked up only
+  private final Set<String> wanted = new TreeSet<>();
+  private boolean scanning;
   private List<RemoteDatacenter> shown = List.of();
   private boolean changed;
 
-  Imports(WanState state, Routes routes, Topics topics) {
-    this.state = state;
+  Imports(EngineClock clock, LocalMember local, Routes routes, Topics topics, WanMemory memory) {
+    this.clock = clock;
+    this.local = local;
     this.routes = routes;
     this.topics = topics;
+    this.restored = new TreeMap<>(memory.directories);
   }
 
   void select(String service, boolean isWanted) {
     if (isWanted ? wanted.add(service) : wanted.remove(service)) {
       catalogs.values().forEach(catalog -> catalog.onWanted(service));
-      invalidate();
     }
+  }
+
+  void scan(boolean isWanted) {
+    scanning = isWanted && !local.config().importsAll();
+    invalidate();
   }
 
   /** Ends all subscriptions, so that they start again under a new name of the local datacenter. */
@@ -77,8 +99,8 @@ final class Imports {
     changed = true;
   }
 
-  void onTick() {
-    catalogs.values().forEach(ImportedCatalog::onTick);
+  void review() {
+    catalogs.values().forEach(ImportedCatalog::review);
     invalidate();
   }
 
@@ -87,84 +109,43 @@ final class Imports {
     if (!changed) {
       return;
     }
-    List<Destination> linked = routes.linked();
-    List<String> known = linked.stream().map(Destination::name).toList();
     for (String name : List.copyOf(catalogs.keySet())) {
-      if (!known.contains(name)) {
+      if (!local.pool().lists(name)) {
         requireNonNull(catalogs.remove(name)).close();
       }
     }
     List<RemoteDatacenter> next =
-        linked.stream().map(this::show).sorted(state.policy.comparator()).toList();
+        routes.destinations().stream().map(this::show).sorted(local.policy().comparator()).toList();
     shown = next.equals(shown) ? shown : next;
     changed = false;
   }
 
   private RemoteDatacenter show(Destination destination) {
-    Route route = destination.route;
     return new Shown(
-        route.datacenter(),
-        catalog(route.datacenter()).refresh(freshnessOf(destination)),
-        state.policy.allows(route.datacenter()),
-        Duration.ofNanos(route.roundTripNanos()),
-        route.pool().members(),
-        route.pool().gateways().stream().map(Gateway::name).toList(),
-        routes.via(route));
+        destination.name(),
+        catalogs.computeIfAbsent(destination.name(), name -> open(destination)).refresh(scanning),
+        local.policy().allows(destination.name()),
+        Duration.ofNanos(destination.roundTripNanos()),
+        destination.pool().map(PoolInfo::members).orElse(0),
+        destination.gateways().stream().map(Gateway::name).toList(),
+        destination.route().map(routes::via).orElse(List.of()));
   }
 
-  private Freshness freshnessOf(Destination destination) {
-    Route route = destination.route;
-    if (destination.link != null && route.ageNanos() <= Route.PARTIAL) {
-      return Freshness.CURRENT;
-    }
-    String name = "datacenter " + route.datacenter();
-    if (destination.link != null) {
-      return Cause.UNAVAILABLE.stale(
-          state.nowNanos - route.ageNanos(), name + " has no current catalog at its gateways");
-    }
-    return state.policy.expires(state.since(destination.lostNanos))
-        ? Cause.UNAVAILABLE.unknown(name + " is unreachable; if it is gone, set --wan-unlink")
-        : Cause.UNAVAILABLE.stale(destination.lostNanos, name + " is unreachable");
+  private ImportedCatalog open(Destination destination) {
+    Copy stored = requireNonNullElse(restored.remove(destination.name()), Copy.EMPTY);
+    Predicate<String> isWanted = local.config().importsAll() ? any -> true : wanted::contains;
+    return new ImportedCatalog(
+        clock, local, topics, destination, stored, isWanted, this::invalidate);
   }
 
   List<RemoteDatacenter> datacenters() {
     return shown;
   }
 
-  /**
-   * Returns the names that each datacenter exports, to be stored. They are also kept after a
-   * separation, because the datacenter may be cut off when it is linked again.
-   */
-  Map<String, Set<String>> directories() {
-    Map<String, Set<String>> directories = new TreeMap<>();
-    routes
-        .linked()
-        .forEach(each -> directories.put(each.name(), catalog(each.name()).exportedNames()));
-    int room = UNLINKED_NAMES_MAX;
-    for (Destination each : routes.destinations().values()) {
-      Set<String> names = state.storedDirectories.getOrDefault(each.name(), Set.of());
-      if (!directories.containsKey(each.name()) && !each.hasTombstone() && names.size() <= room) {
-        directories.put(each.name(), names);
-        room -= names.size();
-      }
-    }
-    return directories;
-  }
-
-  Map<String, Duration> lag() {
-    Map<String, Duration> lag = new TreeMap<>();
-    for (Destination each : routes.linked()) {
-      long nanos =
-          each.isReachable()
-              ? each.route.ageNanos() + each.route.roundTripNanos() / 2
-              : state.since(each.lostNanos);
-      lag.put(each.name(), Duration.ofNanos(Math.max(nanos, catalog(each.name()).ageNanos())));
-    }
-    return Collections.unmodifiableMap(lag);
-  }
-
-  private ImportedCatalog catalog(String name) {
-    return catalogs.computeIfAbsent(
-        name, key -> new ImportedCatalog(state, topics, name, wanted, this::invalidate));
+  /** Returns one property of each datacenter's imports, by the datacenter's name. */
+  <T> Map<String, T> byDatacenter(Function<ImportedCatalog, T> property) {
+    Map<String, T> values = new TreeMap<>();
+    catalogs.forEach((name, catalog) -> values.put(name, property.apply(catalog)));
+    return Collections.unmodifiableMap(values);
   }
 }

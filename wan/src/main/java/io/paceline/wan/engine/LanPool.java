@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The gossip pool of the local datacenter (Consul: LAN pool), as the tags of its members describe
- * it: gateways, join addresses and exports. The election needs no messages, because equal member
- * lists give equal results. While lists differ there may be more gateways, which is harmless.
- * Immutable.
+ * it: gateways, linked datacenters, join addresses and exports. The election needs no messages,
+ * because equal member lists give equal results. While lists differ there may be more gateways,
+ * which is harmless. Immutable.
  */
 public final class LanPool {
   private static final String PREFIX = "pl_wan";
@@ -33,7 +33,7 @@ public final class LanPool {
   private static final String ADVERTISE = PREFIX + "_addr";
   private static final String EXTERNAL = PREFIX + "_ext";
   private static final String JOIN = PREFIX + "_join";
-  private static final String UNLINK = PREFIX + "_unlink";
+  private static final String DATACENTERS = PREFIX + "_dcs";
   private static final String EXPORT = PREFIX + "_export";
 
   /** A member that listens on the WAN port. Members of its own pool reach it at {@code inPool}. */
@@ -42,18 +42,16 @@ public final class LanPool {
   /** Sums over the members of the datacenter. Only alive candidates can be elected. */
   private record Totals(
       int up,
-      int staying,
       int candidates,
       Multiset<Long> candidateIds,
       SortedTree<Long, Candidate> electable,
       SortedTree<Long, Candidate> electableExternal,
       Multiset<String> joins,
-      Multiset<String> joinsWithLeft,
-      Multiset<String> unlinked,
+      Multiset<String> lists,
+      Multiset<String> listsWithLeft,
       Multiset<String> exports) {
     static final Totals ZERO =
         new Totals(
-            0,
             0,
             0,
             Multiset.empty(),
@@ -71,14 +69,13 @@ public final class LanPool {
       Optional<Candidate> candidate = alive ? candidate(member) : Optional.empty();
       return new Totals(
           member.status().isUp() ? up + sign : up,
-          isLeaving(member) ? staying : staying + sign,
           isCandidate(member) && !left ? candidates + sign : candidates,
           isCandidate(member) ? candidateIds.plus(id(member), sign) : candidateIds,
           plusCandidate(electable, candidate, sign),
           plusCandidate(electableExternal, candidate.filter(Candidate::external), sign),
           left ? joins : plusTag(joins, member, JOIN, sign),
-          plusTag(joinsWithLeft, member, JOIN, sign),
-          plusTag(unlinked, member, UNLINK, sign),
+          left ? lists : plusTag(lists, member, DATACENTERS, sign),
+          plusTag(listsWithLeft, member, DATACENTERS, sign),
           left ? exports : plusTag(exports, member, EXPORT, sign));
     }
 
@@ -126,8 +123,7 @@ public final class LanPool {
   private final List<Candidate> elected;
   private final boolean leaving;
   private final List<HostAndPort> joins;
-  private final List<HostAndPort> joinsWithLeft;
-  private final List<String> unlinked;
+  private final List<String> remoteDatacenters;
   private final List<ExportRule> exports;
 
   /**
@@ -162,11 +158,10 @@ public final class LanPool {
     totals = sum;
     elected = sum.elect();
     joins = addresses(sum.joins());
-    joinsWithLeft = addresses(sum.joinsWithLeft());
-    unlinked =
-        union(sum.unlinked())
-            .filter(Names::isValid)
+    remoteDatacenters =
+        union(sum.lists().size() > 0 ? sum.lists() : sum.listsWithLeft())
             .map(Names::lowerCase)
+            .filter(name -> Names.isValid(name) && !name.equals(datacenter))
             .limit(WanLimits.DATACENTERS)
             .toList();
     exports = union(sum.exports()).limit(WanLimits.EXPORTS).map(ExportRule::parse).toList();
@@ -199,11 +194,11 @@ public final class LanPool {
     Map<String, String> tags = new LinkedHashMap<>();
     if (config.isCandidate()) {
       tags.put(PORT, Integer.toString(port));
+      tags.put(DATACENTERS, String.join(",", config.datacenters()));
       tags.put(ADVERTISE, config.advertise().map(HostAndPort::toString).orElse(""));
       tags.put(EXTERNAL, config.externalSource() ? "1" : "");
     }
     tags.put(JOIN, String.join(",", config.join()));
-    tags.put(UNLINK, String.join(",", config.unlink()));
     tags.put(EXPORT, String.join(",", config.exports()));
     tags.values().removeIf(String::isEmpty);
     return tags;
@@ -336,29 +331,20 @@ public final class LanPool {
   }
 
   /**
-   * Returns the join addresses, including those of members that have left, because the graceful
-   * restart of a member must not unlink the pool.
+   * Returns the other datacenters that any candidate lists (rule X8). Candidates that have left
+   * count only if there are no others, so that a restart of the last one unlinks nothing.
    */
-  List<HostAndPort> joinsWithLeft() {
-    return joinsWithLeft;
+  List<String> remoteDatacenters() {
+    return remoteDatacenters;
   }
 
-  /**
-   * Returns the unlinked datacenters, including those named by members that have left, because the
-   * graceful restart of a member must not link them again.
-   */
-  List<String> unlinked() {
-    return unlinked;
+  boolean lists(String remote) {
+    return remoteDatacenters.contains(remote);
   }
 
   /** Returns whether the local member is leaving, or has left. */
   boolean isLeaving() {
     return leaving;
-  }
-
-  /** Returns whether all members are leaving or have left. A failed one may only be cut off. */
-  boolean isDissolved() {
-    return totals.staying() == 0;
   }
 
   List<ExportRule> exports() {

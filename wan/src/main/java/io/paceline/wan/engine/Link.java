@@ -4,12 +4,14 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.wan.config.WanLimits;
+import io.paceline.wan.engine.TopicName.Purpose;
+import io.paceline.wan.engine.WanMessage.Announcement;
 import io.paceline.wan.engine.WanMessage.Heartbeat;
 import io.paceline.wan.engine.WanMessage.Hello;
-import io.paceline.wan.engine.WanMessage.PoolState;
 import io.paceline.wan.engine.WanMessage.Route;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -24,6 +26,12 @@ final class Link {
 
   private static final long SIGNIFICANT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
+  /** The limit for the handshakes and hellos, which need three round trips, even with progress. */
+  private static final long OPENING_NANOS = TimeUnit.SECONDS.toNanos(20);
+
+  /** A peer that reads nothing for this long is dropped, even if it keeps sending heartbeats. */
+  private static final long STALLED_NANOS = TimeUnit.MINUTES.toNanos(1);
+
   final WanStream stream;
   final boolean inPool;
   final boolean dialled;
@@ -31,14 +39,8 @@ final class Link {
   /** The peer's routes, by datacenter. */
   final Map<String, Route> received = new TreeMap<>();
 
-  /**
-   * The routes that the peer has withdrawn, by datacenter. It is empty unless the peer is a
-   * gateway.
-   */
-  final Map<String, Route> withdrawals = new TreeMap<>();
-
   /** The routes that the peer has from the local member. */
-  final Map<String, Route> announced = new TreeMap<>();
+  final Map<String, Announcement> announced = new TreeMap<>();
 
   /** The topics that the peer subscribes to. */
   final Set<Topic> subscriptions = new LinkedHashSet<>();
@@ -46,13 +48,11 @@ final class Link {
   /** The dialer's {@link Hello#nonce}. */
   long nonce;
 
-  /** Whether the peer has been sent {@link WanMessage.EndOfRoutes}. */
-  boolean hasAllRoutes;
+  /** The subscribers with something to send, which is done round robin for each purpose. */
+  private final Map<Purpose, Set<Subscriber>> due = new EnumMap<>(Purpose.class);
 
-  /** The state of the pool that the peer was last sent. */
-  @Nullable PoolState sentPoolState;
-
-  private final WanState state;
+  private final EngineClock clock;
+  private final long createdNanos;
   private final long[] samples = new long[SAMPLES];
   private @Nullable Hello peer;
   private long sampleCount;
@@ -63,19 +63,22 @@ final class Link {
   private long beatNanos;
   private long bytesSent;
   private long bytesReceived;
+  private long bytesAtLastSample;
+  private long writableNanos;
 
-  Link(WanState state, WanStream stream, boolean inPool, boolean dialled) {
-    this.state = state;
+  Link(EngineClock clock, WanStream stream, boolean inPool, boolean dialled) {
+    this.clock = clock;
+    this.createdNanos = clock.now();
     this.stream = stream;
     this.inPool = inPool;
     this.dialled = dialled;
-    this.heardNanos = state.nowNanos;
+    this.heardNanos = clock.now();
   }
 
   void open(Hello hello) {
     peer = hello;
-    heardNanos = state.nowNanos;
-    beat(false, state.nowNanos);
+    heardNanos = clock.now();
+    beat(false, clock.now());
   }
 
   boolean isOpen() {
@@ -92,11 +95,44 @@ final class Link {
     stream.send(bytes);
   }
 
+  /** Sends a subscriber's updates as the stream has room, so that other messages can pass them. */
+  void schedule(Subscriber subscriber) {
+    if (!hasBacklog()) {
+      writableNanos = clock.now();
+    }
+    due.computeIfAbsent(subscriber.purpose(), first -> new LinkedHashSet<>()).add(subscriber);
+    sendParts();
+  }
+
+  void cancel(Subscriber subscriber) {
+    due.values().forEach(subscribers -> subscribers.remove(subscriber));
+  }
+
+  void sendParts() {
+    for (Set<Subscriber> subscribers : due.values()) {
+      while (!subscribers.isEmpty() && stream.isWritable()) {
+        Subscriber next = subscribers.iterator().next();
+        subscribers.remove(next);
+        send(next.nextPart(clock.now()));
+        writableNanos = clock.now();
+        if (next.hasParts()) {
+          subscribers.add(next);
+        }
+      }
+    }
+  }
+
+  private boolean hasBacklog() {
+    return due.values().stream().anyMatch(subscribers -> !subscribers.isEmpty());
+  }
+
   void onReceived(int bytes) {
     bytesReceived += bytes;
-    if (isOpen()) {
-      heardNanos = state.nowNanos;
-    }
+    onProgress();
+  }
+
+  void onProgress() {
+    heardNanos = clock.now();
   }
 
   long heardNanos() {
@@ -104,7 +140,9 @@ final class Link {
   }
 
   boolean isTimedOut() {
-    return state.since(heardNanos) >= WanLimits.TIMEOUT_NANOS;
+    return clock.hasPassed(heardNanos, WanLimits.timeoutNanos(roundTripNanos))
+        || (!isOpen() && clock.hasPassed(createdNanos, OPENING_NANOS))
+        || (hasBacklog() && clock.hasPassed(writableNanos, STALLED_NANOS));
   }
 
   /**
@@ -112,21 +150,18 @@ final class Link {
    * if a large transfer delays the dialer's heartbeat. The first samples are taken more often,
    * because a cold JVM inflates them.
    */
-  void onTick() {
-    long interval = dialled ? WanLimits.HEARTBEAT_NANOS : WanLimits.HEARTBEAT_NANOS * 3 / 2;
-    boolean measuring = dialled && !inPool && sampleCount < SAMPLES;
-    if (isOpen() && (measuring || state.since(beatNanos) >= interval)) {
-      beat(false, state.nowNanos);
-    }
-    if (isOpen() && inPool && !state.poolState().equals(sentPoolState)) {
-      sentPoolState = state.poolState();
-      send(sentPoolState);
+  void beatIfDue() {
+    long usual = dialled ? WanLimits.HEARTBEAT_NANOS : WanLimits.HEARTBEAT_NANOS * 3 / 2;
+    long interval = dialled && !inPool && sampleCount < SAMPLES ? WanLimits.REVIEW_NANOS : usual;
+    if (isOpen() && clock.hasPassed(beatNanos, interval)) {
+      beat(false, clock.now());
+      clock.reviewAfter(interval);
     }
   }
 
   void onHeartbeat(Heartbeat heartbeat) {
     if (heartbeat.ack()) {
-      lastSampleNanos = Math.max(0, state.since(heartbeat.stampNanos()));
+      lastSampleNanos = Math.max(0, clock.since(heartbeat.stampNanos()));
       sample(lastSampleNanos);
     } else {
       acked = true;
@@ -144,16 +179,18 @@ final class Link {
   }
 
   private void beat(boolean ack, long stampNanos) {
-    beatNanos = state.nowNanos;
+    beatNanos = clock.now();
     send(new Heartbeat(ack, stampNanos, lastSampleNanos));
   }
 
   /**
    * Records a round trip. Small changes are ignored, so that jitter does not reorder the
-   * datacenters.
+   * datacenters. So is a rise during a transfer, which measures the queue and not the distance.
    */
   private void sample(long nanos) {
-    if (nanos == 0) {
+    boolean busy = bytesSent + bytesReceived - bytesAtLastSample > WanLimits.PART_BYTES;
+    bytesAtLastSample = bytesSent + bytesReceived;
+    if (nanos == 0 || (busy && sampleCount >= SAMPLES && nanos > roundTripNanos)) {
       return;
     }
     samples[(int) (sampleCount++ % SAMPLES)] = Math.min(nanos, WanLimits.TIMEOUT_NANOS);

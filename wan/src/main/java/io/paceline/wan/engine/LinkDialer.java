@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,19 +41,32 @@ final class LinkDialer {
   private static final class Attempt {
     @Nullable Link link;
     @Nullable Hello response;
-    boolean refused;
+
     long startedNanos;
     long backoffNanos;
   }
 
-  private final WanState state;
+  private final EngineClock clock;
+  private final LocalMember local;
+  private final ProblemLog problems;
+  private final RandomGenerator random;
   private final Routes routes;
   private final Standby standby;
   private final Function<Target, Link> connect;
   private final Map<Target, Attempt> attempts = new LinkedHashMap<>();
 
-  LinkDialer(WanState state, Routes routes, Standby standby, Function<Target, Link> connect) {
-    this.state = state;
+  LinkDialer(
+      EngineClock clock,
+      LocalMember local,
+      ProblemLog problems,
+      RandomGenerator random,
+      Routes routes,
+      Standby standby,
+      Function<Target, Link> connect) {
+    this.clock = clock;
+    this.local = local;
+    this.problems = problems;
+    this.random = random;
     this.routes = routes;
     this.standby = standby;
     this.connect = connect;
@@ -60,7 +74,7 @@ final class LinkDialer {
 
   /** Dials the missing links whose backoff has ended. */
   void dial() {
-    List<Target> missing = state.serving ? missingAtGateway() : missingAtMember();
+    List<Target> missing = local.isGateway() ? missingAtGateway() : missingAtMember();
     attempts
         .entrySet()
         .removeIf(
@@ -71,15 +85,17 @@ final class LinkDialer {
     for (Target target : missing) {
       Attempt attempt = attempts.computeIfAbsent(target, key -> new Attempt());
       boolean due =
-          attempt.backoffNanos == 0 || state.since(attempt.startedNanos) >= attempt.backoffNanos;
+          attempt.backoffNanos == 0 || clock.hasPassed(attempt.startedNanos, attempt.backoffNanos);
       if (due
           && attempt.link == null
-          && (state.serving || !target.inPool() || !isDiallingInPool())) {
-        long doubled = Math.min(BACKOFF_NANOS_MAX, 2 * attempt.backoffNanos + WanLimits.TICK_NANOS);
-        long longest = state.serving || target.inPool() ? doubled : PROBE_NANOS;
-        attempt.backoffNanos = state.random.nextLong(longest / 2, longest);
-        attempt.startedNanos = state.nowNanos;
+          && (local.isGateway() || !target.inPool() || !isDiallingInPool())) {
+        long doubled =
+            Math.min(BACKOFF_NANOS_MAX, 2 * attempt.backoffNanos + WanLimits.REVIEW_NANOS);
+        long longest = local.isGateway() || target.inPool() ? doubled : PROBE_NANOS;
+        attempt.backoffNanos = random.nextLong(longest / 2, longest);
+        attempt.startedNanos = clock.now();
         attempt.link = connect.apply(target);
+        clock.reviewSoon();
       }
     }
   }
@@ -116,7 +132,7 @@ final class LinkDialer {
     Attempt attempt = attempts.get(target);
     return attempt == null || attempt.backoffNanos == 0
         ? Long.MAX_VALUE
-        : state.since(attempt.startedNanos);
+        : clock.since(attempt.startedNanos);
   }
 
   private List<Target> missingAtGateway() {
@@ -129,14 +145,12 @@ final class LinkDialer {
    */
   private Stream<Target> remote(Predicate<HostAndPort> joinWanted, Predicate<Destination> wanted) {
     Stream<Target> joins =
-        state.pool.joins().stream().filter(joinWanted).map(join -> new Target(join, false));
-    if (state.config.joinOnly()) {
+        local.pool().joins().stream().filter(joinWanted).map(join -> new Target(join, false));
+    if (local.config().joinOnly()) {
       return joins;
     }
     Stream<Target> known =
-        routes.linked().stream()
-            .filter(wanted)
-            .flatMap(each -> unlinked(each.route.pool().gateways()));
+        routes.destinations().stream().filter(wanted).flatMap(each -> unlinked(each.gateways()));
     return Stream.concat(joins, known)
         .flatMap(target -> Stream.concat(Stream.of(target), referredBy(target)));
   }
@@ -155,15 +169,15 @@ final class LinkDialer {
   }
 
   private Stream<Target> unlinkedInPool() {
-    long local = state.pool.localId();
-    return state.pool.elected().stream()
-        .filter(each -> each.gateway().id() != local && !isLinked(each.gateway().id()))
-        .sorted(Comparator.comparingLong(each -> StableHash.with(local, each.gateway().id())))
+    long localId = local.pool().localId();
+    return local.pool().elected().stream()
+        .filter(each -> each.gateway().id() != localId && !isLinked(each.gateway().id()))
+        .sorted(Comparator.comparingLong(each -> StableHash.with(localId, each.gateway().id())))
         .map(each -> new Target(each.inPool(), true));
   }
 
   private boolean isJoin(Target target) {
-    return !target.inPool() && state.pool.joinsWithLeft().contains(target.address());
+    return !target.inPool() && local.pool().joins().contains(target.address());
   }
 
   private boolean isJoined(HostAndPort join) {
@@ -171,45 +185,18 @@ final class LinkDialer {
     if (response == null) {
       return false;
     }
-    return (response.serving() || state.config.joinOnly())
+    return (response.serving() || local.config().joinOnly())
         ? isLinked(response.id())
         : reaches(response.datacenter());
   }
 
   private boolean isLinked(long gateway) {
-    return state.gatewayLinks.stream().anyMatch(link -> link.peer().id() == gateway);
+    return local.gatewayLinks().stream().anyMatch(link -> link.peer().id() == gateway);
   }
 
   private boolean reaches(String datacenter) {
-    return state.gatewayLinks.stream()
+    return local.gatewayLinks().stream()
         .anyMatch(link -> !link.inPool && link.peer().datacenter().equals(datacenter));
-  }
-
-  /**
-   * Returns where the pool's join addresses lead. A response takes precedence over what is
-   * remembered.
-   */
-  Map<HostAndPort, String> joinTargets(Map<HostAndPort, String> remembered) {
-    Map<HostAndPort, String> targets = new LinkedHashMap<>();
-    for (HostAndPort join : state.pool.joinsWithLeft()) {
-      Hello response = responseOf(join);
-      String target = response == null ? remembered.get(join) : response.datacenter();
-      if (target != null) {
-        targets.put(join, target);
-      }
-    }
-    return targets;
-  }
-
-  /** See {@link WanMessage.LinkConfig#joined}. */
-  List<String> joined() {
-    List<String> names =
-        state.pool.joinsWithLeft().stream()
-            .map(join -> state.joinTargets.getOrDefault(join, JoinGraph.UNRESOLVED))
-            .filter(name -> !name.equals(state.pool.datacenter()))
-            .distinct()
-            .toList();
-    return names.size() <= WanLimits.DATACENTERS ? names : List.of(JoinGraph.UNRESOLVED);
   }
 
   private @Nullable Hello responseOf(HostAndPort address) {
@@ -217,23 +204,8 @@ final class LinkDialer {
     return attempt == null ? null : attempt.response;
   }
 
-  /**
-   * Returns whether any join address may lead to another datacenter, because it is neither the
-   * pool's own nor refused.
-   */
-  boolean expectsLink() {
-    return state.pool.joins().stream()
-        .map(join -> attempts.get(new Target(join, false)))
-        .anyMatch(attempt -> attempt == null || !(attempt.refused || isOwn(attempt.response)));
-  }
-
-  private boolean isOwn(@Nullable Hello response) {
-    return response != null && response.datacenter().equals(state.pool.datacenter());
-  }
-
-  /** Records that one side has refused a link. */
-  void onRefused(Link link) {
-    attempts.values().forEach(attempt -> attempt.refused |= link.equals(attempt.link));
+  private boolean isOwn(Hello response) {
+    return response.datacenter().equals(local.datacenter());
   }
 
   /**
@@ -269,7 +241,7 @@ final class LinkDialer {
 
   private void report(Target target, String failure) {
     String what = target.inPool() ? "local gateway " : "WAN address ";
-    state.problem("could not link to " + what + target.address() + "; retrying: " + failure);
+    problems.report("could not link to " + what + target.address() + "; retrying: " + failure);
   }
 
   /**
@@ -277,16 +249,16 @@ final class LinkDialer {
    * problem only if there is no other route.
    */
   private boolean isNeeded(Target target, Attempt attempt) {
-    if (!state.serving && !target.inPool()) {
+    if (!local.isGateway() && !target.inPool()) {
       return false; // the gateways report it
     }
     if (isJoin(target)) {
       return attempt.response == null || !reaches(attempt.response.datacenter());
     }
     return target.inPool()
-        || routes.destinations().values().stream()
+        || routes.destinations().stream()
             .filter(Destination::isReachable)
-            .flatMap(each -> each.route.pool().gateways().stream())
+            .flatMap(each -> each.gateways().stream())
             .noneMatch(gateway -> gateway.address().equals(target.address()));
   }
 }

@@ -3,17 +3,22 @@ package io.paceline.wan.engine;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.wan.config.WanLimits;
-import io.paceline.wan.engine.WanMessage.EndOfRoutes;
+import io.paceline.wan.engine.WanMessage.Announcement;
 import io.paceline.wan.engine.WanMessage.Hop;
 import io.paceline.wan.engine.WanMessage.PoolInfo;
 import io.paceline.wan.engine.WanMessage.Route;
+import io.paceline.wan.engine.WanMessage.Withdrawal;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,54 +28,69 @@ import org.jspecify.annotations.Nullable;
  * through it.
  */
 final class Routes {
-  private final WanState state;
+  private final EngineClock clock;
+  private final LocalMember local;
+  private final ProblemLog problems;
+  private final RandomGenerator random;
   private final Exports exports;
   private final Runnable onChanged;
   private final Map<String, Destination> destinations = new TreeMap<>();
 
-  /**
-   * Creates the table. {@code onChanged} runs when a datacenter is added or removed, or gets
-   * another route.
-   */
-  Routes(WanState state, Exports exports, Runnable onChanged) {
-    this.state = state;
+  /** The pools that an earlier run knew, until their datacenters are listed. */
+  private final Map<String, PoolInfo> restored;
+
+  /** Creates the table. {@code onChanged} runs when a datacenter gets another route. */
+  Routes(
+      EngineClock clock,
+      LocalMember local,
+      ProblemLog problems,
+      RandomGenerator random,
+      Exports exports,
+      WanMemory memory,
+      Runnable onChanged) {
+    this.clock = clock;
+    this.local = local;
+    this.problems = problems;
+    this.random = random;
     this.exports = exports;
+    this.restored = new TreeMap<>(memory.pools);
     this.onChanged = onChanged;
   }
 
-  Map<String, Destination> destinations() {
-    return Collections.unmodifiableMap(destinations);
+  /** Gives the table exactly the datacenters that the pool lists (rule X8). */
+  void reconcile() {
+    destinations.keySet().retainAll(local.pool().remoteDatacenters());
+    for (String name : local.pool().remoteDatacenters()) {
+      destinations.computeIfAbsent(
+          name, key -> new Destination(clock, local, name, restored.remove(name)));
+    }
+    review();
+  }
+
+  /** Looks for routes that were not acceptable when they arrived. */
+  void review() {
+    destinations.values().stream()
+        .filter(each -> !each.isReachable())
+        .forEach(each -> choose(each, clock.now()));
+  }
+
+  Collection<Destination> destinations() {
+    return Collections.unmodifiableCollection(destinations.values());
+  }
+
+  /** Returns a datacenter, or empty if it is not listed. */
+  Optional<Destination> destination(String name) {
+    return Optional.ofNullable(destinations.get(name));
   }
 
   /** Returns the route to the local datacenter. */
   Route local() {
-    LanPool pool = state.pool;
-    return new Route(
-        pool.datacenter(),
-        List.of(localHop()),
-        0,
-        exports.ageNanos(),
-        false,
-        new PoolInfo(state.poolId, pool.members(), pool.gateways(), state.alone, state.linkConfig));
+    return new Route(List.of(localHop()), 0, exports.state(), exports.ageNanos(), local.poolInfo());
   }
 
   /** Returns whether a route leads to a pool that claims a name which another pool owns. */
-  boolean isRival(Route route) {
-    Destination known = destinations.get(route.datacenter());
-    return known != null && known.rejects(route.pool());
-  }
-
-  /** Returns the datacenters that have not left, and are not unlinked. */
-  List<Destination> linked() {
-    return destinations.values().stream()
-        .filter(each -> !each.hasEnded() && !isUnlinked(each.route))
-        .toList();
-  }
-
-  /** Returns whether the local datacenter refuses this one, or the other way round. */
-  boolean isUnlinked(Route route) {
-    return state.pool.unlinked().contains(route.datacenter())
-        || route.pool().links().unlinked().contains(state.pool.datacenter());
+  boolean isConflict(Route route) {
+    return destination(route.datacenter()).filter(each -> each.rejects(route.pool())).isPresent();
   }
 
   /**
@@ -78,131 +98,59 @@ final class Routes {
    * may have a stale copy.
    */
   @Nullable Link upstream(String datacenter) {
-    if (!state.serving) {
-      return state.gatewayLinks.stream().findFirst().orElse(null);
-    }
-    Destination destination = destinations.get(datacenter);
-    return destination == null ? null : destination.link;
+    return local.isGateway()
+        ? destination(datacenter).map(Destination::link).orElse(null)
+        : local.gatewayLinks().stream().findFirst().orElse(null);
   }
 
-  // Remembering.
-
-  /** Adds the datacenters of an earlier run. */
-  void restore(List<Route> routes) {
-    routes.stream()
-        .filter(route -> !route.datacenter().equals(state.pool.datacenter()))
-        .forEach(this::add);
+  /** Returns the known pools for the next run, without the values that change often. */
+  Map<String, PoolInfo> remembered() {
+    Map<String, PoolInfo> pools = new TreeMap<>();
+    destinations.forEach(
+        (name, each) ->
+            each.pool()
+                .ifPresent(
+                    pool ->
+                        pools.put(name, pool.with(Math.min(pool.members(), 2), pool.gateways()))));
+    return pools;
   }
 
-  /** Returns the datacenters for the next run, without the values that change often. */
-  List<Route> remembered() {
-    return destinations.values().stream().map(Routes::remembered).toList();
-  }
-
-  private static Route remembered(Destination destination) {
-    PoolInfo pool = destination.route.pool();
-    return new Route(
-        destination.name(),
-        List.of(),
-        0,
-        WanLimits.AGE_NANOS,
-        destination.hasEnded(),
-        pool.with(Math.min(pool.members(), 2), pool.gateways()),
-        destination.isSeparated());
-  }
-
-  /**
-   * Tells a member's new gateway which datacenters the member knows, because the gateway may have
-   * been restarted.
-   */
+  /** Tells a member's new gateway what the member knows, because the gateway may have restarted. */
   void remind(Link gateway) {
-    destinations.values().forEach(each -> gateway.send(each.withdrawn()));
+    destinations.values().forEach(each -> each.withdrawal().ifPresent(gateway::send));
   }
 
   // Choosing.
 
+  /** Handles a route. It is kept even if its datacenter is not listed, because that may change. */
   void onRoute(Link link, Route route) {
     String name = route.datacenter();
-    link.withdrawals.remove(name);
-    boolean accepted = !state.serving || !isRival(route) || settleRivalry(link, route);
-    boolean usable = accepted && isUsable(route);
-    boolean worthKnowing = usable || (route.isWithdrawn() && !route.separated()) || link.inPool;
-    if (accepted
-        && route.isWithdrawn()
-        && link.peer().serving()
-        && link.withdrawals.size() < WanLimits.DATACENTERS) {
-      link.withdrawals.put(name, route);
-    }
-    if (!destinations.containsKey(name) && !(worthKnowing && add(route))) {
+    if (link.received.size() > WanLimits.DATACENTERS && !link.received.containsKey(name)) {
+      problems.reportLimit("ignoring further datacenters: the limit is " + WanLimits.DATACENTERS);
       return;
     }
-    if (usable) {
-      link.received.put(name, route);
-    } else {
-      link.received.remove(name);
-    }
-    choose(name, state.nowNanos - route.ageNanos());
-    if (accepted && route.isWithdrawn()) {
-      onWithdrawn(link, destination(name), route);
+    link.received.put(name, route);
+    Destination destination = destinations.get(name);
+    if (destination != null) {
+      if (destination.rejects(route.pool())) {
+        onConflict(link, route, destination);
+      }
+      choose(destination, clock.now() - route.ageNanos());
     }
   }
 
   /**
-   * Handles what a peer remembers of a datacenter that it cannot reach. A member copies the
-   * separations of its gateway. A gateway takes only the configuration from a separation, because
-   * it may be the peer that was split off. It decides for itself in {@link #onTick} (rule X8).
+   * Handles a route to a second pool with a known name. If the two local gateways have accepted
+   * different pools at the same moment, they agree on the older one.
    */
-  private void onWithdrawn(Link link, Destination destination, Route route) {
-    boolean hadEnded = destination.hasEnded();
-    boolean credible = !route.separated() && (!route.ended() || mayEnd(link, destination, route));
-    boolean changed = credible && destination.onWithdrawn(route);
-    changed |= destination.adoptNewerConfig(route.pool());
-    boolean outdated = route.pool().links().version() < destination.route.pool().links().version();
-    if (!outdated && !state.serving) {
-      destination.separated = route.separated() && !destination.isReachable();
-    } else if (!outdated && changed && !route.ended()) {
-      destination.separated = false; // The peer knew more, so the gateway decides again.
-    }
-    if (state.serving && !hadEnded && destination.hasEnded()) {
-      state.out.info("datacenter " + destination.name() + " has left, or was unlinked");
-    }
-    if (changed || hadEnded != destination.hasEnded()) {
+  private void onConflict(Link link, Route route, Destination destination) {
+    problems.report(
+        "ignoring a route from " + link.peer().name() + ": " + conflict(route.datacenter()));
+    if (link.inPool
+        && destination.route().filter(own -> route.pool().id() < own.pool().id()).isPresent()) {
+      destination.follow(link, extended(link, destination));
       onChanged.run();
     }
-  }
-
-  /**
-   * Returns whether a peer may end a datacenter for all others. A peer that is being unlinked may
-   * not. Its withdrawal may be the first sign of the unlink.
-   */
-  private boolean mayEnd(Link link, Destination destination, Route withdrawal) {
-    String peer = link.peer().datacenter();
-    if (link.inPool || peer.equals(destination.name())) {
-      return true;
-    }
-    boolean direct = destination.isReachable() && via(destination.route).isEmpty();
-    JoinGraph graph = joinGraph();
-    graph.unlink(destination.name(), withdrawal.pool().links().unlinked());
-    return !direct && graph.mayConnect(state.pool.datacenter(), peer);
-  }
-
-  /**
-   * Returns whether a rival's route wins. It does only if the two gateways of this pool have
-   * accepted different pools at the same moment. They then agree on the older one.
-   */
-  private boolean settleRivalry(Link link, Route route) {
-    if (route.isWithdrawn()) {
-      return false;
-    }
-    state.problem(
-        "ignoring a route from " + link.peer().name() + ": " + conflict(route.datacenter()));
-    Destination known = destination(route.datacenter());
-    boolean wins =
-        link.inPool && known.isReachable() && route.pool().id() < known.route.pool().id();
-    if (wins) {
-      state.gatewayLinks.forEach(each -> each.received.remove(route.datacenter()));
-    }
-    return wins;
   }
 
   static String conflict(String datacenter) {
@@ -211,59 +159,48 @@ final class Routes {
         + "\"; rename one of them, or join them into one pool";
   }
 
-  boolean isUsable(Route route) {
-    Destination known = destinations.get(route.datacenter());
-    return !route.isWithdrawn()
-        && !route.passes(state.pool.localId())
-        && (!state.serving || route.path().size() < WanLimits.HOPS)
-        && !state.policy.expires(route.ageNanos())
-        && (known == null || !known.isOnlyPart(route.pool()));
-  }
-
-  private Destination destination(String name) {
-    return requireNonNull(destinations.get(name));
-  }
-
-  private boolean add(Route route) {
-    if (destinations.size() >= WanLimits.DATACENTERS) {
-      if (route.ended()) {
-        return false;
+  void onWithdrawal(Link link, Withdrawal withdrawal) {
+    link.received.remove(withdrawal.datacenter());
+    Destination destination = destinations.get(withdrawal.datacenter());
+    if (destination != null) {
+      choose(destination, clock.now() - withdrawal.ageNanos().orElse(0));
+      if (destination.adopt(withdrawal)) {
+        onChanged.run();
       }
-      destinations.values().stream()
-          .filter(Destination::hasEnded)
-          .findFirst()
-          .ifPresent(ended -> remove(ended.name()));
     }
-    if (destinations.size() >= WanLimits.DATACENTERS) {
-      state.limitReached("ignoring further datacenters: the limit is " + WanLimits.DATACENTERS);
-      return false;
-    }
-    destinations.put(route.datacenter(), new Destination(state, route));
-    onChanged.run();
-    return true;
+  }
+
+  boolean isUsable(Route route) {
+    Destination destination = destinations.get(route.datacenter());
+    return destination != null
+        && !route.passes(local.pool().localId())
+        && (!local.isGateway() || route.path().size() < WanLimits.HOPS)
+        && route.ageNanos() < local.policy().staleNanos()
+        && !destination.rejects(route.pool())
+        && !destination.isOnlyPart(route.pool());
   }
 
   /** Chooses the routes again after a link has closed, or its round trip has changed. */
   void reconsider(Link link) {
-    link.received.forEach((name, route) -> choose(name, link.heardNanos() - route.ageNanos()));
+    link.received.forEach(
+        (name, route) ->
+            destination(name)
+                .ifPresent(each -> choose(each, link.heardNanos() - route.ageNanos())));
   }
 
-  private void choose(String name, long contactNanos) {
-    Destination destination = destination(name);
-    Link before = destination.link;
-    Link best = best(name, before);
-    Route route = best == null ? destination.route : extended(best, name);
-    if (Objects.equals(best, before) && route.equals(destination.route)) {
-      return;
+  /** Follows the best route. If the last one is gone, {@code contactNanos} is the last contact. */
+  private void choose(Destination destination, long contactNanos) {
+    Link before = destination.link();
+    Optional<Route> routeBefore = destination.route();
+    Link best = best(destination.name(), before);
+    if (best != null) {
+      destination.follow(best, extended(best, destination));
+    } else if (before != null) {
+      destination.lose(contactNanos);
     }
-    if (state.serving && (best == null || before == null)) {
-      state.out.info(
-          "datacenter "
-              + name
-              + (best == null ? " is unreachable; its instances are stale" : " is reachable"));
+    if (!Objects.equals(best, before) || !destination.route().equals(routeBefore)) {
+      onChanged.run();
     }
-    destination.follow(best, route, contactNanos);
-    onChanged.run();
   }
 
   /**
@@ -273,15 +210,19 @@ final class Routes {
    */
   private @Nullable Link best(String name, @Nullable Link current) {
     List<Link> links =
-        state.gatewayLinks.stream().filter(link -> link.received.containsKey(name)).toList();
+        local.gatewayLinks().stream()
+            .filter(link -> link.received.containsKey(name) && isUsable(received(link, name)))
+            .toList();
     int members =
         links.stream().mapToInt(link -> received(link, name).pool().members()).max().orElse(0);
     return links.stream()
         .min(
-            Comparator.<Link, Boolean>comparing(link -> received(link, name).isStale())
+            Comparator.<Link, Boolean>comparing(link -> !received(link, name).isCurrent())
                 .thenComparing(link -> received(link, name).pool().members() <= members / 2)
                 .thenComparingInt(link -> via(received(link, name)).size())
                 .thenComparingInt(link -> received(link, name).path().size())
+                // All gateways use the same standby, so that the others can resign.
+                .thenComparingLong(link -> link.inPool ? link.peer().id() : Long.MIN_VALUE)
                 .thenComparing(link -> !link.equals(current))
                 .thenComparingLong(
                     link -> link.distanceNanos() + received(link, name).roundTripNanos()))
@@ -293,7 +234,7 @@ final class Routes {
     List<String> via = new ArrayList<>();
     for (Hop hop : route.path()) {
       String name = hop.datacenter();
-      if (!name.equals(state.pool.datacenter())
+      if (!name.equals(local.datacenter())
           && !name.equals(route.datacenter())
           && !via.contains(name)) {
         via.add(name);
@@ -306,144 +247,18 @@ final class Routes {
     return requireNonNull(link.received.get(name));
   }
 
-  private Route extended(Link link, String name) {
-    Route route = received(link, name);
-    List<Hop> path = Stream.concat(Stream.of(localHop()), route.path().stream()).toList();
+  private Route extended(Link link, Destination destination) {
+    Route route = received(link, destination.name());
     return new Route(
-        name,
-        path,
+        Stream.concat(Stream.of(localHop()), route.path().stream()).toList(),
         route.roundTripNanos() + link.distanceNanos(),
+        route.state(),
         route.ageNanos(),
-        false,
-        route.pool().with(route.pool().members(), destination(name).gatewaysAfter(route)));
+        route.pool().with(route.pool().members(), destination.gatewaysAfter(route)));
   }
 
   private Hop localHop() {
-    return new Hop(state.pool.localId(), state.pool.datacenter());
-  }
-
-  // Unlinking.
-
-  /**
-   * Handles a hello, which is all that a gateway hears from a datacenter that it no longer links
-   * to.
-   */
-  void onHello(Route self) {
-    Destination known = destinations.get(self.datacenter());
-    if (known != null && !known.isReachable() && !known.isOnlyPart(self.pool())) {
-      known.route =
-          known.route.with(self.pool().with(self.pool().members(), known.gatewaysAfter(self)));
-    }
-  }
-
-  /** Returns the graph of where the join addresses of all known datacenters lead. */
-  JoinGraph joinGraph() {
-    JoinGraph graph = new JoinGraph();
-    graph.add(
-        state.pool.datacenter(),
-        withNewNames(state.linkConfig.joined()),
-        state.linkConfig.unlinked());
-    destinations.forEach(
-        (name, each) ->
-            graph.add(name, withNewNames(each.joined()), each.route.pool().links().unlinked()));
-    return graph;
-  }
-
-  /**
-   * Adds the new names of renamed pools, because a join address leads to a pool whatever its name.
-   */
-  private List<String> withNewNames(List<String> joined) {
-    Stream<String> newNames =
-        joined.stream()
-            .flatMap(name -> Stream.ofNullable(destinations.get(name)))
-            .filter(target -> !target.isReachable())
-            .flatMap(target -> namesOfPool(target.route.pool().id()));
-    return Stream.concat(joined.stream(), newNames).distinct().toList();
-  }
-
-  private Stream<String> namesOfPool(long id) {
-    return Stream.concat(Stream.of(local()), destinations.values().stream().map(each -> each.route))
-        .filter(route -> route.pool().id() == id)
-        .map(Route::datacenter);
-  }
-
-  /** Decides which of the unreachable datacenters are expected back. */
-  void onTick() {
-    for (Destination each : destinations.values()) {
-      // A withdrawal may have arrived while the datacenter was still reachable.
-      for (Route withdrawal : withdrawalsOf(each)) {
-        if (each.adoptNewerConfig(withdrawal.pool())) {
-          onChanged.run();
-        }
-      }
-      each.noteUnlinked(isUnlinked(each.route));
-    }
-    for (Destination each : destinations.values()) {
-      if (state.serving && each.isSeparated()) {
-        relinkIfExpected(each);
-      } else if (state.serving && !each.isReachable() && !each.hasEnded()) {
-        endIfNotExpected(each);
-      }
-    }
-  }
-
-  private List<Route> withdrawalsOf(Destination destination) {
-    return state.gatewayLinks.stream()
-        .flatMap(link -> Stream.ofNullable(link.withdrawals.get(destination.name())))
-        .toList();
-  }
-
-  /**
-   * Lifts a separation whose cause is gone. A local join address must lead to the datacenter, or
-   * another gateway must still be waiting for it. Otherwise it may have shut down in the meantime.
-   */
-  private void relinkIfExpected(Destination lost) {
-    boolean expected =
-        state.linkConfig.joined().contains(lost.name())
-            || withdrawalsOf(lost).stream().anyMatch(route -> !route.ended());
-    if (expected
-        && !isUnlinked(lost.route)
-        && joinGraph().mayConnect(state.pool.datacenter(), lost.name())) {
-      state.out.info("datacenter " + lost.name() + " is linked again, but is unreachable");
-      lost.separated = false;
-      onChanged.run();
-    }
-  }
-
-  private void endIfNotExpected(Destination lost) {
-    boolean informed = state.knowsDatacenters && !state.alone;
-    if (lost.isJustUnlinked()) {
-      // By unlinking an unreachable datacenter, the operator declares that it was destroyed.
-      boolean declared = state.pool.unlinked().contains(lost.name());
-      end(lost, /* onlyHere= */ !declared, "it is unlinked");
-    } else if (destinations.values().stream().anyMatch(lost::isRenamedTo)) {
-      end(lost, /* onlyHere= */ false, "its pool has another name now");
-    } else if (informed && !joinGraph().mayConnect(state.pool.datacenter(), lost.name())) {
-      end(lost, /* onlyHere= */ true, "no join address connects it any more");
-    }
-  }
-
-  private void end(Destination lost, boolean onlyHere, String reason) {
-    state.out.info("forgetting datacenter " + lost.name() + ": " + reason);
-    lost.end(onlyHere);
-    onChanged.run();
-  }
-
-  /** Removes an unreachable datacenter, if it is known. */
-  void remove(String name) {
-    Destination removed = destinations.remove(name);
-    if (removed != null) {
-      state.gatewayLinks.forEach(link -> forget(link, removed));
-      state.memberLinks.forEach(link -> forget(link, removed));
-      onChanged.run();
-    }
-  }
-
-  private void forget(Link link, Destination destination) {
-    Route last = link.announced.remove(destination.route.datacenter());
-    if (last != null && !last.isWithdrawn()) {
-      link.send(destination.withdrawn());
-    }
+    return new Hop(local.pool().localId(), local.datacenter());
   }
 
   // Announcing.
@@ -455,43 +270,49 @@ final class Routes {
    *     traffic of a link does not grow with the joins and leaves in all other datacenters
    */
   void announce(Link link, boolean heartbeat) {
-    if (!state.serving || !link.takesRoutes()) {
+    if (!local.isGateway() || !link.takesRoutes()) {
       return;
     }
+    withdrawUnlisted(link);
     List<Route> minor = new ArrayList<>();
-    for (Route route : routesFor(link)) {
-      Route last = link.announced.get(route.datacenter());
-      if (last == null || isUrgent(link, last, route)) {
-        send(link, route);
-      } else if (!route.isWithdrawn() && !route.equals(last)) {
-        minor.add(route);
+    for (Announcement next : announcements(link)) {
+      Announcement last = link.announced.get(next.datacenter());
+      if (next instanceof Route route && last instanceof Route old && !isUrgent(link, old, route)) {
+        if (!route.equals(old)) {
+          minor.add(route);
+        }
+      } else if (next instanceof Route || !(last instanceof Withdrawal)) {
+        send(link, next);
       }
     }
     if (heartbeat && !minor.isEmpty()) {
-      send(link, minor.get(state.random.nextInt(minor.size())));
-    }
-    if (link.inPool && state.knowsDatacenters && !link.hasAllRoutes) {
-      link.hasAllRoutes = true;
-      link.send(new EndOfRoutes());
+      send(link, minor.get(random.nextInt(minor.size())));
     }
   }
 
-  private List<Route> routesFor(Link link) {
-    List<Route> routes = new ArrayList<>();
-    if (!link.inPool) {
-      routes.add(local());
+  private void withdrawUnlisted(Link link) {
+    for (String name : List.copyOf(link.announced.keySet())) {
+      if (!destinations.containsKey(name)
+          && !name.equals(local.datacenter())
+          && link.announced.remove(name) instanceof Route last) {
+        link.send(new Withdrawal(name, OptionalLong.of(last.ageNanos()), last.pool()));
+      }
     }
-    destinations.values().forEach(each -> routes.add(each.announced()));
-    return routes;
+  }
+
+  private List<Announcement> announcements(Link link) {
+    List<Announcement> all = new ArrayList<>();
+    if (!link.inPool) {
+      all.add(local());
+    }
+    for (Destination each : destinations.values()) {
+      each.route().ifPresentOrElse(all::add, () -> each.withdrawal().ifPresent(all::add));
+    }
+    return all;
   }
 
   private static boolean isUrgent(Link link, Route last, Route route) {
-    if (last.isWithdrawn() != route.isWithdrawn()
-        || last.isStale() != route.isStale()
-        || (last.ageNanos() == Route.PARTIAL) != (route.ageNanos() == Route.PARTIAL)
-        || last.ended() != route.ended()
-        || last.separated() != route.separated()
-        || !last.pool().links().equals(route.pool().links())
+    if (last.state() != route.state()
         || last.pool().alone() != route.pool().alone()
         || last.pool().id() != route.pool().id()
         || differMuch(last.roundTripNanos(), route.roundTripNanos())) {
@@ -507,8 +328,8 @@ final class Routes {
     return Math.abs(one - other) > Math.max(one, other) / 4;
   }
 
-  private static void send(Link link, Route route) {
-    link.announced.put(route.datacenter(), route);
-    link.send(route);
+  private static void send(Link link, Announcement announcement) {
+    link.announced.put(announcement.datacenter(), announcement);
+    link.send(announcement);
   }
 }

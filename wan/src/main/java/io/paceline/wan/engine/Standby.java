@@ -1,10 +1,10 @@
 package io.paceline.wan.engine;
 
-import io.paceline.wan.config.WanLimits;
 import io.paceline.wan.engine.WanMessage.Hello;
 import io.paceline.wan.engine.WanMessage.Hop;
 import io.paceline.wan.engine.WanMessage.Route;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
@@ -28,20 +28,21 @@ final class Standby {
   private static final long CONTACT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
   private static final long UNNEEDED_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-  private final WanState state;
+  private final EngineClock clock;
+  private final LocalMember local;
   private final Routes routes;
 
   /** The first recent contact with each missing datacenter. */
   private final Map<String, Long> contactNanos = new TreeMap<>();
 
-  private long ineligibleNanos;
+  private OptionalLong eligibleSinceNanos = OptionalLong.empty();
   private long neededNanos;
   private boolean active;
 
-  Standby(WanState state, Routes routes) {
-    this.state = state;
+  Standby(EngineClock clock, LocalMember local, Routes routes) {
+    this.clock = clock;
+    this.local = local;
     this.routes = routes;
-    this.ineligibleNanos = state.nowNanos;
   }
 
   /** Returns whether the local member should serve. */
@@ -51,15 +52,18 @@ final class Standby {
 
   /** Returns whether the local member tries to reach the missing datacenters. */
   boolean isProbing() {
-    return !active && isEligible() && state.since(ineligibleNanos) >= MISSED_NANOS;
+    return !active
+        && isEligible()
+        && eligibleSinceNanos.stream().anyMatch(since -> clock.hasPassed(since, MISSED_NANOS));
   }
 
   /** Returns whether the pool should have a route to a datacenter, and has had none for a while. */
   boolean isMissing(String datacenter) {
-    Destination known = routes.destinations().get(datacenter);
-    return !datacenter.equals(state.pool.datacenter())
-        && (known == null
-            || (!known.isReachable() && state.since(known.lostNanos) >= MISSED_NANOS));
+    return routes
+        .destination(datacenter)
+        .filter(
+            each -> !each.isReachable() && clock.hasPassed(each.missedSinceNanos(), MISSED_NANOS))
+        .isPresent();
   }
 
   /** Records the hello of a candidate of another datacenter that is not refused. */
@@ -68,40 +72,41 @@ final class Standby {
     if (isProbing()
         && !warmingUp
         && isMissing(hello.datacenter())
-        && routes.isUsable(hello.self())
-        && (contactNanos.size() < WanLimits.DATACENTERS
-            || contactNanos.containsKey(hello.datacenter()))) {
-      long firstNanos = contactNanos.computeIfAbsent(hello.datacenter(), name -> state.nowNanos);
-      active = state.since(firstNanos) >= CONFIRM_NANOS;
-      neededNanos = state.nowNanos;
+        && routes.isUsable(hello.self())) {
+      long firstNanos = contactNanos.computeIfAbsent(hello.datacenter(), name -> clock.now());
+      active = clock.since(firstNanos) >= CONFIRM_NANOS;
+      neededNanos = clock.now();
     }
   }
 
-  void onTick() {
+  void review() {
     contactNanos
         .entrySet()
         .removeIf(
-            each -> !isMissing(each.getKey()) || state.since(each.getValue()) > CONTACT_NANOS_MAX);
-    if (!isEligible()) {
-      ineligibleNanos = state.nowNanos;
+            each -> !isMissing(each.getKey()) || clock.since(each.getValue()) > CONTACT_NANOS_MAX);
+    eligibleSinceNanos =
+        isEligible()
+            ? OptionalLong.of(eligibleSinceNanos.orElse(clock.now()))
+            : OptionalLong.empty();
+    if (active && routes.destinations().stream().anyMatch(this::dependsOnThisGateway)) {
+      neededNanos = clock.now();
     }
-    if (active && routes.linked().stream().anyMatch(this::dependsOnThisGateway)) {
-      neededNanos = state.nowNanos;
-    }
-    active &= isEligible() && state.since(neededNanos) < UNNEEDED_NANOS;
+    active = active && isEligible() && !clock.hasPassed(neededNanos, UNNEEDED_NANOS);
   }
 
   private boolean isEligible() {
-    return state.ready && state.pool.isStandby();
+    return local.role() != LocalMember.Role.MEMBER && local.pool().isStandby();
   }
 
   private boolean dependsOnThisGateway(Destination destination) {
-    return destination.link != null
-        && !destination.link.inPool
-        && state.gatewayLinks.stream()
+    Link chosen = destination.link();
+    return chosen != null
+        && !chosen.inPool
+        && local.gatewayLinks().stream()
             .filter(link -> link.inPool)
             .map(link -> link.received.get(destination.name()))
-            .noneMatch(route -> route != null && outranksThisGateway(route));
+            .noneMatch(
+                route -> route != null && routes.isUsable(route) && outranksThisGateway(route));
   }
 
   /**
@@ -110,8 +115,8 @@ final class Standby {
    */
   private boolean outranksThisGateway(Route route) {
     return route.path().stream()
-        .filter(hop -> hop.datacenter().equals(state.pool.datacenter()))
+        .filter(hop -> hop.datacenter().equals(local.datacenter()))
         .map(Hop::id)
-        .allMatch(id -> state.pool.isElected(id) || id < state.pool.localId());
+        .allMatch(id -> local.pool().isElected(id) || id < local.pool().localId());
   }
 }

@@ -1,17 +1,34 @@
 package io.paceline.wan.engine;
 
+import java.util.Optional;
+
 /**
  * One service of one datacenter, as another datacenter may see it. All names are in lower case.
  *
+ * @param service empty for the <em>directory</em>, the topic that lists the exported services
  * @param reader the datacenter that imports it; a gateway in transit keeps a copy for each reader
  */
-record TopicName(String datacenter, String service, String reader) {
-  /**
-   * The service name of the directory: the topic whose keys are the names of all exported services.
-   */
-  static final String DIRECTORY = "*";
+record TopicName(String datacenter, Optional<String> service, String reader, Purpose purpose) {
+  /** Why a topic is wanted. Each purpose has its own memory, and the first is sent first. */
+  enum Purpose {
+    /** Lookups of a service by its name, which failover depends on. */
+    LOOKUP,
+    /** Reads that span all instances of a datacenter, such as the list of its nodes. */
+    SCAN
+  }
+
+  static TopicName directory(String datacenter, String reader) {
+    return new TopicName(datacenter, Optional.empty(), reader, Purpose.LOOKUP);
+  }
 
   boolean isDirectory() {
-    return service.equals(DIRECTORY);
+    return service.isEmpty();
+  }
+
+  /** Describes the topic for the log. All topics of a scan have the same description. */
+  String describe() {
+    return (purpose == Purpose.SCAN ? "all instances" : service.orElse("the directory"))
+        + " of "
+        + datacenter;
   }
 }

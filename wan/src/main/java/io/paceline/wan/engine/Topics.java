@@ -5,131 +5,122 @@ import io.paceline.common.memory.FairBudget;
 import io.paceline.common.memory.HeapBudget;
 import io.paceline.common.memory.HeapShare;
 import io.paceline.common.validation.Names;
-import io.paceline.wan.config.WanLimits;
+import io.paceline.wan.engine.TopicName.Purpose;
+import io.paceline.wan.engine.WanMessage.Refresh;
 import io.paceline.wan.engine.WanMessage.Subscribe;
-import io.paceline.wan.engine.WanMessage.Update;
+import io.paceline.wan.engine.WanMessage.Unavailable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** All topics that the local member or one of its subscribers uses. An unused one is dropped. */
 final class Topics {
   private static final int TOPIC_HEAP_BYTES = 500;
-  private static final int SUBSCRIBER_HEAP_BYTES = 130;
+  private static final int SUBSCRIBER_HEAP_BYTES = 190;
 
-  /** The account to which the local member's own imports are charged. No peer has this name. */
-  private static final String LOCAL = "";
+  private record PoolKey(Purpose purpose, String datacenter) {}
 
-  private final WanState state;
+  private final EngineClock clock;
+  private final LocalMember local;
+  private final ProblemLog problems;
+  private final RandomGenerator random;
   private final Routes routes;
   private final Exports exports;
-  private final FairBudget<String> budget;
+  private final FairBudget<String> lookups;
+  private final FairBudget<String> scans;
+  private final Map<PoolKey, EntryPool> pools = new LinkedHashMap<>();
   private final Map<TopicName, Topic> topics = new LinkedHashMap<>();
 
-  Topics(WanState state, Routes routes, Exports exports, HeapBudget heap) {
-    this.state = state;
+  /** The subscriptions that fill the topics of other datacenters. */
+  private final Map<TopicName, Upstream> upstreams = new LinkedHashMap<>();
+
+  Topics(
+      EngineClock clock,
+      LocalMember local,
+      ProblemLog problems,
+      RandomGenerator random,
+      Routes routes,
+      Exports exports,
+      HeapBudget heap) {
+    this.clock = clock;
+    this.local = local;
+    this.problems = problems;
+    this.random = random;
     this.routes = routes;
     this.exports = exports;
-    this.budget = new FairBudget<>(heap.open(HeapShare.WAN_TOPICS, WanLimits.TOPICS_HEAP));
+    this.lookups = new FairBudget<>(heap.open(HeapShare.WAN_TOPICS));
+    this.scans = new FairBudget<>(heap.open(HeapShare.WAN_SCANS));
   }
 
-  /** Returns the topic, or null at the limit. The caller must use or {@link #release} it. */
-  @Nullable Topic open(TopicName name) {
-    return open(name, LOCAL);
-  }
+  // The local member's imports.
 
-  private @Nullable Topic open(TopicName name, String peer) {
-    Topic topic = topics.get(name);
-    if (topic != null) {
-      return topic;
-    }
-    topic = new Topic(name, state, budget);
-    long names =
-        HeapSize.of(name.datacenter()) + HeapSize.of(name.service()) + HeapSize.of(name.reader());
-    if (!topic.chargeOpener(peer, TOPIC_HEAP_BYTES + names)) {
-      reportLimit(peer);
+  /** Subscribes to a topic until {@link #endImport}. Returns null at the memory limit. */
+  @Nullable Upstream startImport(TopicName name, Runnable onChanged) {
+    Topic topic = open(name, local.pool().localName());
+    if (topic == null) {
+      problems.reportLimit("ignoring further imports: too little memory");
       return null;
     }
-    topics.put(name, topic);
-    return topic;
+    topic.setImporter(onChanged);
+    return upstream(topic);
+  }
+
+  void endImport(Upstream upstream) {
+    upstream.topic.setImporter(null);
+    closeIfUnused(upstream.topic);
   }
 
   /** Returns whether the local member can open a topic, whatever its name. */
-  boolean hasRoom() {
-    return budget.room(LOCAL) >= TOPIC_HEAP_BYTES + 8 * Names.BYTES_MAX;
+  boolean hasRoom(Purpose purpose) {
+    return budget(purpose).room(local.pool().localName()) >= TOPIC_HEAP_BYTES + 8 * Names.BYTES_MAX;
   }
 
-  void release(Topic topic) {
-    if (topic.isUnused()) {
-      topics.remove(topic.name);
-      exports.remove(topic);
-      topic.close();
-    }
-  }
+  // Messages from subscribers.
 
   void onSubscribe(Link link, Subscribe request) {
     Topic topic = open(request.topic(), peer(link));
-    if (topic == null) {
+    if (topic != null && admit(link, topic)) {
+      serve(topic, topic.subscribe(link, request));
       return;
     }
-    if (!admit(link, topic)) {
-      reportLimit(peer(link));
-      release(topic);
-      return;
-    }
-    topic.subscribers.add(link, request);
-    if (isLocal(topic)) {
-      exports.add(topic);
-      exports.respond(topic);
-    } else {
-      route(topic);
-      topic.onSubscribe(link, request.fresh());
-    }
+    Optional.ofNullable(topic).ifPresent(this::closeIfUnused);
+    problems.reportLimit(
+        "rejecting further subscriptions of " + peer(link) + ": too little memory");
+    link.send(new Unavailable(request.topic(), request.serial(), Unavailable.Reason.LIMIT));
   }
 
   private boolean admit(Link link, Topic topic) {
-    if (link.subscriptions.contains(topic)) {
-      return true;
-    }
-    if (isLocal(topic) && topic.name.isDirectory() && topic.isUnused()) {
-      exports.add(topic);
-      if (!topic.chargeExport(TopicContent.bytes(topic.entries.values()))) {
-        return false;
-      }
-    }
-    return budget.take(peer(link), SUBSCRIBER_HEAP_BYTES) && link.subscriptions.add(topic);
+    return link.subscriptions.contains(topic)
+        || (budget(topic.name.purpose()).take(peer(link), SUBSCRIBER_HEAP_BYTES)
+            && link.subscriptions.add(topic));
   }
 
-  /**
-   * Returns the name under which a link's peer is charged for memory. The gateways of another
-   * datacenter count as one peer.
-   */
-  private String peer(Link link) {
-    String datacenter = link.peer().datacenter();
-    return datacenter.equals(state.pool.datacenter()) ? link.peer().name() : datacenter;
+  void onRefresh(Link link, Refresh request) {
+    Topic topic = topics.get(request.topic());
+    Subscriber subscriber = topic == null ? null : topic.subscriber(link);
+    if (topic != null && subscriber != null) {
+      subscriber.onRefresh(request.round());
+      serve(topic, subscriber);
+    }
   }
 
-  private void reportLimit(String peer) {
-    state.limitReached(
-        peer.equals(LOCAL)
-            ? "ignoring further imports: too little memory"
-            : "ignoring further subscriptions of " + peer + ": too little memory");
+  private void serve(Topic topic, Subscriber subscriber) {
+    if (topic.name.datacenter().equals(local.datacenter())) {
+      exports.serve(topic);
+    } else {
+      upstream(topic).serve(subscriber, subscriber.needsFreshResponse());
+    }
   }
 
   void onUnsubscribe(Link link, TopicName name) {
     Topic topic = topics.get(name);
     if (topic != null && link.subscriptions.remove(topic)) {
-      budget.release(peer(link), SUBSCRIBER_HEAP_BYTES);
-      topic.subscribers.remove(link);
-      release(topic);
-    }
-  }
-
-  void onUpdate(Link link, Update update) {
-    Topic topic = topics.get(update.topic());
-    if (topic != null) {
-      topic.onUpdate(link, update);
+      budget(name.purpose()).release(peer(link), SUBSCRIBER_HEAP_BYTES);
+      topic.unsubscribe(link);
+      closeIfUnused(topic);
     }
   }
 
@@ -137,20 +128,72 @@ final class Topics {
     List.copyOf(link.subscriptions).forEach(topic -> onUnsubscribe(link, topic.name));
   }
 
-  void onTick() {
-    topics.values().forEach(Topic::onTick);
+  // Upstreams.
+
+  /** Returns the subscription that a response belongs to, unless that has ended. */
+  Optional<Upstream> expecting(Link link, TopicName name, long serial) {
+    return Optional.ofNullable(upstreams.get(name)).filter(each -> each.expects(link, serial));
   }
 
-  void routeAll() {
-    topics.values().forEach(this::route);
+  /** Makes each subscription follow the current route to its datacenter. */
+  void followRoutes() {
+    upstreams.forEach((name, upstream) -> upstream.follow(routes.upstream(name.datacenter())));
   }
 
-  /** Makes a topic follow the current route to its datacenter. */
-  void route(Topic topic) {
-    topic.follow(isLocal(topic) ? null : routes.upstream(topic.name.datacenter()));
+  void review() {
+    upstreams.values().forEach(Upstream::review);
+    pools.values().removeIf(EntryPool::isEmpty);
   }
 
-  private boolean isLocal(Topic topic) {
-    return topic.name.datacenter().equals(state.pool.datacenter());
+  private Upstream upstream(Topic topic) {
+    Upstream upstream =
+        upstreams.computeIfAbsent(
+            topic.name,
+            name -> new Upstream(topic, clock, local, problems, random, () -> pool(name)));
+    upstream.follow(routes.upstream(topic.name.datacenter()));
+    return upstream;
+  }
+
+  // Memory.
+
+  private @Nullable Topic open(TopicName name, String peer) {
+    if (!topics.containsKey(name)) {
+      Topic topic = new Topic(name, budget(name.purpose()), peer);
+      long names =
+          HeapSize.of(name.datacenter())
+              + HeapSize.of(name.service().orElse(""))
+              + HeapSize.of(name.reader());
+      if (topic.charge(TOPIC_HEAP_BYTES + names)) {
+        topics.put(name, topic);
+      }
+    }
+    return topics.get(name);
+  }
+
+  private void closeIfUnused(Topic topic) {
+    if (topic.isUnused()) {
+      topics.remove(topic.name);
+      exports.remove(topic);
+      Optional.ofNullable(upstreams.remove(topic.name)).ifPresent(Upstream::close);
+      topic.close();
+    }
+  }
+
+  private EntryPool pool(TopicName name) {
+    return pools.computeIfAbsent(
+        new PoolKey(name.purpose(), name.datacenter()),
+        key -> new EntryPool(budget(key.purpose()), key.datacenter()));
+  }
+
+  private FairBudget<String> budget(Purpose purpose) {
+    return purpose == Purpose.LOOKUP ? lookups : scans;
+  }
+
+  /**
+   * Returns the name under which a link's peer is charged for memory. The gateways of another
+   * datacenter count as one peer.
+   */
+  private static String peer(Link link) {
+    return link.inPool ? link.peer().name() : link.peer().datacenter();
   }
 }

@@ -8,23 +8,28 @@ import io.paceline.gossip.wire.MsgpackWriter;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireFormatException.Reason;
 import io.paceline.wan.config.WanLimits;
-import io.paceline.wan.engine.WanMessage.EndOfRoutes;
+import io.paceline.wan.engine.TopicName.Purpose;
 import io.paceline.wan.engine.WanMessage.Gateway;
 import io.paceline.wan.engine.WanMessage.Heartbeat;
 import io.paceline.wan.engine.WanMessage.Hello;
 import io.paceline.wan.engine.WanMessage.Hop;
-import io.paceline.wan.engine.WanMessage.LinkConfig;
+import io.paceline.wan.engine.WanMessage.OriginState;
+import io.paceline.wan.engine.WanMessage.PoolId;
 import io.paceline.wan.engine.WanMessage.PoolInfo;
-import io.paceline.wan.engine.WanMessage.PoolState;
+import io.paceline.wan.engine.WanMessage.Refresh;
 import io.paceline.wan.engine.WanMessage.Refusal;
 import io.paceline.wan.engine.WanMessage.Route;
 import io.paceline.wan.engine.WanMessage.Subscribe;
+import io.paceline.wan.engine.WanMessage.Unavailable;
 import io.paceline.wan.engine.WanMessage.Unsubscribe;
 import io.paceline.wan.engine.WanMessage.Update;
+import io.paceline.wan.engine.WanMessage.Withdrawal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,8 +45,17 @@ final class WanCodec {
   private static final int SUBSCRIBE = 5;
   private static final int UNSUBSCRIBE = 6;
   private static final int UPDATE = 7;
-  private static final int END_OF_ROUTES = 8;
-  private static final int POOL_STATE = 9;
+  private static final int WITHDRAWAL = 8;
+  private static final int POOL_ID = 9;
+  private static final int REFRESH = 10;
+  private static final int UNAVAILABLE = 11;
+
+  // The code of a constant is its index.
+  private static final List<OriginState> STATES =
+      List.of(OriginState.CURRENT, OriginState.PARTIAL, OriginState.STALE);
+  private static final List<Purpose> PURPOSES = List.of(Purpose.LOOKUP, Purpose.SCAN);
+  private static final List<Unavailable.Reason> REASONS =
+      List.of(Unavailable.Reason.NOT_YET, Unavailable.Reason.LIMIT);
 
   private interface Element<T> {
     T read(MsgpackReader in) throws WireFormatException;
@@ -60,18 +74,22 @@ final class WanCodec {
       writeNanos(out, beat.roundTripNanos());
     } else if (message instanceof Route route) {
       writeRoute(out.rawByte(ROUTE), route);
-      if (route.separated()) {
-        out.bool(true);
-      }
+    } else if (message instanceof Withdrawal withdrawal) {
+      writeAge(out.rawByte(WITHDRAWAL).string(withdrawal.datacenter()), withdrawal.ageNanos());
+      writePool(out, withdrawal.pool());
     } else if (message instanceof Subscribe request) {
       writeTopic(out.rawByte(SUBSCRIBE), request.topic());
       out.int64(request.serial()).bool(request.fresh()).int64(request.digest());
     } else if (message instanceof Unsubscribe request) {
       writeTopic(out.rawByte(UNSUBSCRIBE), request.topic());
-    } else if (message instanceof EndOfRoutes) {
-      out.rawByte(END_OF_ROUTES);
-    } else if (message instanceof PoolState poolState) {
-      writePoolState(out.rawByte(POOL_STATE), poolState);
+    } else if (message instanceof Refresh request) {
+      writeTopic(out.rawByte(REFRESH), request.topic());
+      out.int64(request.round());
+    } else if (message instanceof Unavailable response) {
+      writeTopic(out.rawByte(UNAVAILABLE), response.topic());
+      out.int64(response.serial()).uint64(REASONS.indexOf(response.reason()));
+    } else if (message instanceof PoolId pool) {
+      out.rawByte(POOL_ID).int64(pool.id());
     } else {
       writeUpdate(out.rawByte(UPDATE), (Update) message);
     }
@@ -86,22 +104,15 @@ final class WanCodec {
   }
 
   private static void writeRoute(MsgpackWriter out, Route route) {
-    writeHops(out.string(route.datacenter()), route.path());
+    writeHops(out, route.path());
     writeNanos(out, route.roundTripNanos());
-    writeNanos(out, route.ageNanos());
-    writePool(out.bool(route.ended()), route.pool());
+    writeNanos(out.uint64(STATES.indexOf(route.state())), route.ageNanos());
+    writePool(out, route.pool());
   }
 
   private static void writePool(MsgpackWriter out, PoolInfo pool) {
     writeGateways(out.int64(pool.id()).uint64(pool.members()), pool.gateways());
-    out.bool(pool.alone()).int64(pool.links().version());
-    writeNames(out, pool.links().joined());
-    writeNames(out, pool.links().unlinked());
-  }
-
-  private static void writePoolState(MsgpackWriter out, PoolState pool) {
-    out.int64(pool.poolId()).int64(pool.configVersion()).mapHeader(pool.joinTargets().size());
-    pool.joinTargets().forEach((address, name) -> out.string(address.toString()).string(name));
+    out.bool(pool.alone());
   }
 
   private static void writeNames(MsgpackWriter out, List<String> names) {
@@ -111,10 +122,11 @@ final class WanCodec {
 
   private static void writeUpdate(MsgpackWriter out, Update update) {
     writeTopic(out, update.topic());
-    out.int64(update.serial()).bool(update.whole()).bool(update.more());
-    writeNanos(out, update.ageNanos());
+    out.int64(update.serial()).int64(update.round()).bool(update.whole()).bool(update.more());
+    writeAge(out.bool(update.complete()), update.ageNanos());
     out.mapHeader(update.entries().size());
     update.entries().forEach((key, value) -> out.string(key).bytes(value));
+    writeNames(out, update.removed());
   }
 
   private static void writeGateways(MsgpackWriter out, List<Gateway> gateways) {
@@ -129,11 +141,17 @@ final class WanCodec {
   }
 
   private static void writeTopic(MsgpackWriter out, TopicName topic) {
-    out.string(topic.datacenter()).string(topic.service()).string(topic.reader());
+    out.string(topic.datacenter());
+    topic.service().ifPresentOrElse(out::string, out::nil);
+    out.string(topic.reader()).uint64(PURPOSES.indexOf(topic.purpose()));
+  }
+
+  private static void writeAge(MsgpackWriter out, OptionalLong nanos) {
+    nanos.ifPresentOrElse(age -> writeNanos(out, age), out::nil);
   }
 
   private static void writeNanos(MsgpackWriter out, long nanos) {
-    out.uint64(Math.min(nanos, WanLimits.AGE_NANOS));
+    out.uint64(Math.max(0, Math.min(nanos, WanLimits.AGE_NANOS)));
   }
 
   /** Decodes a message. Returns null if its type is unknown. */
@@ -143,13 +161,24 @@ final class WanCodec {
       case HELLO -> hello(in);
       case REFUSAL -> new Refusal(in.string());
       case HEARTBEAT -> new Heartbeat(in.bool(), in.int64(), nanos(in));
-      case ROUTE -> routeMessage(in);
+      case ROUTE -> route(in);
+      case WITHDRAWAL -> new Withdrawal(folded(in), age(in), pool(in));
       case SUBSCRIBE -> new Subscribe(topic(in), in.int64(), in.bool(), in.int64());
       case UNSUBSCRIBE -> new Unsubscribe(topic(in));
+      case REFRESH -> new Refresh(topic(in), in.int64());
+      case UNAVAILABLE -> new Unavailable(topic(in), in.int64(), oneOf(in, REASONS));
       case UPDATE ->
-          new Update(topic(in), in.int64(), in.bool(), in.bool(), nanos(in), entries(in));
-      case END_OF_ROUTES -> new EndOfRoutes();
-      case POOL_STATE -> new PoolState(in.int64(), in.int64(), joinTargets(in));
+          new Update(
+              topic(in),
+              in.int64(),
+              in.int64(),
+              in.bool(),
+              in.bool(),
+              in.bool(),
+              age(in),
+              entries(in),
+              list(in, WanLimits.PART_BYTES, MsgpackReader::string));
+      case POOL_ID -> new PoolId(in.int64());
       default -> null;
     };
   }
@@ -162,25 +191,10 @@ final class WanCodec {
     return hello;
   }
 
-  private static Route routeMessage(MsgpackReader in) throws WireFormatException {
-    Route route = route(in);
-    boolean separated = route.isWithdrawn() && route.ended() && in.remaining() > 0 && in.bool();
-    return separated ? route.asSeparation() : route;
-  }
-
   private static Route route(MsgpackReader in) throws WireFormatException {
-    Route route =
-        new Route(
-            folded(in),
-            list(in, WanLimits.HOPS, WanCodec::hop),
-            nanos(in),
-            nanos(in),
-            in.bool(),
-            pool(in));
-    require(
-        route.isWithdrawn() || route.origin().datacenter().equals(route.datacenter()),
-        "a route must end in its datacenter");
-    return route;
+    List<Hop> path = list(in, WanLimits.HOPS, WanCodec::hop);
+    require(!path.isEmpty(), "a route needs a hop");
+    return new Route(path, nanos(in), oneOf(in, STATES), nanos(in), pool(in));
   }
 
   private static PoolInfo pool(MsgpackReader in) throws WireFormatException {
@@ -188,8 +202,7 @@ final class WanCodec {
         in.int64(),
         (int) in.uint(Integer.MAX_VALUE),
         list(in, WanLimits.LISTED_GATEWAYS, WanCodec::gateway),
-        in.bool(),
-        new LinkConfig(in.int64(), names(in), names(in)));
+        in.bool());
   }
 
   private static List<String> names(MsgpackReader in) throws WireFormatException {
@@ -206,23 +219,17 @@ final class WanCodec {
         .orElseThrow(() -> new WireFormatException(Reason.INVALID_VALUE, "invalid address"));
   }
 
-  private static Map<HostAndPort, String> joinTargets(MsgpackReader in) throws WireFormatException {
-    int size = in.mapHeader();
-    require(size <= WanLimits.SHARED_JOINS, "there are too many join addresses");
-    Map<HostAndPort, String> targets = new LinkedHashMap<>();
-    for (int i = 0; i < size; i++) {
-      targets.put(address(in), folded(in));
-    }
-    return targets;
-  }
-
   private static Hop hop(MsgpackReader in) throws WireFormatException {
     require(in.arrayHeader() == 2, "a hop needs two parts");
     return new Hop(in.int64(), folded(in));
   }
 
   private static TopicName topic(MsgpackReader in) throws WireFormatException {
-    return new TopicName(folded(in), folded(in), folded(in));
+    return new TopicName(
+        folded(in),
+        in.tryNil() ? Optional.empty() : Optional.of(folded(in)),
+        folded(in),
+        oneOf(in, PURPOSES));
   }
 
   private static Map<String, Bytes> entries(MsgpackReader in) throws WireFormatException {
@@ -230,7 +237,7 @@ final class WanCodec {
     for (int left = in.mapHeader(); left > 0; left--) {
       String key = in.string();
       Bytes value = in.bytes();
-      require(TopicContent.bytes(key, value) <= WanLimits.ENTRY_BYTES, "an entry is too large");
+      require(EntryCodec.size(key, value) <= WanLimits.ENTRY_BYTES, "an entry is too large");
       entries.put(key, value);
     }
     return entries;
@@ -245,6 +252,14 @@ final class WanCodec {
       list.add(element.read(in));
     }
     return List.copyOf(list);
+  }
+
+  private static <T> T oneOf(MsgpackReader in, List<T> constants) throws WireFormatException {
+    return constants.get((int) in.uint(constants.size() - 1));
+  }
+
+  private static OptionalLong age(MsgpackReader in) throws WireFormatException {
+    return in.tryNil() ? OptionalLong.empty() : OptionalLong.of(nanos(in));
   }
 
   private static long nanos(MsgpackReader in) throws WireFormatException {

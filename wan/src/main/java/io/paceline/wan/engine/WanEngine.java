@@ -10,19 +10,25 @@ import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.wan.config.WanConfig;
-import io.paceline.wan.config.WanLimits;
-import io.paceline.wan.engine.WanMessage.EndOfRoutes;
+import io.paceline.wan.engine.LocalMember.Role;
 import io.paceline.wan.engine.WanMessage.Gateway;
 import io.paceline.wan.engine.WanMessage.Heartbeat;
 import io.paceline.wan.engine.WanMessage.Hello;
-import io.paceline.wan.engine.WanMessage.PoolState;
+import io.paceline.wan.engine.WanMessage.OriginState;
+import io.paceline.wan.engine.WanMessage.PoolId;
+import io.paceline.wan.engine.WanMessage.PoolInfo;
+import io.paceline.wan.engine.WanMessage.Refresh;
 import io.paceline.wan.engine.WanMessage.Refusal;
 import io.paceline.wan.engine.WanMessage.Route;
 import io.paceline.wan.engine.WanMessage.Subscribe;
+import io.paceline.wan.engine.WanMessage.Unavailable;
 import io.paceline.wan.engine.WanMessage.Unsubscribe;
 import io.paceline.wan.engine.WanMessage.Update;
+import io.paceline.wan.engine.WanMessage.Withdrawal;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -42,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * {@link LanPool} elects two members of each pool as <em>gateways</em>, and {@link Standby} adds a
  * third if those cannot reach a datacenter. {@link Links} connects the gateways of different
  * datacenters, and each ordinary member to one gateway of its own pool. Over these links, {@link
- * Routes} finds a path to each datacenter, through others if necessary.
+ * Routes} finds a path to each datacenter that the pool lists, through others if necessary.
  *
  * <p>Services are not replicated in advance. The unit of replication is a {@link Topic}: one
  * service of one datacenter. Suppose that a client in Berlin asks for {@code web} in Paris. Its
@@ -60,12 +66,10 @@ public final class WanEngine {
   /** The freshness of what is about to arrive, so that a query may wait for it. */
   public static final Freshness PENDING = Cause.LOADING.unknown("waiting for linked datacenters");
 
-  /** How long a new gateway waits to be dialed. Its peers retry every 3 s. */
-  private static final long DIAL_BACK_NANOS = TimeUnit.SECONDS.toNanos(5);
+  /** How long a new gateway waits for routes. It covers two attempts to link, by either side. */
+  private static final long LINKING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /**
-   * How long a member waits for its gateway to list the datacenters. A working gateway needs less.
-   */
+  /** How long any member waits for routes after it has joined. A working gateway needs less. */
   private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   /**
@@ -92,21 +96,31 @@ public final class WanEngine {
    */
   private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  private final WanState state;
+  private final WanConfig config;
+  private final WanOutbox out;
+  private final EngineClock clock;
+  private final ProblemLog problems;
   private final Routes routes;
   private final Exports exports;
   private final Topics topics;
   private final Imports imports;
   private final Standby standby;
   private final Links links;
-  private final DeadlineQueue timers = new DeadlineQueue();
+
+  /** The datacenters that the log last called reachable. */
+  private final Set<String> loggedAsReachable = new TreeSet<>();
+
+  // The parts read these through LocalMember.
+  private LanPool pool;
+  private FailoverPolicy policy;
+  private Role role = Role.MEMBER;
+  private long poolId;
+  private boolean alone;
+  private boolean starting = true;
 
   private @Nullable WanMemory stored;
   private long storedNanos;
-  private long startedNanos;
-  private long servingSinceNanos;
   private boolean hasCatalog;
-
   private boolean roundScheduled;
 
   /** Creates an engine whose first deadline is due now. */
@@ -118,50 +132,62 @@ public final class WanEngine {
       RandomGenerator random,
       WanOutbox out,
       HeapBudget heap) {
-    state = new WanState(config, pool, memory, random, out);
-    state.nowNanos = nowNanos;
-    startedNanos = nowNanos;
-    storedNanos = nowNanos;
-    exports = new Exports(state);
-    routes = new Routes(state, exports, this::onTopologyChanged);
-    topics = new Topics(state, routes, exports, heap);
-    imports = new Imports(state, routes, topics);
-    standby = new Standby(state, routes);
-    links = new Links(state, routes, topics, standby, this::onTopologyChanged);
-    routes.restore(memory.routes);
-    links.updateConfig();
-    timers.at(nowNanos, this::onTick);
-    if (pool.members() == 1) {
-      state.alone = true;
-      timers.at(nowNanos + ALONE_NANOS, now -> onPoolKnown());
-    }
+    this.config = config;
+    this.pool = pool;
+    this.out = out;
+    policy = FailoverPolicy.DEFAULT.overriddenBy(config);
+    poolId = memory.poolId;
+    alone = pool.members() == 1;
+    LocalMember local = new Self();
+    clock = new EngineClock(nowNanos, this::review);
+    problems = new ProblemLog(clock, out);
+    exports = new Exports(clock, local, problems);
+    routes = new Routes(clock, local, problems, random, exports, memory, this::onTopologyChanged);
+    topics = new Topics(clock, local, problems, random, routes, exports, heap);
+    imports = new Imports(clock, local, routes, topics, memory);
+    standby = new Standby(clock, local, routes);
+    links =
+        new Links(
+            clock, local, problems, random, out, routes, topics, standby, this::onTopologyChanged);
+    clock.schedule(ALONE_NANOS, this::onPoolKnown);
+    routes.reconcile();
+    imports.invalidate();
+    imports.refresh();
   }
 
   // Inputs of the local member.
 
   /** Handles a change of the member list. */
   public void onMembers(long nowNanos, Member local, List<Member> all) {
-    input(nowNanos, () -> changePool(state.pool.next(local, all)));
+    input(nowNanos, () -> changePool(pool.next(local, all)));
   }
 
   /**
-   * Sets the catalog to export from. The first call also signals that the member has joined its
-   * pool.
+   * Signals that the member has joined its pool. Call it once.
+   *
+   * @param awaitsLinks false if the pool had no candidate then, and so had no links to restore
    */
+  public void onJoined(long nowNanos, boolean awaitsLinks) {
+    input(
+        nowNanos,
+        awaitsLinks ? () -> clock.schedule(STARTING_NANOS, this::onStarted) : this::onStarted);
+  }
+
+  /** Sets the catalog to export from. Without one, the member cannot serve as a gateway. */
   public void onCatalog(long nowNanos, CatalogSnapshot catalog) {
-    if (!hasCatalog) {
-      hasCatalog = true;
-      startedNanos = nowNanos;
-      timers.at(nowNanos + WARM_UP_NANOS, now -> onReady());
-    }
     input(nowNanos, () -> changeCatalog(catalog));
   }
 
   /**
-   * Starts (true) or ends (false) the import of services: valid names in lower case, or {@code *}.
+   * Starts (true) or ends (false) the import of services. The names are valid, and in lower case.
    */
   public void onImports(long nowNanos, Map<String, Boolean> changes) {
     input(nowNanos, () -> changes.forEach(imports::select));
+  }
+
+  /** Starts or ends a scan, which makes the lists of remote services and nodes known (rule X4). */
+  public void onScan(long nowNanos, boolean wanted) {
+    input(nowNanos, () -> imports.scan(wanted));
   }
 
   /**
@@ -169,12 +195,12 @@ public final class WanEngine {
    * the call while the problem lasts.
    */
   public void onProblem(long nowNanos, String text) {
-    input(nowNanos, () -> state.problem(text));
+    input(nowNanos, () -> problems.report(text));
   }
 
   /** Runs the timers that are due. */
   public void onDeadline(long nowNanos) {
-    input(nowNanos, () -> timers.run(nowNanos));
+    run(nowNanos, clock::runDueTimers);
   }
 
   // Inputs of streams.
@@ -190,7 +216,23 @@ public final class WanEngine {
   public void onMessage(long nowNanos, WanStream stream, Bytes message) {
     Link link = links.of(stream);
     if (link != null) {
-      input(nowNanos, () -> receive(link, message));
+      run(nowNanos, () -> receive(link, message));
+    }
+  }
+
+  /** Signals that a stream has connected or read bytes, even if they complete no message. */
+  public void onProgress(long nowNanos, WanStream stream) {
+    Link link = links.of(stream);
+    if (link != null) {
+      run(nowNanos, link::onProgress);
+    }
+  }
+
+  /** Signals that a stream {@linkplain WanStream#isWritable is writable} again. */
+  public void onWritable(long nowNanos, WanStream stream) {
+    Link link = links.of(stream);
+    if (link != null) {
+      run(nowNanos, link::sendParts);
     }
   }
 
@@ -204,9 +246,9 @@ public final class WanEngine {
 
   // Results.
 
-  /** Returns when {@link #onDeadline} is next due. */
+  /** Returns when {@link #onDeadline} is next due, or {@link DeadlineQueue#NONE}. */
   public long nextDeadline() {
-    return timers.next();
+    return clock.nextDeadline();
   }
 
   /**
@@ -216,39 +258,28 @@ public final class WanEngine {
     return imports.datacenters();
   }
 
-  /**
-   * Returns the freshness of the list of {@link #datacenters}. If no gateway confirms the list in
-   * time, it counts as complete anyway.
-   */
-  public Freshness freshness() {
-    boolean awaited = !state.knowsDatacenters && state.pool.hasCandidate();
-    return awaited && state.since(startedNanos) < STARTING_NANOS ? PENDING : Freshness.CURRENT;
-  }
-
-  /** Returns the state as of the last input. */
-  public WanStatus status() {
+  /** Returns the present state. */
+  public WanStatus status(long nowNanos) {
+    clock.advanceTo(nowNanos);
+    pool.misconfiguration().ifPresent(problems::report);
     return new WanStatus(
-        state.pool.datacenter(),
-        state.pool.members(),
-        state.pool.gateways().stream().map(Gateway::name).toList(),
+        pool.datacenter(),
+        pool.members(),
+        pool.gateways().stream().map(Gateway::name).toList(),
         allGateways(),
-        state.serving,
-        state.gatewayLinks.stream().map(Link::report).toList(),
-        state.memberLinks.size(),
-        imports.lag(),
-        state.limitsReached,
-        state.problems());
+        role == Role.GATEWAY,
+        links.toGateways().stream().map(Link::report).toList(),
+        links.memberCount(),
+        imports.byDatacenter(ImportedCatalog::lag),
+        problems.limitsReached(),
+        problems.recent());
   }
 
   private List<WanStatus.KnownGateway> allGateways() {
     Stream<WanStatus.KnownGateway> remote =
-        routes.destinations().values().stream()
-            .filter(
-                each ->
-                    datacenters().stream().anyMatch(listed -> listed.name().equals(each.name())))
-            .flatMap(each -> report(each.name(), each.route.pool().gateways(), each.isReachable()));
-    return Stream.concat(report(state.pool.datacenter(), state.pool.gateways(), true), remote)
-        .toList();
+        routes.destinations().stream()
+            .flatMap(each -> report(each.name(), each.gateways(), each.isReachable()));
+    return Stream.concat(report(pool.datacenter(), pool.gateways(), true), remote).toList();
   }
 
   private static Stream<WanStatus.KnownGateway> report(
@@ -261,7 +292,12 @@ public final class WanEngine {
   // Transitions.
 
   private void input(long nowNanos, Runnable transition) {
-    state.nowNanos = nowNanos;
+    run(nowNanos, transition);
+    clock.reviewSoon();
+  }
+
+  private void run(long nowNanos, Runnable transition) {
+    clock.advanceTo(nowNanos);
     transition.run();
     imports.refresh();
   }
@@ -269,9 +305,15 @@ public final class WanEngine {
   private void receive(Link link, Bytes bytes) {
     link.onReceived(bytes.size());
     try {
-      dispatch(link, WanCodec.decode(bytes));
+      WanMessage message = WanCodec.decode(bytes);
+      if (message instanceof Heartbeat heartbeat && link.isOpen()) {
+        onHeartbeat(link, heartbeat);
+      } else {
+        dispatch(link, message);
+        clock.reviewSoon();
+      }
     } catch (WireFormatException e) {
-      state.problem("closed the link to " + link.stream + ": invalid message: " + e.getMessage());
+      problems.report("closed the link to " + link.stream + ": invalid message: " + e.getMessage());
       links.close(link, null);
     }
   }
@@ -285,22 +327,46 @@ public final class WanEngine {
       links.onRefusal(link, refusal.reason());
     } else if (!link.isOpen()) {
       if (message instanceof Hello hello) {
-        links.onHello(link, hello);
+        onHello(link, hello);
       }
-    } else if (message instanceof Heartbeat heartbeat) {
-      onHeartbeat(link, heartbeat);
-    } else if (message instanceof Route route && (link.peer().serving() || route.isWithdrawn())) {
+    } else if (message instanceof Route route && link.peer().serving()) {
       onRoute(link, route);
-    } else if (message instanceof EndOfRoutes && link.inPool && link.peer().serving()) {
-      onDatacentersKnown();
-    } else if (message instanceof PoolState poolState && link.inPool) {
-      links.onPoolState(poolState);
-    } else if (message instanceof Subscribe request && state.serving) {
+    } else if (message instanceof Withdrawal withdrawal) {
+      routes.onWithdrawal(link, withdrawal);
+    } else if (message instanceof PoolId proposed && link.inPool) {
+      onPoolId(proposed.id());
+    } else if (message instanceof Subscribe request && role == Role.GATEWAY) {
       topics.onSubscribe(link, request);
+    } else if (message instanceof Refresh request) {
+      topics.onRefresh(link, request);
     } else if (message instanceof Unsubscribe request) {
       topics.onUnsubscribe(link, request.topic());
     } else if (message instanceof Update update) {
-      topics.onUpdate(link, update);
+      topics.expecting(link, update.topic(), update.serial()).ifPresent(to -> to.onUpdate(update));
+    } else if (message instanceof Unavailable response) {
+      topics
+          .expecting(link, response.topic(), response.serial())
+          .ifPresent(to -> to.onUnavailable(response.reason()));
+    }
+  }
+
+  private void onHello(Link link, Hello hello) {
+    links.onHello(link, hello);
+    if (link.isOpen() && link.inPool) {
+      onPoolId(hello.self().pool().id());
+      link.send(new PoolId(poolId)); // it may have changed since the local hello
+      if (role != Role.GATEWAY) {
+        policy = hello.policy().overriddenBy(config);
+      }
+    }
+  }
+
+  /** Makes the members of a pool converge on the lowest ID. */
+  private void onPoolId(long proposed) {
+    if (proposed < poolId) {
+      poolId = proposed;
+      links.allOpen().filter(link -> link.inPool).forEach(link -> link.send(new PoolId(poolId)));
+      onTopologyChanged();
     }
   }
 
@@ -314,59 +380,48 @@ public final class WanEngine {
   }
 
   private void onRoute(Link link, Route route) {
-    if (!route.datacenter().equals(state.pool.datacenter())) {
+    if (!route.datacenter().equals(pool.datacenter())) {
       Route last = link.received.get(route.datacenter());
       routes.onRoute(link, route);
-      if (last != null && !route.isStale() && route.datacenter().equals(link.peer().datacenter())) {
+      if (last != null
+          && route.isCurrent()
+          && route.datacenter().equals(link.peer().datacenter())) {
         links.closeReplaced(link.peer().id(), last.pool().gateways(), route.pool().gateways());
       }
-    } else if (!route.isWithdrawn() && links.isConflict(route.origin())) {
+    } else if (links.isConflict(route.origin())) {
       links.refuseConflict(link, link.peer());
     }
   }
 
-  private void onDatacentersKnown() {
-    state.knowsDatacenters = true;
-    onTopologyChanged();
-  }
-
-  /**
-   * Returns whether the search for datacenters is over. One link brings the routes of all connected
-   * datacenters, so the engine does not wait for other join addresses that stay silent. It waits
-   * only briefly for a datacenter that was never linked, because no member has had its services.
-   */
-  private boolean hasFoundDatacenters() {
-    return state.serving
-        && state.since(servingSinceNanos) >= DIAL_BACK_NANOS
-        && (!routes.destinations().isEmpty()
-            || !links.expectsLink()
-            || state.since(servingSinceNanos) >= WanLimits.LINK_WAIT_NANOS);
-  }
-
   private void changeCatalog(CatalogSnapshot catalog) {
-    long ageNanos = exports.ageNanos();
+    if (!hasCatalog) {
+      hasCatalog = true;
+      clock.schedule(WARM_UP_NANOS, this::onWarmedUp);
+    }
+    OriginState before = exports.state();
     exports.onCatalog(catalog);
-    if (ageNanos != exports.ageNanos()) {
+    if (before != exports.state()) {
       onTopologyChanged();
     }
   }
 
-  private void changePool(LanPool pool) {
-    LanPool before = state.pool;
-    if (pool.localId() != before.localId()) { // another address or datacenter
+  private void changePool(LanPool next) {
+    LanPool before = pool;
+    if (next.localId() != before.localId()) { // another address or datacenter
       links.closeAll();
-      routes.remove(pool.datacenter());
     }
-    if (!pool.datacenter().equals(before.datacenter())) {
+    if (!next.datacenter().equals(before.datacenter())) {
       imports.reset();
     }
-    state.pool = pool;
-    if (state.alone && before.members() == 1 && pool.members() > 1) {
-      timers.at(state.nowNanos + WARM_UP_NANOS, now -> onPoolKnown());
+    pool = next;
+    if (alone && before.members() == 1 && pool.members() > 1) {
+      clock.schedule(WARM_UP_NANOS, this::onPoolKnown);
     }
-    links.updateConfig();
-    if (!pool.exports().equals(before.exports()) || !pool.unlinked().equals(before.unlinked())) {
-      exports.onPatternsChanged();
+    if (!pool.exports().equals(before.exports())
+        || !pool.remoteDatacenters().equals(before.remoteDatacenters())) {
+      routes.reconcile();
+      exports.fillAll();
+      links.closeUnlisted();
     }
     updateRole();
     links.closeReplaced(pool.localId(), before.gateways(), pool.gateways());
@@ -374,87 +429,138 @@ public final class WanEngine {
   }
 
   private void onPoolKnown() {
-    state.alone = false;
+    alone = false;
     onTopologyChanged();
   }
 
-  private void onReady() {
-    state.ready = true;
+  private void onStarted() {
+    starting = false;
+    imports.invalidate();
+  }
+
+  private void onWarmedUp() {
+    role = Role.CANDIDATE;
     updateRole();
+    clock.reviewSoon();
   }
 
   private void updateRole() {
-    LanPool pool = state.pool;
-    if (state.serving && pool.isDissolved()) {
-      links.sayGoodbye();
+    boolean serves = pool.isElected(pool.localId()) || standby.isActive();
+    // A gateway serves while it leaves, because it may be the last one that can export the
+    // removals.
+    if (role == Role.MEMBER || pool.isLeaving() || serves == (role == Role.GATEWAY)) {
+      return;
     }
-    // A gateway serves while it leaves: its peers may be leaving, too, and the last says goodbye.
-    boolean serving =
-        pool.isLeaving()
-            ? state.serving && !pool.isDissolved()
-            : state.ready && (pool.isElected(pool.localId()) || standby.isActive());
-    if (serving != state.serving) {
-      state.serving = false; // the routes that are lost now are not worth a log line
-      links.closeAll();
-      state.serving = serving;
-      state.raiseConfigVersion();
-      links.dialAgain();
-      servingSinceNanos = state.nowNanos;
-      state.out.info(
-          (serving ? "now" : "no longer")
-              + " a gateway of datacenter "
-              + pool.datacenter()
-              + (standby.isActive()
-                  ? ": it reaches a datacenter that the elected gateways do not"
-                  : ""));
-      onTopologyChanged();
-    }
+    links.closeAll();
+    role = serves ? Role.GATEWAY : Role.CANDIDATE;
+    links.dialAgain();
+    loggedAsReachable.clear();
+    clock.schedule(LINKING_NANOS, this::onStarted);
+    out.info(
+        (serves ? "now" : "no longer")
+            + " a gateway of datacenter "
+            + pool.datacenter()
+            + (standby.isActive()
+                ? ": it reaches a datacenter that the elected gateways do not"
+                : ""));
+    onTopologyChanged();
   }
 
   private void onTopologyChanged() {
     imports.invalidate();
     if (!roundScheduled) {
       roundScheduled = true;
-      timers.at(state.nowNanos + (state.serving ? ROUND_NANOS : 0), now -> onRound());
+      clock.schedule(role == Role.GATEWAY ? ROUND_NANOS : 0, this::onRound);
     }
   }
 
   private void onRound() {
-    links.closeUnlinked();
     roundScheduled = false;
-    topics.routeAll();
-    state.gatewayLinks.forEach(link -> routes.announce(link, false));
-    state.memberLinks.forEach(link -> routes.announce(link, false));
+    topics.followRoutes();
+    links.allOpen().forEach(link -> routes.announce(link, false));
     links.dial();
-    store();
+    if (role == Role.GATEWAY) {
+      logReachability();
+    }
+    store(0);
+    clock.reviewSoon();
   }
 
-  private void store() {
-    WanMemory memory = new WanMemory(state.poolState(), routes.remembered(), imports.directories());
-    if (stored == null || !memory.hasContentOf(stored)) {
+  private void logReachability() {
+    loggedAsReachable.retainAll(pool.remoteDatacenters());
+    for (Destination each : routes.destinations()) {
+      if (each.isReachable() && loggedAsReachable.add(each.name())) {
+        out.info("datacenter " + each.name() + " is reachable");
+      } else if (!each.isReachable() && loggedAsReachable.remove(each.name())) {
+        out.info("datacenter " + each.name() + " is unreachable; its instances are stale");
+      }
+    }
+  }
+
+  /** Stores any changes, once the pause since the last write has passed. */
+  private void store(long pauseNanos) {
+    if (!pool.hasCandidate()) {
+      return; // The datacenters may not be listed yet.
+    }
+    WanMemory memory =
+        new WanMemory(
+            poolId, routes.remembered(), imports.byDatacenter(ImportedCatalog::directory));
+    if (stored == null
+        || (!memory.hasContentOf(stored) && clock.hasPassed(storedNanos, pauseNanos))) {
       stored = memory;
-      storedNanos = state.nowNanos;
-      state.storedDirectories = memory.directories;
-      state.out.store(memory.lines());
+      storedNanos = clock.now();
+      out.store(memory.lines());
     }
   }
 
-  private void onTick(long nowNanos) {
-    timers.at(nowNanos + WanLimits.TICK_NANOS, this::onTick);
-    links.onTick();
-    standby.onTick();
+  /** Does everything that depends on the passing of time; see {@link EngineClock}. */
+  private void review() {
+    links.review();
+    standby.review();
     updateRole();
-    routes.onTick();
-    exports.onTick(); // first: what it has expired is no longer an old copy
-    topics.onTick();
-    imports.onTick();
-    state.pool.misconfiguration().ifPresent(state::problem);
-    if (!state.knowsDatacenters && hasFoundDatacenters()) {
-      onDatacentersKnown();
-    }
+    routes.review();
+    exports.review();
+    topics.review();
+    imports.review();
+    pool.misconfiguration().ifPresent(problems::report);
     links.dial();
-    if (state.since(storedNanos) >= STORE_PAUSE_NANOS) {
-      store();
+    store(STORE_PAUSE_NANOS);
+  }
+
+  private final class Self implements LocalMember {
+    @Override
+    public WanConfig config() {
+      return config;
+    }
+
+    @Override
+    public LanPool pool() {
+      return pool;
+    }
+
+    @Override
+    public Role role() {
+      return role;
+    }
+
+    @Override
+    public PoolInfo poolInfo() {
+      return new PoolInfo(poolId, pool.members(), pool.gateways(), alone);
+    }
+
+    @Override
+    public FailoverPolicy policy() {
+      return policy;
+    }
+
+    @Override
+    public Set<Link> gatewayLinks() {
+      return links.toGateways();
+    }
+
+    @Override
+    public boolean isStarting() {
+      return starting;
     }
   }
 }

@@ -2,49 +2,34 @@ package io.paceline.wan.engine;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.wire.WireFormatException;
-import io.paceline.wan.engine.WanMessage.PoolState;
-import io.paceline.wan.engine.WanMessage.Route;
+import io.paceline.wan.engine.WanMessage.PoolId;
+import io.paceline.wan.engine.WanMessage.PoolInfo;
+import io.paceline.wan.engine.WanMessage.Subscribe;
 import io.paceline.wan.engine.WanMessage.Update;
+import io.paceline.wan.engine.WanMessage.Withdrawal;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The state that an engine restores at its start: the shared state of its pool, and the datacenters
- * that it knew before a restart, with the names that they exported. It is stored as lines, each a
- * message in Base64. Immutable.
+ * The state that an engine restores at its start: the ID of its pool, and the pools and directories
+ * of the other datacenters. It is stored as lines, each a message in Base64. Immutable.
  */
 public final class WanMemory {
   private static final int RANDOM_BITS = 20;
 
-  final PoolState poolState;
-  final List<Route> routes;
+  final long poolId;
+  final Map<String, PoolInfo> pools;
+  final Map<String, Copy> directories;
 
-  /** The exported names, by datacenter. */
-  final Map<String, Set<String>> directories;
-
-  /** The Unix time in milliseconds at which this state was restored, or 0. It is not stored. */
-  final long restoredMillis;
-
-  WanMemory(PoolState poolState, List<Route> routes, Map<String, Set<String>> directories) {
-    this(poolState, routes, directories, 0);
-  }
-
-  private WanMemory(
-      PoolState poolState,
-      List<Route> routes,
-      Map<String, Set<String>> directories,
-      long restoredMillis) {
-    this.restoredMillis = restoredMillis;
+  WanMemory(long poolId, Map<String, PoolInfo> pools, Map<String, Copy> directories) {
+    this.poolId = poolId;
+    this.pools = pools;
     this.directories = directories;
-    this.poolState = poolState;
-    this.routes = routes;
   }
 
   /**
@@ -55,52 +40,63 @@ public final class WanMemory {
    */
   public static WanMemory restore(List<String> lines, long epochMillis, RandomGenerator random) {
     long poolId = (epochMillis << RANDOM_BITS) | random.nextInt(1 << RANDOM_BITS);
-    PoolState poolState = new PoolState(poolId, 0, Map.of());
-    List<Route> routes = new ArrayList<>();
-    Map<String, Set<String>> directories = new TreeMap<>();
+    Map<String, PoolInfo> pools = new TreeMap<>();
+    Map<String, Copy> directories = new TreeMap<>();
     for (String line : lines) {
-      WanMessage message = parse(line);
-      if (message instanceof PoolState stored) {
-        poolState = stored;
-      } else if (message instanceof Route route) {
-        routes.add(route);
-      } else if (message instanceof Update part) {
-        directories
-            .computeIfAbsent(part.topic().datacenter(), first -> new TreeSet<>())
-            .addAll(part.entries().keySet());
+      try {
+        WanMessage message = WanCodec.decode(Bytes.wrap(Base64.getDecoder().decode(line)));
+        if (message instanceof PoolId stored) {
+          poolId = stored.id();
+        } else if (message instanceof Withdrawal known) {
+          pools.put(known.datacenter(), known.pool());
+        } else if (message instanceof Update part) {
+          String datacenter = part.topic().datacenter();
+          directories.put(datacenter, with(directories.getOrDefault(datacenter, Copy.EMPTY), part));
+        }
+      } catch (IllegalArgumentException | WireFormatException e) {
+        // The links supply what the line would have.
       }
     }
-    return new WanMemory(poolState, List.copyOf(routes), directories, epochMillis);
+    return new WanMemory(poolId, pools, directories);
+  }
+
+  private static Copy with(Copy directory, Update part) throws WireFormatException {
+    Copy next = directory;
+    for (Map.Entry<String, Bytes> entry : part.entries().entrySet()) {
+      next = next.with(EntryCodec.decodeService(entry.getKey(), entry.getValue()));
+    }
+    return next;
   }
 
   boolean hasContentOf(WanMemory other) {
-    return poolState.equals(other.poolState)
-        && routes.equals(other.routes)
-        && directories.equals(other.directories);
+    return poolId == other.poolId && pools.equals(other.pools) && digests().equals(other.digests());
+  }
+
+  private List<Map.Entry<String, Long>> digests() {
+    return directories.entrySet().stream()
+        .map(each -> Map.entry(each.getKey(), each.getValue().digest()))
+        .toList();
   }
 
   List<String> lines() {
-    List<String> lines = new ArrayList<>(List.of(format(poolState)));
-    routes.forEach(route -> lines.add(format(route)));
-    for (Map.Entry<String, Set<String>> directory : directories.entrySet()) {
-      String datacenter = directory.getKey();
-      TopicName topic = new TopicName(datacenter, TopicName.DIRECTORY, datacenter);
-      for (var part : TopicContent.split(TopicContent.directory(directory.getValue()))) {
-        lines.add(format(new Update(topic, 0, false, false, 0, part)));
-      }
-    }
+    List<String> lines = new ArrayList<>(List.of(format(new PoolId(poolId))));
+    pools.forEach(
+        (name, pool) -> lines.add(format(new Withdrawal(name, OptionalLong.empty(), pool))));
+    directories.forEach(
+        (name, directory) -> {
+          Subscribe request = new Subscribe(TopicName.directory(name, name), 0, false, 0);
+          Transfer transfer =
+              new Transfer(request, 0, null, directory.marked(true, OptionalLong.empty()));
+          Update part;
+          do {
+            part = transfer.nextPart(0);
+            lines.add(format(part));
+          } while (part.more());
+        });
     return lines;
   }
 
   private static String format(WanMessage message) {
     return Base64.getEncoder().encodeToString(WanCodec.encode(message).toByteArray());
-  }
-
-  private static @Nullable WanMessage parse(String line) {
-    try {
-      return WanCodec.decode(Bytes.wrap(Base64.getDecoder().decode(line)));
-    } catch (IllegalArgumentException | WireFormatException e) {
-      return null;
-    }
   }
 }

@@ -4,6 +4,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.HostAndPort;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /** A message on a link; docs/reference/wire.md has the bytes. */
 sealed interface WanMessage {
@@ -35,16 +36,8 @@ sealed interface WanMessage {
     }
   }
 
-  /**
-   * What the members of a pool share and store, so that it outlives their gateways. It is sent only
-   * within a pool: after the hello, and after each change.
-   *
-   * @param poolId see {@link PoolInfo#id}
-   * @param configVersion see {@link LinkConfig#version}
-   * @param joinTargets the datacenter that last responded at each join address
-   */
-  record PoolState(long poolId, long configVersion, Map<HostAndPort, String> joinTargets)
-      implements WanMessage {}
+  /** The sender has learned of a lower {@link PoolInfo#id}. It is sent only within a pool. */
+  record PoolId(long id) implements WanMessage {}
 
   /** The reason why the sender closes the link. */
   record Refusal(String reason) implements WanMessage {}
@@ -57,59 +50,35 @@ sealed interface WanMessage {
    */
   record Heartbeat(boolean ack, long stampNanos, long roundTripNanos) implements WanMessage {}
 
+  /** What the sender knows about one datacenter; replaces its earlier announcement. */
+  sealed interface Announcement extends WanMessage {
+    String datacenter();
+  }
+
+  /** The state of the catalog that a gateway exports (rule X6). */
+  enum OriginState {
+    CURRENT,
+    /** It lacks the changes of some members, and still receives the others. */
+    PARTIAL,
+    /** It receives no changes. */
+    STALE
+  }
+
   /**
-   * How the sender reaches a datacenter; replaces its earlier route.
+   * How the sender reaches a datacenter.
    *
-   * @param path from the sender to a gateway of that datacenter; empty withdraws the route
-   * @param ageNanos how long the origin's catalog has not been current, or {@link #PARTIAL}; in a
-   *     withdrawal, the time since the last contact
-   * @param ended in a withdrawal: the datacenter was not cut off, but has left or was unlinked
-   * @param separated whether it has ended only for the sender's datacenter, and may still be linked
-   *     to others
+   * @param path from the sender to a gateway of that datacenter; never empty
+   * @param ageNanos how long the origin has been {@link OriginState#STALE}
    */
-  record Route(
-      String datacenter,
-      List<Hop> path,
-      long roundTripNanos,
-      long ageNanos,
-      boolean ended,
-      PoolInfo pool,
-      boolean separated)
-      implements WanMessage {
-    /**
-     * The special age of a partial catalog, which still receives changes. Its route is ranked last,
-     * but is not withdrawn.
-     */
-    static final long PARTIAL = 1;
-
-    Route(
-        String datacenter,
-        List<Hop> path,
-        long roundTripNanos,
-        long ageNanos,
-        boolean ended,
-        PoolInfo pool) {
-      this(datacenter, path, roundTripNanos, ageNanos, ended, pool, false);
+  record Route(List<Hop> path, long roundTripNanos, OriginState state, long ageNanos, PoolInfo pool)
+      implements Announcement {
+    @Override
+    public String datacenter() {
+      return origin().datacenter();
     }
 
-    boolean isWithdrawn() {
-      return path.isEmpty();
-    }
-
-    boolean isStale() {
-      return isWithdrawn() || ageNanos > 0;
-    }
-
-    Route withdrawn(long sinceNanos, boolean hasEnded) {
-      return new Route(datacenter, List.of(), roundTripNanos, sinceNanos, hasEnded, pool);
-    }
-
-    Route with(PoolInfo described) {
-      return new Route(datacenter, path, roundTripNanos, ageNanos, ended, described, separated);
-    }
-
-    Route asSeparation() {
-      return new Route(datacenter, List.of(), roundTripNanos, ageNanos, true, pool, true);
+    boolean isCurrent() {
+      return state == OriginState.CURRENT;
     }
 
     boolean passes(long gateway) {
@@ -122,10 +91,12 @@ sealed interface WanMessage {
   }
 
   /**
-   * The sender knows which datacenters are linked, and has sent a route for each (BGP: End-of-RIB,
-   * RFC 4724 section 2). Sent once, within a pool only.
+   * The sender offers no route to a datacenter, and says what it remembers of it.
+   *
+   * @param ageNanos the time since the last contact, or empty if that was before a restart
    */
-  record EndOfRoutes() implements WanMessage {}
+  record Withdrawal(String datacenter, OptionalLong ageNanos, PoolInfo pool)
+      implements Announcement {}
 
   /**
    * Asks for a topic and its changes; replaces an earlier subscription to it on this link.
@@ -141,20 +112,41 @@ sealed interface WanMessage {
   record Unsubscribe(TopicName topic) implements WanMessage {}
 
   /**
-   * The response to a subscription, or a later change.
+   * Asks for a fresh response to a running subscription, without interrupting its updates.
    *
+   * @param round counts these requests; the subscription itself is round 0
+   */
+  record Refresh(TopicName topic, long round) implements WanMessage {}
+
+  /** Tells a subscriber that no update is on its way. */
+  record Unavailable(TopicName topic, long serial, Reason reason) implements WanMessage {
+    enum Reason {
+      /** The origin is unreachable or not current. The response follows when that changes. */
+      NOT_YET,
+      /** The topic is over a memory limit. The subscriber must subscribe again later. */
+      LIMIT
+    }
+  }
+
+  /**
+   * The response to a request, or a later change.
+   *
+   * @param round the last {@link Refresh#round} that is answered once this update has taken effect
    * @param whole whether the entries replace the copy
    * @param more whether further parts follow; all parts take effect together
-   * @param ageNanos 0 while the sender receives the origin's changes, else the age of its copy
-   * @param entries by key; an empty value is a removal
+   * @param complete see {@link Copy#complete}
+   * @param ageNanos the age of the sender's copy, or empty while it receives the origin's changes
    */
   record Update(
       TopicName topic,
       long serial,
+      long round,
       boolean whole,
       boolean more,
-      long ageNanos,
-      Map<String, Bytes> entries)
+      boolean complete,
+      OptionalLong ageNanos,
+      Map<String, Bytes> entries,
+      List<String> removed)
       implements WanMessage {}
 
   /**
@@ -163,7 +155,7 @@ sealed interface WanMessage {
    * @param id the lowest id that a member of the pool has proposed; see {@link WanMemory}
    * @param alone whether the gateway has just started, and may not have found its pool yet
    */
-  record PoolInfo(long id, int members, List<Gateway> gateways, boolean alone, LinkConfig links) {
+  record PoolInfo(long id, int members, List<Gateway> gateways, boolean alone) {
     /**
      * Returns whether both describe the same pool. A pool that has lost its ID, together with all
      * its members' state, is recognized by a gateway that both lists have.
@@ -173,26 +165,8 @@ sealed interface WanMessage {
           || gateways.stream().anyMatch(own -> other.gateways.stream().anyMatch(own::isSameAgent));
     }
 
-    PoolInfo with(LinkConfig config) {
-      return new PoolInfo(id, members, gateways, alone, config);
-    }
-
     PoolInfo with(int memberCount, List<Gateway> listed) {
-      return new PoolInfo(id, memberCount, listed, alone, links);
-    }
-  }
-
-  /**
-   * The part of a pool's configuration that decides which datacenters it is linked to (rule X8).
-   *
-   * @param version orders the configurations of one pool, like the sequence number of a link state
-   *     advertisement (RFC 2328 section 12.1.6)
-   * @param joined the datacenters that its join addresses lead to, or {@link JoinGraph#UNRESOLVED}
-   * @param unlinked the datacenters that it refuses
-   */
-  record LinkConfig(long version, List<String> joined, List<String> unlinked) {
-    LinkConfig withVersionAtLeast(long minimum) {
-      return new LinkConfig(Math.max(version, minimum), joined, unlinked);
+      return new PoolInfo(id, memberCount, listed, alone);
     }
   }
 
@@ -202,10 +176,7 @@ sealed interface WanMessage {
    * @param id a hash of its name and gossip address, because names repeat across pools
    */
   record Gateway(long id, String name, HostAndPort address) {
-    /**
-     * Returns whether both have the same name and address. Unlike the ID, these do not depend on
-     * the datacenter's name.
-     */
+    /** Returns whether both have the same name and WAN address, whatever their gossip addresses. */
     boolean isSameAgent(Gateway other) {
       return name.equals(other.name) && address.equals(other.address);
     }

@@ -8,6 +8,12 @@ public interface WanStream {
   void send(Bytes message);
 
   /**
+   * Returns whether little enough is queued to send more of a transfer. When that becomes true
+   * again, the driver calls {@link WanEngine#onWritable}.
+   */
+  boolean isWritable();
+
+  /**
    * Returns whether the peer has presented a certificate with exactly this DNS name, ignoring case.
    */
   default boolean isCertifiedAs(String name) {

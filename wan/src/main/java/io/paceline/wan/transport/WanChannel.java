@@ -11,6 +11,7 @@ import io.paceline.catalog.HostAndPort;
 import io.paceline.common.tls.PemTls;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireFormatException.Reason;
+import io.paceline.wan.config.WanLimits;
 import io.paceline.wan.engine.WanStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -54,6 +55,7 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
   private boolean flushing;
   private boolean closed;
   private int partialFrameBytes;
+  private long unsentBytes;
 
   /** What is unsent, and the buffer of a partly received frame. */
   private long queuedBytes;
@@ -88,6 +90,7 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
     }
     channel = connected;
     connected.pipeline().addLast(this);
+    transport.onProgress(this);
     if (inPool) {
       write(connected, poolFrames.challenge());
     } else {
@@ -143,6 +146,13 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
       super.channelRead(context, bytes);
       chargePartialFrame();
     }
+  }
+
+  /** Netty also calls this for bytes that complete no TLS record. */
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) throws Exception {
+    super.channelReadComplete(context);
+    transport.onProgress(this);
   }
 
   private void chargePartialFrame() {
@@ -233,8 +243,9 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
   private void write(Channel to, byte[] body) {
     ByteBuf frame = to.alloc().buffer(HEADER_BYTES + body.length);
     int cost = body.length + WRITE_OVERHEAD_BYTES;
+    unsentBytes += cost;
     to.write(frame.writeByte(kind()).writeShort(body.length).writeBytes(body))
-        .addListener(done -> queue(-cost));
+        .addListener(done -> onWritten(cost));
     if (transport.isCongested()) {
       to.flush();
     } else if (!flushing) {
@@ -247,6 +258,20 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
               });
     }
     queue(cost);
+  }
+
+  @Override
+  public boolean isWritable() {
+    return !closed && unsentBytes < WanLimits.PART_BYTES;
+  }
+
+  private void onWritten(int cost) {
+    boolean wasWritable = isWritable();
+    unsentBytes -= cost;
+    queue(-cost);
+    if (!wasWritable && isWritable()) {
+      transport.onWritable(this);
+    }
   }
 
   private void queue(long bytes) {

@@ -160,7 +160,8 @@ public final class WanDriver implements Executor, AutoCloseable {
   public CompletableFuture<Optional<WanStatus>> status() {
     try {
       return CompletableFuture.supplyAsync(
-          () -> Optional.ofNullable(engine).map(WanEngine::status), loop);
+          () -> Optional.ofNullable(engine).map(running -> running.status(System.nanoTime())),
+          loop);
     } catch (RejectedExecutionException e) {
       return CompletableFuture.failedFuture(new IllegalStateException("the node is closed", e));
     }
@@ -182,7 +183,7 @@ public final class WanDriver implements Executor, AutoCloseable {
   @Override
   public void close() {
     try {
-      loop.submit(() -> {}).awaitUninterruptibly(DRAIN_MILLIS); // a goodbye may be due
+      loop.submit(() -> {}).awaitUninterruptibly(DRAIN_MILLIS); // the last removals may be due
     } catch (RejectedExecutionException e) {
       LOG.debug("the node is already closed");
     }

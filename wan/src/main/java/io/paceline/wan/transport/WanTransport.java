@@ -227,6 +227,15 @@ final class WanTransport {
     driver.input((engine, now) -> engine.onAccepted(now, connection, inPool));
   }
 
+  void onProgress(WanChannel connection) {
+    driver.input((engine, now) -> engine.onProgress(now, connection));
+  }
+
+  /** May be called within an input of the engine, which therefore gets the event later. */
+  void onWritable(WanChannel connection) {
+    driver.execute(() -> driver.input((engine, now) -> engine.onWritable(now, connection)));
+  }
+
   void onMessage(WanChannel connection, Bytes message) {
     driver.input((engine, now) -> engine.onMessage(now, connection, message));
   }

@@ -2,17 +2,19 @@ package io.paceline.wan.engine;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.HostAndPort;
+import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.common.memory.HeapBudget;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.testing.FuzzRules;
 import io.paceline.wan.config.WanConfig;
+import io.paceline.wan.engine.TopicName.Purpose;
 import io.paceline.wan.engine.WanMessage.Heartbeat;
 import io.paceline.wan.engine.WanMessage.Hello;
 import io.paceline.wan.engine.WanMessage.Hop;
-import io.paceline.wan.engine.WanMessage.LinkConfig;
+import io.paceline.wan.engine.WanMessage.OriginState;
 import io.paceline.wan.engine.WanMessage.PoolInfo;
-import io.paceline.wan.engine.WanMessage.PoolState;
+import io.paceline.wan.engine.WanMessage.Refresh;
 import io.paceline.wan.engine.WanMessage.Route;
 import io.paceline.wan.engine.WanMessage.Subscribe;
 import io.paceline.wan.engine.WanMessage.Update;
@@ -23,31 +25,47 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 
 /** The only gateway of the datacenter "east", which imports "web". The test plays its peers. */
 final class GatewayFixture implements WanOutbox {
-  static final TopicName WEB = new TopicName("west", "web", "east");
+  static final TopicName WEB = topic("west", "web", "east");
 
-  static final TopicName DIRECTORY = new TopicName("west", TopicName.DIRECTORY, "east");
+  static final TopicName DIRECTORY = TopicName.directory("west", "east");
 
+  /** What one peer may hold of the memory for imports. */
+  static final int PEER_BYTES = (32 << 20) / 100 * 29 / 2;
+
+  final HeapBudget heap;
   final WanEngine engine;
   final List<String> warnings = new ArrayList<>();
   long nowNanos;
   private long ids;
 
   GatewayFixture() {
-    WanConfig config = WanConfig.builder().candidate(true).exports(List.of("*")).build();
+    this(32 << 20, "west", "south");
+  }
+
+  GatewayFixture(long heapBytes, String... datacenters) {
+    heap = new HeapBudget(heapBytes);
+    WanConfig config =
+        WanConfig.builder()
+            .candidate(true)
+            .datacenters(List.of(datacenters))
+            .exports(List.of("*"))
+            .build();
     Member local = member("local", "east", config);
     engine =
         new WanEngine(
             0,
             config,
             new LanPool(local, List.of(local)),
-            new WanMemory(new PoolState(1, 0, Map.of()), List.of(), Map.of()),
+            new WanMemory(1, Map.of(), Map.of()),
             new SplittableRandom(1),
             this,
-            new HeapBudget());
+            heap);
     engine.onCatalog(0, new SnapshotBuilder().snapshot());
     engine.onImports(0, Map.of("web", true));
     advance(Duration.ofSeconds(2));
@@ -63,13 +81,23 @@ final class GatewayFixture implements WanOutbox {
 
   static Route route(String datacenter, List<Hop> path) {
     long poolId = Integer.toUnsignedLong(datacenter.hashCode());
-    return new Route(
-        datacenter,
-        path,
-        0,
-        0,
-        false,
-        new PoolInfo(poolId, 1, List.of(), false, new LinkConfig(1, List.of("east"), List.of())));
+    return new Route(path, 0, OriginState.CURRENT, 0, new PoolInfo(poolId, 1, List.of(), false));
+  }
+
+  static TopicName topic(String datacenter, String service, String reader) {
+    return new TopicName(datacenter, Optional.of(service), reader, Purpose.LOOKUP);
+  }
+
+  /** Returns the entry of a directory. */
+  static Map<String, Bytes> listed(String service) {
+    return Map.of(service, EntryCodec.service(service, List.of()).encoded());
+  }
+
+  RemoteDatacenter west() {
+    return engine.datacenters().stream()
+        .filter(each -> each.name().equals("west"))
+        .findAny()
+        .orElseThrow();
   }
 
   void advance(Duration time) {
@@ -86,13 +114,14 @@ final class GatewayFixture implements WanOutbox {
   Peer linkTo(String datacenter) {
     Peer peer = open(datacenter, true);
     peer.deliver(route(datacenter, List.of(new Hop(ids, datacenter))));
+    advance(Duration.ofMillis(50)); // subscriptions follow the route in the next round
     return peer;
   }
 
   /** Links to the datacenter "west", which exports "web". */
   Peer linkToWest() {
     Peer west = linkTo("west");
-    west.update(DIRECTORY, false, Map.of("web", Bytes.utf8("1")));
+    west.update(DIRECTORY, false, listed("web"));
     return west;
   }
 
@@ -113,19 +142,32 @@ final class GatewayFixture implements WanOutbox {
   final class Peer implements WanStream {
     private final List<WanMessage> received = new ArrayList<>();
     boolean closed;
+    boolean writable = true;
 
     void deliver(WanMessage message) {
       engine.onMessage(nowNanos, this, WanCodec.encode(message));
     }
 
-    /** Responds to the last subscription to a topic. */
-    void update(TopicName topic, boolean more, Map<String, Bytes> entries) {
+    /** Responds to the last request for a topic. */
+    void update(TopicName topic, boolean more, Map<String, Bytes> entries, String... removed) {
       Subscribe last =
           received(Subscribe.class).stream()
               .filter(each -> each.topic().equals(topic))
               .reduce((a, b) -> b)
               .orElseThrow();
-      deliver(new Update(topic, last.serial(), false, more, 0, entries));
+      long round =
+          received(Refresh.class).stream().filter(each -> each.topic().equals(topic)).count();
+      deliver(
+          new Update(
+              topic,
+              last.serial(),
+              round,
+              false,
+              more,
+              true,
+              OptionalLong.empty(),
+              entries,
+              List.of(removed)));
     }
 
     <T> List<T> received(Class<T> type) {
@@ -135,6 +177,11 @@ final class GatewayFixture implements WanOutbox {
     @Override
     public void send(Bytes message) {
       received.add(FuzzRules.decodeOwn(() -> WanCodec.decode(message)));
+    }
+
+    @Override
+    public boolean isWritable() {
+      return writable;
     }
 
     @Override

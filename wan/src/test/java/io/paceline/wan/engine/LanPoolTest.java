@@ -57,6 +57,21 @@ class LanPoolTest {
   }
 
   @Test
+  void a_datacenter_is_listed_while_any_candidate_that_has_not_left_lists_it() {
+    WanConfig old = CANDIDATE.toBuilder().datacenters(List.of("East", "West", "south")).build();
+    WanConfig next = CANDIDATE.toBuilder().datacenters(List.of("west", "north")).build();
+    put("plain", PLAIN.toBuilder().datacenters(List.of("ignored")).build(), MemberStatus.ALIVE);
+
+    assertThat(put("a", old, MemberStatus.LEFT).remoteDatacenters())
+        .as("without another candidate")
+        .containsOnly("west", "south");
+    assertThat(put("b", next, MemberStatus.ALIVE).remoteDatacenters())
+        .containsOnly("west", "north");
+    assertThat(put("a", old, MemberStatus.FAILED).remoteDatacenters())
+        .containsOnly("west", "north", "south");
+  }
+
+  @Test
   void a_member_that_changes_its_datacenter_drops_the_former_gateways() {
     put("a", CANDIDATE, MemberStatus.ALIVE);
     Member moved = GatewayFixture.member("local", "north", PLAIN);

@@ -55,6 +55,6 @@ final class WanAddressesTest {
     GatewayFixture east = new GatewayFixture();
     east.linkToWest()
         .update(GatewayFixture.WEB, false, Map.of(EntryCodec.key(web), EntryCodec.encode(web)));
-    return east.engine.datacenters().get(0).catalog().service("web").entries().get(0);
+    return east.west().catalog().service("web").entries().get(0);
   }
 }

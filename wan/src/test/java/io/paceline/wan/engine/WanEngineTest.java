@@ -1,42 +1,48 @@
 package io.paceline.wan.engine;
 
 import static io.paceline.wan.engine.GatewayFixture.DIRECTORY;
+import static io.paceline.wan.engine.GatewayFixture.PEER_BYTES;
 import static io.paceline.wan.engine.GatewayFixture.WEB;
+import static io.paceline.wan.engine.GatewayFixture.listed;
 import static io.paceline.wan.engine.GatewayFixture.member;
+import static io.paceline.wan.engine.GatewayFixture.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
-import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.common.memory.HeapShare;
 import io.paceline.gossip.cluster.Member;
-import io.paceline.testing.Extended;
 import io.paceline.testing.Promise;
 import io.paceline.testing.WireDocument;
 import io.paceline.wan.config.WanConfig;
 import io.paceline.wan.config.WanLimits;
 import io.paceline.wan.engine.GatewayFixture.Peer;
+import io.paceline.wan.engine.TopicName.Purpose;
 import io.paceline.wan.engine.WanMessage.Gateway;
 import io.paceline.wan.engine.WanMessage.Heartbeat;
 import io.paceline.wan.engine.WanMessage.Hop;
 import io.paceline.wan.engine.WanMessage.Route;
 import io.paceline.wan.engine.WanMessage.Subscribe;
+import io.paceline.wan.engine.WanMessage.Unavailable;
 import io.paceline.wan.engine.WanMessage.Unsubscribe;
 import io.paceline.wan.engine.WanMessage.Update;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -89,17 +95,19 @@ final class WanEngineTest {
   @Promise("X4")
   void an_exported_service_and_the_lists_are_unknown_until_they_are_imported() {
     west.update(WEB, false, encoded("web", "a"));
-    west.update(DIRECTORY, false, Map.of("db", Bytes.utf8("1")));
+    west.update(DIRECTORY, false, listed("db"));
     assertThat(imports().service("db").isUnknown()).isTrue();
     assertThat(imports().freshness().isUnknown()).isTrue();
 
-    gateway.engine.onImports(gateway.nowNanos, Map.of("*", true));
+    gateway.engine.onScan(gateway.nowNanos, true);
     assertThat(imports().freshness().isUnknown()).isTrue();
 
-    west.update(new TopicName("west", "db", "east"), false, encoded("db", "b"));
+    west.update(scanOf("web"), false, encoded("web", "a"));
+    west.update(scanOf("db"), false, encoded("db", "b"));
+    assertThat(shown()).containsExactly("b", "a");
     assertThat(imports().freshness()).isEqualTo(Freshness.CURRENT);
 
-    west.update(DIRECTORY, false, Map.of("new", Bytes.utf8("1")));
+    west.update(DIRECTORY, false, listed("new"));
     assertThat(imports().freshness()).as("a change in transit").isEqualTo(Freshness.CURRENT);
   }
 
@@ -110,13 +118,13 @@ final class WanEngineTest {
 
     assertThat(imports().service("web").isUnknown()).isTrue();
     assertThat(imports().service("web").freshness().reason()).contains("limit");
-    assertThat(gateway.engine.status().limitsReached()).isEqualTo(1);
+    assertThat(gateway.engine.status(gateway.nowNanos).limitsReached()).isEqualTo(1);
   }
 
   @Test
   @Promise("X6")
   void a_catalog_that_is_not_current_removes_nothing_and_replaces_no_copy() {
-    TopicName exported = new TopicName("east", "web", "west");
+    TopicName exported = topic("east", "web", "west");
     SnapshotBuilder catalog = new SnapshotBuilder();
     catalog.put(entry("east", "web", "a"));
     gateway.engine.onCatalog(gateway.nowNanos, catalog.snapshot());
@@ -128,15 +136,17 @@ final class WanEngineTest {
     Peer south = gateway.linkTo("south");
     south.deliver(new Subscribe(exported, 1, true, 7));
     gateway.advance(Duration.ofSeconds(1));
-    assertThat(west.received(Update.class).get(1).entries())
-        .containsOnlyKeys(TopicContent.INCOMPLETE);
+    assertThat(west.received(Update.class).get(1))
+        .matches(update -> !update.complete() && update.removed().isEmpty());
     assertThat(south.received(Update.class)).isEmpty();
+    assertThat(south.received(Unavailable.class))
+        .containsExactly(new Unavailable(exported, 1, Unavailable.Reason.NOT_YET));
     assertThat(west.received(Route.class))
-        .anyMatch(route -> route.datacenter().equals("east") && route.isStale());
+        .anyMatch(route -> route.datacenter().equals("east") && !route.isCurrent());
 
     catalog.freshness(Freshness.CURRENT);
     gateway.engine.onCatalog(gateway.nowNanos, catalog.snapshot());
-    assertThat(west.received(Update.class).get(2).entries()).containsEntry("node\na", Bytes.EMPTY);
+    assertThat(west.received(Update.class).get(2).removed()).containsExactly("node\na");
     assertThat(south.received(Update.class)).hasSize(1);
   }
 
@@ -146,7 +156,7 @@ final class WanEngineTest {
     IntStream.range(0, 1_000).forEach(i -> catalog.put(entry("east", "s" + i, "a")));
     List<String> read = new ArrayList<>();
     gateway.engine.onCatalog(gateway.nowNanos, new RecordingSnapshot(catalog.snapshot(), read));
-    west.deliver(new Subscribe(new TopicName("east", TopicName.DIRECTORY, "west"), 1, false, 0));
+    west.deliver(new Subscribe(TopicName.directory("east", "west"), 1, false, 0));
     int updates = west.received(Update.class).size();
     read.clear();
 
@@ -155,9 +165,8 @@ final class WanEngineTest {
     gateway.engine.onCatalog(gateway.nowNanos, new RecordingSnapshot(catalog.snapshot(), read));
 
     assertThat(read).containsExactly("new", "s7");
-    assertThat(west.received(Update.class).get(updates).entries())
-        .containsOnlyKeys("new", "s7")
-        .containsEntry("s7", Bytes.EMPTY);
+    assertThat(west.received(Update.class).get(updates).entries()).containsOnlyKeys("new");
+    assertThat(west.received(Update.class).get(updates).removed()).containsExactly("s7");
   }
 
   /** Notes the services that are looked up. */
@@ -209,11 +218,11 @@ final class WanEngineTest {
   @Test
   void a_service_stays_subscribed_when_the_directory_drops_it() {
 
-    gateway.engine.onImports(gateway.nowNanos, Map.of("*", true));
-    west.update(DIRECTORY, false, Map.of("db", Bytes.utf8("1")));
-    west.update(new TopicName("west", "db", "east"), false, encoded("db", "a"));
+    gateway.engine.onImports(gateway.nowNanos, Map.of("db", true));
+    west.update(DIRECTORY, false, listed("db"));
+    west.update(topic("west", "db", "east"), false, encoded("db", "a"));
 
-    west.update(DIRECTORY, false, Map.of("db", Bytes.EMPTY));
+    west.update(DIRECTORY, false, Map.of(), "db");
 
     assertThat(shown()).as("only its own topic removes an instance").containsExactly("a");
   }
@@ -222,7 +231,19 @@ final class WanEngineTest {
   void a_peer_cannot_inject_another_service_or_update_another_links_topic() {
     west.update(WEB, false, encoded("db", "a"));
     long serial = west.received(Subscribe.class).get(1).serial();
-    gateway.linkTo("south").deliver(new Update(WEB, serial, true, false, 0, encoded("web", "b")));
+    gateway
+        .linkTo("south")
+        .deliver(
+            new Update(
+                WEB,
+                serial,
+                0,
+                true,
+                false,
+                true,
+                OptionalLong.empty(),
+                encoded("web", "b"),
+                List.of()));
 
     assertThat(shown()).isEmpty();
     assertThat(gateway.warnings).singleElement().asString().contains("another service");
@@ -248,36 +269,158 @@ final class WanEngineTest {
 
   @Test
   @Promise("L6")
-  @Extended
-  void datacenters_links_and_topics_are_limited() {
-    int tooMany = (int) (WanLimits.TOPICS_HEAP / 2 / 700);
+  void routes_and_links_are_limited() {
+    for (int i = 0; i <= WanLimits.DATACENTERS; i++) {
+      west.deliver(GatewayFixture.route("dc" + i, List.of(new Hop(7, "dc" + i))));
+    }
     for (int i = 0; i < WanLimits.GATEWAY_LINKS; i++) {
-      gateway.linkTo("dc" + i);
+      gateway.open("south", true);
     }
+
+    assertThat(gateway.engine.datacenters()).hasSize(2);
+    assertThat(gateway.engine.status(gateway.nowNanos).links()).hasSize(WanLimits.GATEWAY_LINKS);
+    assertThat(gateway.warnings).hasSize(2);
+  }
+
+  @Test
+  @Promise("L6")
+  void every_subscription_gets_a_response_even_if_it_does_not_fit() {
+    int tooMany = PEER_BYTES / 700;
     for (int i = 0; i < tooMany; i++) {
-      west.deliver(new Subscribe(new TopicName("unknown", "s" + i, "east"), i, false, 0));
+      west.deliver(new Subscribe(topic("unknown", "s" + i, "east"), i, false, 0));
     }
 
-    assertThat(gateway.engine.datacenters()).hasSize(WanLimits.DATACENTERS);
-    assertThat(gateway.engine.status().links()).hasSize(WanLimits.GATEWAY_LINKS);
-    assertThat(west.received(Update.class).size()).isBetween(tooMany / 2, tooMany - 1);
+    assertThat(west.received(Unavailable.class))
+        .hasSize(tooMany)
+        .extracting(Unavailable::reason)
+        .startsWith(Unavailable.Reason.NOT_YET)
+        .endsWith(Unavailable.Reason.LIMIT);
+  }
 
-    assertThat(gateway.warnings).hasSize(3);
+  @Test
+  void a_limit_on_the_route_is_passed_on_and_the_request_is_repeated() {
+    Peer member = subscriber(false);
+    long serial = west.received(Subscribe.class).get(1).serial();
+
+    west.deliver(new Unavailable(WEB, serial, Unavailable.Reason.LIMIT));
+    assertThat(imports().service("web").freshness()).isEqualTo(ImportedServices.AT_LIMIT);
+    assertThat(member.received(Unavailable.class))
+        .containsExactly(new Unavailable(WEB, 1, Unavailable.Reason.LIMIT));
+
+    trickle(60);
+    west.update(WEB, false, encoded("web", "a"));
+    assertThat(shown()).containsExactly("a");
+  }
+
+  @Test
+  @Promise("X4")
+  void a_scan_that_fills_its_memory_leaves_lookups_all_of_theirs() {
+    gateway.engine.onScan(gateway.nowNanos, true);
+    for (int i = 0; i < 100; i++) {
+      west.update(DIRECTORY, false, listed("s" + i));
+    }
+    long room = gateway.heap.open(HeapShare.WAN_TOPICS).limit();
+    Peer member = gateway.open("east", false);
+    for (int i = 0; i < 100; i++) {
+      member.deliver(new Subscribe(scanOf("s" + i), 1, false, 0));
+      west.update(scanOf("s" + i), false, large("s" + i, i));
+    }
+
+    assertThat(imports().freshness()).isEqualTo(ImportedServices.AT_LIMIT);
+    assertThat(gateway.heap.open(HeapShare.WAN_TOPICS).limit()).isEqualTo(room);
+    west.update(WEB, false, large("web", 100));
+    assertThat(imports().service("web").entries()).hasSize(1);
+  }
+
+  @Test
+  @Promise("X1")
+  void a_transfer_that_makes_progress_is_neither_timed_out_nor_requested_again() {
+    west.update(WEB, true, encoded("web", "a"));
+    trickle(120);
+    subscriber(true);
+    assertThat(imports().service("web").freshness()).isEqualTo(WanEngine.PENDING);
+
+    west.update(WEB, false, encoded("web", "b"));
+    assertThat(shown()).containsExactly("a", "b");
+    assertThat(west.received(Subscribe.class)).extracting(Subscribe::topic).containsOnlyOnce(WEB);
+  }
+
+  @Test
+  void the_timeout_of_a_link_follows_its_round_trip() {
+    Peer far = gateway.linkTo("south");
+    far.deliver(new Heartbeat(false, 0, Duration.ofMillis(400).toNanos()));
+
+    gateway.advance(Duration.ofSeconds(7));
+    assertThat(west.closed).isTrue();
+    assertThat(far.closed).isFalse();
+    gateway.advance(Duration.ofSeconds(1));
+    assertThat(far.closed).isTrue();
+  }
+
+  @Test
+  void a_congested_link_gets_only_the_latest_copy_and_lookups_before_scans() {
+    west.writable = false;
+    west.deliver(
+        new Subscribe(
+            new TopicName("east", Optional.of("web"), "west", Purpose.SCAN), 1, false, 0));
+    west.deliver(new Subscribe(topic("east", "web", "west"), 2, false, 0));
+    SnapshotBuilder catalog = new SnapshotBuilder();
+    for (String id : List.of("a", "b")) {
+      catalog.replace("web", List.of(entry("east", "web", id)));
+      gateway.engine.onCatalog(gateway.nowNanos, catalog.snapshot());
+    }
+
+    west.writable = true;
+    gateway.engine.onWritable(gateway.nowNanos, west);
+
+    assertThat(west.received(Update.class))
+        .allSatisfy(update -> assertThat(update.entries()).containsOnlyKeys("node\nb"))
+        .extracting(Update::serial)
+        .containsExactly(2L, 1L);
+  }
+
+  @Test
+  void a_peer_that_sends_but_never_reads_is_dropped() {
+    west.writable = false;
+    west.deliver(new Subscribe(topic("east", "web", "west"), 1, false, 0));
+
+    trickle(59);
+    assertThat(west.closed).isFalse();
+    trickle(2);
+    assertThat(west.closed).isTrue();
+  }
+
+  @Test
+  void a_gateway_forwards_the_fields_of_a_later_release() {
+    byte[] known = EntryCodec.encode(entry("west", "web", "a")).toByteArray();
+    Map<String, Bytes> later =
+        Map.of("node\na", Bytes.wrap(Arrays.copyOf(known, known.length + 1)));
+    west.update(WEB, false, later);
+
+    assertThat(subscriber(false).received(Update.class).get(0).entries()).isEqualTo(later);
+  }
+
+  @Test
+  void an_import_that_ends_during_a_transfer_releases_all_its_memory() {
+    gateway.engine.onImports(gateway.nowNanos, Map.of("web", false));
+    long free = gateway.heap.unchargedBytes();
+    gateway.engine.onImports(gateway.nowNanos, Map.of("web", true));
+    west.update(WEB, false, large("web", 1));
+    west.update(WEB, true, large("web", 1));
+    west.update(WEB, true, large("web", 2));
+    west.update(WEB, true, encoded("web", "i2"), "node\ni1");
+
+    gateway.engine.onImports(gateway.nowNanos, Map.of("web", false));
+
+    assertThat(gateway.heap.unchargedBytes()).isEqualTo(free);
   }
 
   @Test
   @Promise("L8")
   void imports_are_charged_by_their_decoded_size() {
-    NodeEntry node = NodeEntry.builder("n", "10.0.0.1", "west").build();
-    ServiceInstance tagged =
-        ServiceInstance.builder("web")
-            .port(0)
-            .node("n")
-            .tags(Collections.nCopies(15_000, "a"))
-            .build();
-    Bytes value = EntryCodec.encode(ServiceEntry.of(tagged, node));
-    for (int i = 0; i <= WanLimits.TOPICS_HEAP / 2 / (20L * value.size()); i++) {
-      west.update(WEB, true, Map.of("n\n" + i, value));
+    for (int i = 0; i < 10; i++) { // 300 kB on the wire
+      List<String> tags = Collections.nCopies(15_000 + i, "a");
+      west.update(WEB, true, encoded(ServiceInstance.builder("web").id("i" + i).tags(tags)));
     }
 
     assertThat(gateway.warnings).singleElement().asString().contains("too little memory");
@@ -286,13 +429,9 @@ final class WanEngineTest {
   @Test
   void a_route_is_ignored_if_a_further_hop_would_exceed_the_limit() {
     for (int hops : new int[] {WanLimits.HOPS - 1, WanLimits.HOPS}) {
-      String name = "hops" + hops;
-      west.deliver(GatewayFixture.route(name, Collections.nCopies(hops, new Hop(7, name))));
+      west.deliver(GatewayFixture.route("west", Collections.nCopies(hops, new Hop(7, "west"))));
+      assertThat(gateway.west().freshness().isCurrent()).isEqualTo(hops < WanLimits.HOPS);
     }
-
-    assertThat(gateway.engine.datacenters())
-        .extracting(RemoteDatacenter::name)
-        .containsExactly("hops5", "west");
   }
 
   @Test
@@ -307,7 +446,7 @@ final class WanEngineTest {
     catalog.put(ServiceEntry.of(entry("east", "web", "b").instance(), large));
     gateway.engine.onCatalog(gateway.nowNanos, catalog.snapshot());
 
-    west.deliver(new Subscribe(new TopicName("east", "web", "west"), 1, false, 0));
+    west.deliver(new Subscribe(topic("east", "web", "west"), 1, false, 0));
 
     assertThat(west.received(Update.class).get(0).entries()).containsOnlyKeys("node\na");
     assertThat(gateway.warnings).singleElement().asString().contains("not exporting instance b");
@@ -315,38 +454,23 @@ final class WanEngineTest {
 
   @Test
   @Promise("L8")
-  @Extended
-  void an_export_that_outgrows_its_memory_is_incomplete_until_there_is_room() {
-    int bytes = 40_000;
-    NodeEntry node =
-        NodeEntry.builder("node", "10.0.0.1", "east").meta(Map.of("m", "x".repeat(bytes))).build();
+  void an_export_that_outgrows_its_memory_is_rejected_until_there_is_room() {
+    GatewayFixture small = new GatewayFixture(1 << 20, "west");
+    Peer reader = small.linkTo("west");
+    TopicName web = topic("east", "web", "west");
+    reader.deliver(new Subscribe(web, 1, false, 0));
     SnapshotBuilder catalog = new SnapshotBuilder();
-    gateway.engine.onCatalog(gateway.nowNanos, catalog.snapshot());
-    List<TopicName> topics =
-        IntStream.rangeClosed(0, (int) (WanLimits.TOPICS_HEAP / 2 / bytes))
-            .mapToObj(i -> new TopicName("east", "web", "reader" + i))
-            .toList();
-    topics.forEach(topic -> west.deliver(new Subscribe(topic, 1, false, 0)));
-    assertThat(gateway.warnings).isEmpty();
+    IntStream.range(0, 2_000).forEach(i -> catalog.put(entry("east", "web", "i" + i)));
 
-    catalog.put(ServiceEntry.of(entry("east", "web", "a").instance(), node));
-    gateway.engine.onCatalog(gateway.nowNanos, catalog.snapshot());
-    TopicName last = topics.get(topics.size() - 1);
-    assertThat(lastUpdate(last).entries()).containsOnlyKeys(TopicContent.INCOMPLETE);
-    assertThat(gateway.warnings).singleElement().asString().contains("too little memory");
+    small.engine.onCatalog(small.nowNanos, catalog.snapshot());
+    assertThat(reader.received(Unavailable.class))
+        .containsExactly(new Unavailable(web, 1, Unavailable.Reason.LIMIT));
 
-    topics.subList(0, topics.size() / 2).forEach(topic -> west.deliver(new Unsubscribe(topic)));
-    gateway.advance(Duration.ofSeconds(1));
-    assertThat(lastUpdate(last).entries())
-        .containsKey("node\na")
-        .containsEntry(TopicContent.INCOMPLETE, Bytes.EMPTY);
-  }
-
-  private Update lastUpdate(TopicName topic) {
-    return west.received(Update.class).stream()
-        .filter(update -> update.topic().equals(topic))
-        .reduce((earlier, later) -> later)
-        .orElseThrow();
+    reader.deliver(new Unsubscribe(web));
+    catalog.replace("web", List.of(entry("east", "web", "a")));
+    small.engine.onCatalog(small.nowNanos, catalog.snapshot());
+    reader.deliver(new Subscribe(web, 2, true, 0));
+    assertThat(reader.received(Update.class).get(1).entries()).containsOnlyKeys("node\na");
   }
 
   @Test
@@ -377,7 +501,7 @@ final class WanEngineTest {
     catalog.put(entry("north", "web", "b"));
     gateway.engine.onCatalog(gateway.nowNanos, catalog.snapshot());
 
-    west.deliver(new Subscribe(new TopicName("east", "web", "west"), 1, false, 0));
+    west.deliver(new Subscribe(topic("east", "web", "west"), 1, false, 0));
 
     assertThat(west.received(Update.class).get(0).entries()).containsOnlyKeys("node\na");
   }
@@ -405,14 +529,33 @@ final class WanEngineTest {
   }
 
   private void sendEndlessUpdate() {
-    Bytes large = Bytes.wrap(new byte[40_000]);
-    for (int i = 0; i <= WanLimits.TOPICS_HEAP / 2 / large.size(); i++) {
-      west.update(WEB, true, Map.of("key" + i, large));
+    for (int i = 0; i <= PEER_BYTES / 40_000; i++) {
+      west.update(WEB, true, large("web", i));
     }
   }
 
+  /** Lets time pass while bytes arrive from the west, but no message. */
+  private void trickle(int seconds) {
+    for (int second = 0; second < seconds; second++) {
+      gateway.engine.onProgress(gateway.nowNanos, west);
+      gateway.advance(Duration.ofSeconds(1));
+    }
+  }
+
+  private static TopicName scanOf(String service) {
+    return new TopicName("west", Optional.of(service), "east", Purpose.SCAN);
+  }
+
+  /** Returns an instance of 40 kB that shares nothing with those of other numbers. */
+  private static Map<String, Bytes> large(String service, int number) {
+    return encoded(
+        ServiceInstance.builder(service)
+            .id("i" + number)
+            .meta(Map.of("m", number + "x".repeat(40_000))));
+  }
+
   private CatalogSnapshot imports() {
-    return gateway.engine.datacenters().get(0).catalog();
+    return gateway.west().catalog();
   }
 
   private Peer subscriber(boolean fresh) {
@@ -428,7 +571,13 @@ final class WanEngineTest {
   }
 
   private static Map<String, Bytes> encoded(String service, String id) {
-    ServiceEntry entry = entry("west", service, id);
+    return encoded(ServiceInstance.builder(service).id(id));
+  }
+
+  private static Map<String, Bytes> encoded(ServiceInstance.Builder instance) {
+    ServiceEntry entry =
+        ServiceEntry.of(
+            instance.port(0).build(), NodeEntry.builder("node", "10.0.0.1", "west").build());
     return Map.of(EntryCodec.key(entry), EntryCodec.encode(entry));
   }
 

@@ -20,6 +20,7 @@ public final class WanFuzz {
       GatewayFixture.Peer peer = gateway.linkToWest();
       if (message instanceof Update update) {
         peer.update(GatewayFixture.WEB, update.more(), update.entries());
+        peer.update(GatewayFixture.DIRECTORY, update.more(), update.entries());
       }
       peer.deliver(message);
       gateway.accept(false).deliver(message);

@@ -18,6 +18,7 @@ import io.paceline.http.filter.ConsulFilters;
 import io.paceline.http.local.Datacenters;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpHandler;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
@@ -31,6 +32,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** {@code /v1/catalog/}: every node and service that the cluster shares. */
 public final class CatalogApi {
@@ -65,7 +67,11 @@ public final class CatalogApi {
                     call,
                     this::nodes,
                     now -> nodes.token(List.of(now.nodes(), now.freshness(), now.remotes())))));
-    get(routes, "/v1/catalog/services", this::services);
+    HttpHandler listing = call -> blocking.answer(call, this::services, CatalogSnapshot::version);
+    routes.get(
+        "/v1/catalog/services",
+        Right.READ,
+        call -> (usesDirectory(call) ? listing : imports.ofAll(listing)).handle(call));
     get(routes, "/v1/catalog/node/", this::node);
     get(routes, "/v1/catalog/node-services/", this::nodeServices);
     for (String mesh : List.of("catalog/connect/", "health/connect/", "health/ingress/")) {
@@ -134,9 +140,19 @@ public final class CatalogApi {
     return read.reply(nodes.stream().map(NodeJson::of).toList());
   }
 
+  /** Returns whether a listing is of a linked datacenter, and does not select by instance. */
+  private boolean usesDirectory(HttpCall call) {
+    return Datacenters.mayBeLinked(call, agent, agent.catalog())
+        && Stream.of("filter", "node-meta", "peer")
+            .allMatch(name -> call.parameter(name).orElse("").isEmpty());
+  }
+
   /** Names and the tags that any of the instances has. */
   HttpReply services(HttpCall call) {
     CatalogRead read = new CatalogRead(call, agent);
+    if (read.isRemote() && usesDirectory(call)) {
+      return read.replyOfDirectory();
+    }
     Map<String, TreeSet<String>> tagsByService = new TreeMap<>(Names.ORDER);
     Predicate<ServiceEntry> filter = ConsulFilters.of(call, ConsulFilters.CATALOG_SERVICE);
     for (ServiceEntry entry : read.everything().stream().filter(filter).toList()) {

@@ -228,7 +228,9 @@ public final class CatalogRead {
     wanted.addAll(call.parameters("service"));
     return wanted.isEmpty()
         ? everything().stream().filter(entry -> !MemberNode.isDerived(entry)).toList()
-        : everything().stream().filter(one -> wanted.contains(one.instance().service())).toList();
+        : wanted.stream()
+            .flatMap(name -> catalog.service(name).select(this::admits).stream())
+            .toList();
   }
 
   /** All instances of all services, by service. */
@@ -292,6 +294,11 @@ public final class CatalogRead {
             .map(ServiceView::freshness)
             .filter(one -> one.isStale() && Cause.LIMIT.explains(one))
             .reduce(catalog.freshness(), Freshness::and));
+  }
+
+  /** Returns the services of the linked datacenter, with their tags. */
+  HttpReply replyOfDirectory() {
+    return replyOfList(remote.orElseThrow().directory(), remote.orElseThrow().directoryFreshness());
   }
 
   private HttpReply replyOfList(@Nullable Object body, Freshness freshness) {

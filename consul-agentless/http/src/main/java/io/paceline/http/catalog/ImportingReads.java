@@ -51,12 +51,17 @@ public final class ImportingReads {
   public HttpHandler ofNamed(HttpHandler read) {
     return call -> {
       List<String> named = call.parameters("service");
-      if (named.isEmpty() || asksForLinked(call)) {
+      if (named.isEmpty()) {
         return ofAll(read).handle(call);
       }
+      Scope scope = asksForLinked(call) ? Scope.LINKED : Scope.LOCAL;
       CompletableFuture<?>[] loads =
-          named.stream().map(this::loadLocal).toArray(CompletableFuture<?>[]::new);
-      return retaining(named, Scope.LOCAL, call, after(CompletableFuture.allOf(loads), call, read));
+          named.stream()
+              .map(
+                  name ->
+                      scope == Scope.LOCAL ? loadLocal(name) : agent.services().load(name, scope))
+              .toArray(CompletableFuture<?>[]::new);
+      return retaining(named, scope, call, after(CompletableFuture.allOf(loads), call, read));
     };
   }
 

@@ -80,6 +80,18 @@ class LinkedReadsTest {
   }
 
   @Test
+  @Promise("X4")
+  void list_of_services_comes_from_the_directory_unless_it_selects_by_instance() {
+    world.put("dc2", web(PASSING).tags(List.of("v2")));
+
+    assertThat(get("catalog/services?dc=dc2").strip()).isEqualTo("{\"web\":[\"v2\"]}");
+    assertThat(world.imported).isEmpty();
+    assertThat(get("paceline/services?dc=dc2&service=web")).contains("10.0.0.2");
+    assertThat(world.imported).containsExactly("web");
+    assertThat(get("catalog/services?dc=dc2&node-meta=rack:7").strip()).isEqualTo("{}");
+  }
+
+  @Test
   void local_response_does_not_wait_for_an_import() {
     world.put("dc1", web(PASSING)).linkSlowly("dc2");
 

@@ -45,6 +45,20 @@ public final class FakeDatacenters implements RemoteCatalogs {
     public boolean mayHave(String service) {
       return !catalog.service(service).isEmpty();
     }
+
+    @Override
+    public Map<String, List<String>> directory() {
+      Map<String, List<String>> tags = new TreeMap<>();
+      catalog
+          .services()
+          .forEach(view -> tags.put(view.service(), view.entries().get(0).instance().tags()));
+      return tags;
+    }
+
+    @Override
+    public Freshness directoryFreshness() {
+      return freshness;
+    }
   }
 
   /** The names of all imports so far. */

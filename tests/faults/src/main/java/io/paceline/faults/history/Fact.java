@@ -87,9 +87,9 @@ public sealed interface Fact {
       OUTNUMBERED,
       /** Its peers may have been unable to reach it for another reason, such as a restart. */
       UNREACHABLE,
-      /** Of the WAN: an agent may have run with {@code --wan-unlink}. */
+      /** Of the WAN: one datacenter may not have listed the other. */
       UNLINKING,
-      /** Of the WAN: an agent certainly ran with {@code --wan-unlink}. */
+      /** Of the WAN: one datacenter certainly did not list the other. */
       UNLINKED
     }
 

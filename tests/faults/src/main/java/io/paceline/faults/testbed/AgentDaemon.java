@@ -42,11 +42,14 @@ final class AgentDaemon implements MemberDaemon {
             "--leave-on-terminate=true",
             "--diagnostics");
     command.addAll(options.call());
-    command.addAll(addedOptions);
+    for (String option : addedOptions) {
+      command.removeIf(usual -> usual.startsWith(option.substring(0, option.indexOf('=') + 1)));
+      command.add(option);
+    }
     return command;
   }
 
-  /** Sets further options for the following starts. */
+  /** Sets options of the form {@code --NAME=VALUE} that replace the usual ones from now on. */
   void startWith(List<String> added) {
     addedOptions = added;
   }

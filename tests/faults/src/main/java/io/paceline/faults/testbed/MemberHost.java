@@ -121,7 +121,7 @@ public final class MemberHost {
     machine.stopped("INT", kind, meanwhile);
   }
 
-  /** Restarts an agent with a further option, and afterwards without it. */
+  /** Restarts an agent with another value of an option, and afterwards with the usual one. */
   public void withOption(String option, Machine.Step meanwhile) throws IOException {
     AgentDaemon agent = (AgentDaemon) daemon;
     restarted(() -> agent.startWith(List.of(option)));

@@ -99,6 +99,7 @@ record MemberOptions(
   private List<String> ofGateway(GossipPool pool, Machine machine) {
     List<String> options = new ArrayList<>(certificates.agentOptions(pool.datacenter()));
     options.add("--wan-join=" + String.join(",", agentsOf(other(pool), WAN_PORT, machine)));
+    options.add("--wan-datacenters=" + BERLIN + "," + PARIS);
     options.add("--wan-export=*");
     if (modes.contains(Mode.STATIC_LINKS)) {
       options.add("--wan-join-only");

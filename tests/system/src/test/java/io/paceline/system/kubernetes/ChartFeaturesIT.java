@@ -142,7 +142,7 @@ class ChartFeaturesIT {
           -hcl "acl {enabled = true, default_policy = \\"deny\\", tokens {initial_management = \\"$(<consul-token)\\"}}" >consul.log 2>&1 &
         paceline tls --dir . paris berlin
         paceline keygen --file berlin.json
-        paceline agent --node berlin-1 --dc berlin --bind $OWN_ADDRESS --key-file berlin.json --wan-export db \\
+        paceline agent --node berlin-1 --dc berlin --bind $OWN_ADDRESS --key-file berlin.json --wan-datacenters paris --wan-export db \\
           --wan-ca-file ca.pem --wan-cert-file berlin-gateway.pem --wan-key-file berlin-gateway.key >agent.log 2>&1 &
         openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=agent -keyout tls.key -out tls.crt \\
           -addext subjectAltName=DNS:localhost,DNS:paceline-agent.paceline.svc

@@ -3,11 +3,11 @@ package io.paceline.simulator.wan;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.common.memory.HeapBudget;
 import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.simulator.SeededRandom;
 import io.paceline.wan.config.WanConfig;
 import io.paceline.wan.engine.LanPool;
@@ -42,6 +42,7 @@ final class WanMember implements WanOutbox {
   boolean hostAnswers = true;
   long bytesSent;
   long bytesReceived;
+  long wakeUps;
 
   private final Federation federation;
   private final LongSupplier clockNanos;
@@ -82,6 +83,7 @@ final class WanMember implements WanOutbox {
       Map<String, Boolean> imports = new LinkedHashMap<>();
       config.imports().forEach(service -> imports.put(service, true));
       input((started, now) -> started.onImports(now, imports));
+      input((started, now) -> started.onJoined(now, true));
     } else if (all != members) {
       input((running, now) -> running.onMembers(now, local, all));
     }
@@ -118,7 +120,7 @@ final class WanMember implements WanOutbox {
   /** With a slow clock the timer is early, and is set again. */
   private void arm(long deadlineNanos) {
     OptionalLong deadline = OptionalLong.of(deadlineNanos);
-    if (!deadline.equals(armedNanos)) {
+    if (deadlineNanos != DeadlineQueue.NONE && !deadline.equals(armedNanos)) {
       armedNanos = deadline;
       long delayNanos = Math.max(0, deadlineNanos - clockNanos.getAsLong()) + 10_000;
       federation.simulation.schedule(
@@ -126,6 +128,7 @@ final class WanMember implements WanOutbox {
           () -> {
             if (deadline.equals(armedNanos)) {
               armedNanos = OptionalLong.empty();
+              wakeUps++;
               input(WanEngine::onDeadline);
             }
           });
@@ -137,12 +140,7 @@ final class WanMember implements WanOutbox {
   }
 
   WanStatus status() {
-    return requireNonNull(engine).status();
-  }
-
-  /** Whether {@link #datacenters} is complete. */
-  Freshness freshness() {
-    return requireNonNull(engine).freshness();
+    return requireNonNull(engine).status(clockNanos.getAsLong());
   }
 
   List<RemoteDatacenter> datacenters() {

@@ -4,11 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.HostAndPort;
+import io.paceline.simulator.SeededRandom;
 import io.paceline.simulator.Simulation;
 import io.paceline.wan.engine.WanStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,6 +33,11 @@ final class WanNetwork {
   /** One-way trips for TCP and TLS before the first message. */
   private static final int HANDSHAKE_TRIPS = 4;
 
+  private static final int SEGMENT_BYTES = 1_448;
+
+  /** What a stream can have unsent or in flight before it is no longer writable. */
+  private static final int WINDOW_BYTES = 64 << 10;
+
   long bytesBetweenSites;
 
   private final Simulation simulation;
@@ -39,7 +46,15 @@ final class WanNetwork {
   private Predicate<WanMember> cannotDial = member -> false;
   private final Set<End> open = new LinkedHashSet<>();
 
+  private Duration timePerByte = Duration.ZERO;
+  private double loss;
+  private final SeededRandom random;
+
+  /** When the uplink of each site has sent all that is queued. */
+  private final Map<Site, Duration> busyUntil = new HashMap<>(); // looked up only
+
   WanNetwork(Simulation simulation) {
+    this.random = new SeededRandom(simulation.seed());
     this.simulation = simulation;
   }
 
@@ -65,6 +80,29 @@ final class WanNetwork {
   /** These members can accept streams from other datacenters, but not open any. */
   void blockDialling(Predicate<WanMember> members) {
     cannotDial = members;
+  }
+
+  /** Limits the uplink of each site, which its streams share, and lets it lose segments. */
+  void degrade(long bitsPerSecond, double lossProbability) {
+    timePerByte = Duration.ofSeconds(Byte.SIZE).dividedBy(bitsPerSecond);
+    loss = lossProbability;
+  }
+
+  /** Returns how long a message waits for the uplink and for TCP's retransmissions. */
+  private Duration queueing(Site from, Site to, int bytes) {
+    Duration now = simulation.now();
+    Duration sent =
+        Collections.max(List.of(now, busyUntil.getOrDefault(from, now)))
+            .plus(timePerByte.multipliedBy(bytes));
+    busyUntil.put(from, sent);
+    Duration delay = sent.minus(now);
+    for (int offset = 0; offset < bytes; offset += SEGMENT_BYTES) {
+      Duration timeout = from.delayTo(to).multipliedBy(2).plus(RETRANSMIT);
+      for (; random.nextDouble() < loss; timeout = timeout.multipliedBy(2)) {
+        delay = delay.plus(timeout);
+      }
+    }
+    return delay;
   }
 
   void heal() {
@@ -98,6 +136,7 @@ final class WanNetwork {
     open.add(near);
     near.transmit(
         HANDSHAKE_TRIPS + 1,
+        OVERHEAD_BYTES,
         () -> {
           open.add(far);
           to.input((engine, now) -> engine.onAccepted(now, far, inPool));
@@ -115,6 +154,7 @@ final class WanNetwork {
     private final WanMember peer;
     private final ArrayDeque<Segment> inFlight = new ArrayDeque<>();
     private End other = this;
+    private long unreceivedBytes;
 
     End(WanMember owner, WanMember peer) {
       this.owner = owner;
@@ -127,24 +167,44 @@ final class WanNetwork {
         int bytes = message.size() + OVERHEAD_BYTES;
         owner.bytesSent += bytes;
         bytesBetweenSites += owner.site.has(peer) ? 0 : bytes;
+        unreceivedBytes += bytes;
         transmit(
             1,
+            bytes,
             () -> {
               peer.bytesReceived += bytes;
               peer.input((engine, now) -> engine.onMessage(now, other, message));
+              boolean wasFull = !isWritable();
+              unreceivedBytes -= bytes;
+              if (wasFull && isWritable()) {
+                simulation.schedule(
+                    Duration.ZERO,
+                    () -> owner.input((engine, now) -> engine.onWritable(now, this)));
+              }
             });
       }
     }
 
     @Override
+    public boolean isWritable() {
+      return unreceivedBytes < WINDOW_BYTES;
+    }
+
+    @Override
     public void close() {
       if (open.remove(this) && owner.hostAnswers) {
-        transmit(1, () -> peer.input((engine, now) -> engine.onClosed(now, other, "closed")));
+        transmit(
+            1,
+            OVERHEAD_BYTES,
+            () -> peer.input((engine, now) -> engine.onClosed(now, other, "closed")));
       }
     }
 
-    private void transmit(int trips, Runnable arrival) {
+    private void transmit(int trips, int bytes, Runnable arrival) {
       Duration delay = owner.site.delayTo(peer.site).plus(IN_POOL).multipliedBy(trips);
+      if (!owner.site.has(peer)) {
+        delay = delay.plus(queueing(owner.site, peer.site, bytes));
+      }
       inFlight.add(new Segment(simulation.now().plus(delay), arrival));
       if (inFlight.size() == 1) {
         simulation.schedule(delay, this::deliver);

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -99,7 +100,9 @@ public final class WanScaleRun {
     this.simulation = ConvergedStart.cluster(seed, SimulationOptions.lan(), nodes);
     this.federation = new Federation(simulation);
     List<String> all = List.of(CatalogSource.ALL);
-    WanConfig gateway = WanConfig.builder().candidate(true).exports(all).imports(all).build();
+    List<String> names = IntStream.rangeClosed(1, datacenters).mapToObj(i -> "dc" + i).toList();
+    WanConfig gateway =
+        WanConfig.builder().candidate(true).datacenters(names).exports(all).imports(all).build();
     WanConfig plain = WanConfig.builder().imports(List.of("web-dc2")).build();
     for (VirtualNode node : simulation.nodes()) {
       WanMember member = federation.add(FULL, node);

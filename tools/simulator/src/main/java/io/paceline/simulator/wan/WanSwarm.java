@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,13 +41,13 @@ public final class WanSwarm implements SeedRun {
   /** A change that the heal does not undo. Those that remove a datacenter take the last one. */
   private enum Event {
     NONE,
-    /** During the faults, the datacenter that it joins unlinks it. */
+    /** During the faults, the candidates of the others drop it from their lists, one by one. */
     UNLINK,
-    /** During the faults, it loses its join addresses. */
-    REMOVE_JOIN,
+    /** The links have 1 Mbit/s, and lose 2 % of their segments. */
+    POOR_LINKS,
     /** During the faults, a second pool with the name of the first datacenter tries to link. */
     TWIN,
-    /** After the heal, its members leave. */
+    /** After the heal, its members leave, and the others drop it from their lists. */
     SHUT_DOWN,
     /** After the heal, the elected gateways of a datacenter lose their way out. */
     FIREWALL
@@ -72,11 +72,10 @@ public final class WanSwarm implements SeedRun {
       boolean crashes = random.nextInt(4) > 0;
       int candidates = random.nextInt(1, chain ? 3 : 5);
       Event event = Event.values()[random.nextInt(Event.values().length)];
-      // A name is held for the stale time, and a firewall needs a third candidate. A gateway that
-      // dials no learned address cannot notice a join address that was removed during a cut.
+      // A name is held for the stale time, and a firewall needs a third candidate.
       boolean shortStaleTime = random.nextBoolean() && event != Event.TWIN;
       return new Plan(
-          chain && event != Event.FIREWALL && event != Event.REMOVE_JOIN,
+          chain && event != Event.FIREWALL,
           crashes,
           event == Event.FIREWALL ? Math.max(3, candidates) : candidates,
           Duration.ofSeconds(shortStaleTime ? 10 : 600),
@@ -179,24 +178,31 @@ public final class WanSwarm implements SeedRun {
 
   private void prepareEvent() {
     Site last = federation.sites().get(datacenters - 1);
-    Site joined = federation.sites().get(datacenters - 2);
-    Duration at = Duration.ofMillis(random.nextLong(duration.toMillis()));
     switch (plan.event()) {
-      case UNLINK ->
-          simulation.schedule(
-              at,
-              () -> separate(last, joined, config -> config.unlink(List.of(last.datacenter()))));
-      case REMOVE_JOIN ->
-          simulation.schedule(at, () -> separate(last, last, config -> config.join(List.of())));
+      case UNLINK -> unlist(last, duration);
+      case POOR_LINKS -> federation.network.degrade(1_000_000, 0.02);
       case TWIN -> addTwin(last);
       default -> {}
     }
   }
 
-  private void separate(Site site, Site changed, UnaryOperator<WanConfig.Builder> change) {
-    simulation.note("operator: separates " + site + " in the settings of " + changed);
-    federation.exclude(site);
-    federation.members(changed).forEach(member -> federation.reconfigure(member, change));
+  /** Rolls out a list without the last datacenter, at random times within the given period. */
+  private void unlist(Site last, Duration period) {
+    for (WanMember member : federation.members()) {
+      if (member.config.isCandidate() && !last.has(member)) {
+        simulation.schedule(
+            Duration.ofMillis(random.nextLong(period.toMillis())),
+            () -> {
+              simulation.note("operator: removes " + last + " from the list of " + member);
+              federation.exclude(last);
+              federation.reconfigure(member, config -> config.datacenters(names(datacenters - 1)));
+            });
+      }
+    }
+  }
+
+  private static List<String> names(int count) {
+    return IntStream.rangeClosed(1, count).mapToObj(i -> "dc" + i).toList();
   }
 
   private void addTwin(Site target) {
@@ -208,6 +214,7 @@ public final class WanSwarm implements SeedRun {
       member.config =
           WanConfig.builder()
               .join(List.of(federation.members(target).get(0).host))
+              .datacenters(names(datacenters))
               .exports(EXPORTED)
               .build();
       federation.start(member);
@@ -223,6 +230,7 @@ public final class WanSwarm implements SeedRun {
       for (WanMember member : federation.members(last)) {
         federation.node(member).command(new Command.Leave());
       }
+      unlist(last, FIRST_LINKS);
     } else if (plan.event() == Event.FIREWALL) {
       List<WanMember> elected =
           federation.members(any(federation.sites())).stream()
@@ -249,6 +257,7 @@ public final class WanSwarm implements SeedRun {
               .candidate(true)
               .join(join)
               .joinOnly(plan.chain())
+              .datacenters(names(datacenters))
               .exports(EXPORTED)
               .staleTime(plan.staleTime());
         }

@@ -25,13 +25,13 @@ final class WanMutationTest {
         "has returned",
         new Mutation(
             "a gateway responds from its own copy",
-            WAN + "Topic",
-            "onSubscribe",
+            WAN + "Upstream",
+            "serve",
             Mutation.parameterIs(2, 0)));
     find(
         "outlived",
         new Mutation(
-            "stale copies stay", WAN + "FailoverPolicy", "expires", Mutation.doesNothing()));
+            "stale copies stay", WAN + "FailoverPolicy", "hasExpired", Mutation.doesNothing()));
   }
 
   @Test
@@ -62,7 +62,10 @@ final class WanMutationTest {
     find(
         "still lists",
         new Mutation(
-            "no datacenter ends", WAN + "Destination", "hasEnded", Mutation.doesNothing()));
+            "links stay when the list changes",
+            WAN + "Links",
+            "isUnlisted",
+            Mutation.doesNothing()));
   }
 
   @Test
@@ -71,7 +74,7 @@ final class WanMutationTest {
     find(
         "denies",
         new Mutation(
-            "no name is listed", WAN + "ImportedCatalog", "onListed", Mutation.doesNothing()));
+            "no name is listed", WAN + "ImportedServices", "reconcile", Mutation.doesNothing()));
   }
 
   /** Runs a swarm, and returns the text of its failure, which is empty if it passed. */

@@ -16,23 +16,22 @@ import io.paceline.simulator.VirtualNode;
 import io.paceline.simulator.check.NoFalseFailures;
 import io.paceline.testing.Promise;
 import io.paceline.wan.config.WanConfig;
+import io.paceline.wan.engine.WanEngine;
 import io.paceline.wan.engine.WanStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ObjLongConsumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The promises of docs/reference/datacenters.md, in virtual time. */
 final class LinkedPoolsTest {
   private static final Site EAST = new Site("east", 0);
   private static final Site WEST = new Site("west", 40);
   private static final Site FAR = new Site("far", 100);
-  private static final Site NORTH = new Site("north", 20);
 
   private final Simulation simulation = new Simulation(1, SimulationOptions.lan());
   private final Federation federation = new Federation(simulation);
@@ -196,7 +195,8 @@ final class LinkedPoolsTest {
     run(5);
 
     assertThat(view(WEST).freshness().reason())
-        .isEqualTo("datacenter west is unreachable; if it is gone, set --wan-unlink");
+        .isEqualTo(
+            "datacenter west is unreachable; if it is gone, remove it from --wan-datacenters");
     assertThat(view(WEST).catalog().service("web").isUnknown()).isTrue();
     assertThat(view(WEST).mayHave("web")).isTrue();
     assertThat(view(WEST).mayHave("typo")).isFalse();
@@ -210,7 +210,6 @@ final class LinkedPoolsTest {
     run(3);
     federation.members(WEST).forEach(member -> federation.crash(member, false));
     restart(EAST, true);
-    assertThat(plain(EAST).freshness().isCurrent()).isTrue();
     assertThat(view(WEST).mayHave("typo")).isFalse();
     assertThat(view(WEST).mayHave("web")).isTrue();
 
@@ -243,12 +242,12 @@ final class LinkedPoolsTest {
           .command(new Command.Register(web("new").node(plain(site).name).build()));
       for (int step = 0; step < 2_000; step++) {
         simulation.run(Duration.ofMillis(10));
-        if (plain(site).status().gateways().size() > 0 && plain(site).freshness().isCurrent()) {
+        if (plain(site).status().gateways().size() > 0) {
           assertThat(plain(site).view(other).orElseThrow().catalog().service("web").isAbsent())
               .isFalse();
         }
       }
-      assertThat(plain(site).freshness().isCurrent()).isTrue();
+      assertThat(plain(site).view(other).orElseThrow().freshness().isCurrent()).isTrue();
     }
   }
 
@@ -272,10 +271,9 @@ final class LinkedPoolsTest {
     federation.crash(plain(EAST), true);
     federation.start(plain(EAST));
     run(5);
-    assertThat(plain(EAST).freshness().isUnknown()).isTrue();
+    assertThat(view(WEST).mayHave("typo")).isTrue();
 
     run(16);
-    assertThat(plain(EAST).freshness().isCurrent()).isTrue();
     assertThat(view(WEST).mayHave("typo")).isFalse();
     assertThat(view(WEST).mayHave("web")).isTrue();
   }
@@ -285,10 +283,10 @@ final class LinkedPoolsTest {
   void a_join_address_that_never_responds_is_awaited_for_ten_seconds_only() {
     String silent = federation.addPool(WEST, 2).get(0).host;
     pool(EAST, config -> config.join(List.of(silent)));
-    assertThat(plain(EAST).freshness().isUnknown()).isTrue();
+    assertThat(view(WEST).mayHave("typo")).isTrue();
 
     run(5);
-    assertThat(plain(EAST).freshness().isCurrent()).isTrue();
+    assertThat(view(WEST).mayHave("typo")).isFalse();
     assertThat(members(EAST, true).get(0).status().problems())
         .anyMatch(problem -> problem.contains("could not link"));
   }
@@ -498,14 +496,14 @@ final class LinkedPoolsTest {
           .anyMatch(
               problem -> problem.contains("two separate pools have the datacenter name \"west\""));
     }
-    assertThat(plain(direct).datacenters()).isEmpty();
-    assertThat(plain(indirect).datacenters()).isEmpty();
+    assertThat(plain(direct).datacenters()).noneMatch(each -> each.freshness().isCurrent());
+    assertThat(plain(indirect).datacenters()).noneMatch(each -> each.freshness().isCurrent());
     assertThat(imported()).containsExactly("a");
   }
 
   @Test
   @Promise("X7")
-  void a_second_pool_cannot_take_the_name_of_one_that_is_cut_off() {
+  void a_second_pool_gets_the_name_of_one_that_is_cut_off_only_after_the_stale_time() {
     pool(WEST, config -> config);
     register(web("a"));
     pool(EAST, config -> joining(WEST).apply(config).staleTime(Duration.ofMinutes(1)));
@@ -524,7 +522,8 @@ final class LinkedPoolsTest {
     assertThat(imported()).containsExactly("a");
     federation.network.cut(WEST::has, member -> true);
     run(80);
-    assertThat(view(WEST).freshness().isUnknown()).as("after the stale time").isTrue();
+    assertThat(view(WEST).freshness().isCurrent()).as("after the stale time").isTrue();
+    assertThat(view(WEST).gateways()).contains(members(twin, true).get(0).name);
   }
 
   @Test
@@ -587,499 +586,145 @@ final class LinkedPoolsTest {
 
   @Test
   @Promise("X8")
-  void removing_the_only_join_address_unlinks_a_datacenter_from_all_others() {
+  void a_datacenter_is_dropped_when_the_last_candidate_drops_it_and_added_with_the_first() {
     link();
-    pool(FAR, joining(WEST));
-    run(30);
-
-    federation
-        .members(EAST)
-        .forEach(member -> federation.reconfigure(member, config -> config.join(List.of())));
-    run(10);
+    for (WanMember candidate : federation.members(EAST).subList(0, 4)) {
+      assertThat(imported()).containsExactly("a");
+      federation.reconfigure(candidate, listing(EAST));
+      run(3);
+    }
     assertLinked(EAST);
-    assertLinked(WEST, FAR);
-    assertLinked(FAR, WEST);
+    assertThat(plain(WEST).view(EAST).orElseThrow().freshness().isStale()).isTrue();
 
-    restart(EAST, false);
-    assertLinked(EAST);
-  }
-
-  @Test
-  @Promise("X8")
-  void a_datacenter_that_is_linked_again_makes_no_other_forget_one_that_is_cut_off() {
-    separateFarWhileTheWestIsCutOff();
-    requireImported("a");
-
-    federation.members(FAR).forEach(member -> federation.reconfigure(member, joining(EAST)));
-    run(15);
-    assertLinked(EAST, WEST, FAR);
-  }
-
-  @Test
-  void a_stored_separation_makes_no_other_datacenter_forget_one_that_is_cut_off() {
-    separateFarWhileTheWestIsCutOff();
-    restart(EAST, true);
-    restart(FAR, true);
-
-    federation.members(FAR).forEach(member -> federation.reconfigure(member, joining(EAST)));
-    run(15);
-    assertLinked(EAST, WEST, FAR);
-  }
-
-  @Test
-  void a_datacenter_that_was_cut_off_learns_of_a_removed_join_address_from_a_third() {
-    pool(WEST, config -> config);
-    pool(EAST, joining(WEST));
-    pool(FAR, joining(WEST));
-    run(30);
-    federation.network.cut(EAST::has, FAR::has);
-    Runnable repair = federation.network.cut(EAST::has, WEST::has);
-    run(10);
-    removeJoinAddresses(FAR);
-    restart(WEST, true);
-    restart(EAST, true);
-    assertLinked(EAST, WEST, FAR);
-
-    repair.run();
-    run(15);
-    assertLinked(EAST, WEST);
-  }
-
-  @Test
-  void a_datacenter_that_is_linked_again_lists_one_that_is_cut_off() {
-    separateFarWhileTheWestIsCutOff();
-    federation.members(FAR).forEach(member -> federation.reconfigure(member, joining(EAST)));
-    run(120);
-    assertLinked(FAR, EAST, WEST);
-  }
-
-  @Test
-  void removing_an_unlink_brings_back_the_datacenters_behind_it_that_are_cut_off() {
-    link();
-    pool(FAR, joining(EAST));
-    run(30);
-    federation.network.cut(WEST::has, member -> !WEST.has(member));
-    WanMember refusing = federation.members(EAST).get(0);
-    federation.reconfigure(refusing, config -> config.unlink(List.of("far")));
-    run(20);
-    assertLinked(FAR);
-
-    federation.reconfigure(refusing, config -> config.unlink(List.of()));
-    restart(EAST, true);
-    run(15);
-    assertLinked(FAR, EAST, WEST);
-    RemoteDatacenter west = plain(FAR).view(WEST).orElseThrow();
-    assertThat(west.mayHave("web")).isTrue();
-    assertThat(west.mayHave("typo")).isFalse();
-  }
-
-  @Test
-  void a_datacenter_that_is_linked_again_does_not_bring_back_one_that_no_peer_waits_for() {
-    pool(EAST, config -> config);
-    pool(WEST, joining(EAST));
-    pool(FAR, joining(EAST));
-    run(30);
-    removeJoinAddresses(FAR);
-    federation.members(WEST).forEach(member -> federation.crash(member, true));
-    restart(EAST, false);
-
-    federation.members(FAR).forEach(member -> federation.reconfigure(member, joining(EAST)));
-    run(30);
-    assertLinked(FAR, EAST);
-    assertLinked(EAST, FAR);
-  }
-
-  @Test
-  void a_datacenter_that_has_missed_a_separation_does_not_erase_its_cause_at_a_peer() {
-    pool(WEST, config -> config);
-    List.of(EAST, NORTH, FAR).forEach(site -> pool(site, joining(WEST)));
-    run(30);
-    federation.network.cut(FAR::has, member -> EAST.has(member) || NORTH.has(member));
-    Runnable repairEast = federation.network.cut(EAST::has, member -> !EAST.has(member));
-    run(20);
-    Runnable repairNorth = federation.network.cut(NORTH::has, member -> !NORTH.has(member));
-    run(20);
-    removeJoinAddresses(FAR);
-    repairEast.run();
-    run(30);
-    assertLinked(EAST, WEST, NORTH);
-
-    federation.network.cut(NORTH::has, WEST::has);
-    repairNorth.run();
-    run(120);
-    assertLinked(NORTH, WEST, EAST);
-  }
-
-  @ParameterizedTest(name = "its pool has kept its data: {0}")
-  @ValueSource(booleans = {true, false})
-  void an_old_separation_does_not_replace_a_newer_stored_configuration(boolean withData) {
-    pool(WEST, config -> config);
-    pool(EAST, joining(WEST));
-    pool(FAR, joining(EAST));
-    run(30);
-    removeJoinAddresses(FAR);
-    federation.members(WEST).forEach(member -> federation.reconfigure(member, joining(EAST)));
-    restart(WEST, withData);
-    run(30);
-    removeJoinAddresses(EAST);
-    federation.network.cut(WEST::has, member -> !WEST.has(member));
-    run(20);
-    restart(EAST, true);
-    assertLinked(EAST, WEST);
-
-    federation.members(FAR).forEach(member -> federation.reconfigure(member, joining(EAST)));
-    run(30);
-    assertLinked(EAST, WEST, FAR);
-  }
-
-  @Test
-  void a_gateway_that_restarts_during_a_cut_learns_from_its_pool_where_a_join_address_leads() {
-    link();
-    pool(FAR, joining(EAST));
-    run(30);
-    federation.network.cut(WEST::has, member -> !WEST.has(member));
-    WanMember gateway = members(EAST, true).get(0);
-    federation.crash(gateway, true);
-    gateway.stored = List.of();
-    federation.start(gateway);
-    run(30);
-
-    removeJoinAddresses(FAR);
-    assertLinked(EAST, WEST);
-  }
-
-  @Test
-  void a_pool_that_restarts_remembers_where_a_silent_join_address_leads() {
-    link();
-    pool(FAR, joining(WEST));
-    run(30);
-    federation.members(EAST).forEach(member -> federation.crash(member, true));
-    run(20);
-    removeJoinAddresses(FAR);
-    federation.members(FAR).forEach(member -> federation.crash(member, true));
-    federation.crash(members(WEST, true).get(0), true);
-
-    federation.members(EAST).forEach(federation::start);
-    run(60);
-    assertLinked(EAST, WEST);
-    assertThat(plain(WEST).view(FAR)).isEmpty();
-  }
-
-  @Test
-  void gateways_that_return_with_an_outdated_separation_make_no_member_forget_a_datacenter() {
-    pool(EAST, config -> config);
-    pool(WEST, joining(EAST));
-    register(web("a"));
-    run(30);
-    removeJoinAddresses(WEST);
-    List<WanMember> gateways = members(EAST, true);
-    gateways.forEach(member -> federation.crash(member, true));
-    run(40);
-    federation.members(WEST).forEach(member -> federation.reconfigure(member, joining(EAST)));
-    run(40);
-    federation.network.cut(WEST::has, member -> !WEST.has(member));
-    run(10);
-    requireImported("a");
-
-    gateways.forEach(federation::start);
-    run(30);
-    assertLinked(EAST, WEST);
-  }
-
-  @Test
-  void a_renamed_datacenter_stays_linked_although_the_host_of_the_join_address_is_gone() {
-    link();
-    run(30);
-    federation.crash(members(WEST, true).get(0), true);
-    run(60);
-
-    assertLinked(EAST, rename(WEST, "paris"));
-  }
-
-  @Test
-  void gateways_that_have_missed_a_rename_keep_the_datacenter_while_it_is_cut_off() {
-    link();
-    run(30);
-    List<WanMember> gateways = members(EAST, true);
-    gateways.forEach(member -> federation.crash(member, true));
-    run(40);
-    Site paris = rename(WEST, "paris");
-    federation.network.cut(WEST::has, EAST::has);
-    run(20);
-
-    gateways.forEach(federation::start);
-    run(30);
-    assertThat(federation.members(EAST)).allMatch(member -> member.view(paris).isPresent());
-  }
-
-  @Test
-  void members_store_where_the_join_address_of_another_member_leads() {
-    pool(WEST, config -> config);
-    pool(EAST, config -> config);
-    WanMember joiner = members(EAST, false).get(0);
-    federation.reconfigure(joiner, joining(WEST));
-    pool(FAR, joining(EAST));
-    run(30);
-    federation.network.cut(WEST::has, member -> !WEST.has(member));
-    joiner.stored = List.of();
-    restart(EAST, true);
-
-    removeJoinAddresses(FAR);
-    assertLinked(EAST, WEST);
-  }
-
-  @Test
-  void a_join_address_that_returns_late_brings_back_a_datacenter_that_is_cut_off() {
-    pool(WEST, config -> config);
-    pool(EAST, config -> config);
-    register(web("a"));
-    WanMember joiner = members(EAST, false).get(0);
-    federation.reconfigure(joiner, joining(WEST));
-    pool(FAR, joining(EAST));
-    run(30);
-    federation.network.cut(WEST::has, member -> !WEST.has(member));
-    List<WanMember> east = federation.members(EAST);
-    east.forEach(member -> federation.crash(member, true));
-    east.stream().filter(member -> !member.equals(joiner)).forEach(federation::start);
-    run(30);
-
-    federation.start(joiner);
-    run(30);
-    assertLinked(EAST, WEST, FAR);
-    assertLinked(FAR, EAST, WEST);
-    assertThat(plain(EAST).view(WEST).orElseThrow().mayHave("web")).isTrue();
-    assertThat(plain(FAR).view(WEST).orElseThrow().mayHave("web")).isTrue();
-  }
-
-  @Test
-  void the_return_of_a_pool_with_copied_data_is_not_mistaken_for_a_rename() {
-    link();
-    pool(FAR, joining(EAST));
-    List<WanMember> copy = federation.members(FAR);
-    copy.forEach(member -> federation.crash(member, true));
-    copy.forEach(member -> member.stored = plain(WEST).stored);
-    copy.forEach(federation::start);
-    run(30);
-    federation.network.cut(WEST::has, member -> !WEST.has(member));
-    copy.forEach(member -> federation.node(member).command(new Command.Leave()));
-    run(30);
-    assertLinked(EAST, WEST);
-
-    copy.forEach(federation::start);
-    run(30);
-    assertLinked(EAST, WEST, FAR);
-  }
-
-  @Test
-  void an_unlink_removes_the_name_that_is_left_after_a_rename_was_undone() {
-    pool(EAST, config -> config);
-    pool(WEST, joining(EAST));
-    rename(WEST, "paris");
-    rename(WEST, "west");
-
-    federation.reconfigure(plain(EAST), config -> config.unlink(List.of("paris")));
-    run(15);
-    assertLinked(EAST, WEST);
-  }
-
-  @Test
-  void a_hub_that_dials_nothing_forgets_a_spoke_whose_join_address_is_removed() {
-    pool(WEST, config -> config.joinOnly(true));
-    pool(EAST, joining(WEST));
-    run(50);
-
-    federation
-        .members(EAST)
-        .forEach(member -> federation.reconfigure(member, config -> config.join(List.of())));
+    federation.reconfigure(members(EAST, false).get(0), listing(WEST));
     run(5);
-    assertLinked(WEST);
-  }
-
-  @Test
-  void a_pool_that_restarts_without_its_join_address_is_not_dialled_back() {
-    link();
-    federation.members(EAST).forEach(member -> federation.crash(member, true));
-    federation
-        .members(EAST)
-        .forEach(member -> federation.reconfigure(member, config -> config.join(List.of())));
-    federation.members(EAST).forEach(member -> member.stored = List.of());
-    federation.members(EAST).forEach(federation::start);
-    run(15);
-
-    assertLinked(EAST);
-    assertLinked(WEST);
-  }
-
-  @Test
-  void the_leave_of_the_member_with_the_join_address_unlinks_nothing() {
-    pool(WEST, config -> config);
-    register(web("a"));
-    pool(EAST, config -> config);
-    WanMember joiner = members(EAST, false).get(0);
-    federation.reconfigure(joiner, joining(WEST));
-    run(10);
-    requireImported("a");
-
-    federation.node(joiner).command(new Command.Leave());
-    run(30);
-    assertLinked(EAST, WEST);
-  }
-
-  @Test
-  @Promise("X8")
-  void one_side_unlinks_a_datacenter_also_through_a_third_until_that_is_undone() {
-    link();
-    pool(FAR, joining(WEST));
-    federation.reconfigure(plain(FAR), joining(EAST));
-
-    federation.reconfigure(plain(WEST), config -> config.unlink(List.of("EAST")));
-    run(15);
-    restart(EAST, false);
-    assertLinked(WEST, FAR);
-    assertLinked(EAST, FAR);
-    assertLinked(FAR, WEST, EAST);
-    assertThat(members(WEST, true).stream().flatMap(gateway -> gateway.status().links().stream()))
-        .noneMatch(link -> link.datacenter().equals("east"));
-
-    federation.reconfigure(plain(WEST), config -> config.unlink(List.of()));
-    run(10);
     assertThat(imported()).containsExactly("a");
   }
 
   @Test
-  void a_join_address_of_an_unlinked_datacenter_is_a_problem_only_where_it_can_be_removed() {
+  @Promise("X8")
+  void an_unlisted_datacenter_is_refused_and_gets_nothing_through_a_third() {
     link();
-    federation.reconfigure(plain(WEST), config -> config.unlink(List.of("east")));
+    pool(FAR, joining(WEST));
+    federation.members(WEST).forEach(member -> federation.reconfigure(member, listing(FAR)));
     run(70);
 
+    assertLinked(WEST, FAR);
+    assertThat(view(WEST).via()).containsExactly("far");
+    assertThat(view(WEST).directory()).isEmpty();
+    assertThat(imported()).isEmpty();
     assertThat(members(WEST, true)).flatMap(gateway -> gateway.status().problems()).isEmpty();
     assertThat(members(EAST, true))
         .flatMap(gateway -> gateway.status().problems())
-        .anyMatch(problem -> problem.contains("datacenter west has unlinked east"));
+        .anyMatch(problem -> problem.contains("west does not list east in --wan-datacenters"));
   }
 
   @Test
-  void an_unlinked_datacenter_leaves_all_others_if_no_other_join_address_connects_it() {
-    link();
-    pool(FAR, joining(WEST));
-    run(30);
-    federation.reconfigure(plain(WEST), config -> config.unlink(List.of("east")));
-    run(10);
-
-    assertLinked(EAST);
-    assertLinked(WEST, FAR);
-    assertLinked(FAR, WEST);
-  }
-
-  @Test
-  void a_destroyed_datacenter_that_one_side_unlinks_is_forgotten_by_all() {
-    link();
-    pool(FAR, joining(WEST));
-    federation.members(FAR).forEach(member -> federation.crash(member, false));
-    run(60);
-    assertThat(view(FAR).freshness().isStale()).isTrue();
-
-    federation.reconfigure(plain(WEST), config -> config.unlink(List.of("far")));
-    run(5);
-    federation.reconfigure(plain(WEST), config -> config.unlink(List.of()));
-    restart(EAST, true);
-    assertLinked(EAST, WEST);
-    assertLinked(WEST, EAST);
-  }
-
-  @Test
-  void a_pool_whose_members_leave_says_goodbye_also_to_a_datacenter_that_is_cut_off() {
-    link();
-    pool(FAR, joining(WEST));
-    Runnable repair = federation.network.cut(EAST::has, member -> true);
-    run(10);
-
-    federation.members(FAR).forEach(member -> federation.node(member).command(new Command.Leave()));
-    run(5);
-    assertLinked(WEST, EAST);
-
-    repair.run();
-    run(10);
-    assertLinked(EAST, WEST);
-  }
-
-  @Test
-  void the_first_member_that_returns_after_a_goodbye_is_the_whole_datacenter() {
+  void a_route_that_arrived_before_its_datacenter_was_listed_is_used() {
     pool(WEST, config -> config);
-    pool(EAST, joining(WEST));
-    List<WanMember> east = federation.members(EAST);
-    east.forEach(member -> federation.node(member).command(new Command.Leave()));
-    run(15);
-    assertLinked(WEST);
+    register(web("a"));
+    pool(FAR, joining(WEST));
+    federation.network.cut(EAST::has, WEST::has);
+    pool(EAST, config -> listing(FAR).apply(joining(FAR).apply(config)));
 
-    federation.start(east.get(0), List.of());
-    run(5);
-    assertLinked(WEST, EAST);
+    federation.reconfigure(members(EAST, false).get(0), listing(FAR, WEST));
+    run(3);
+    assertThat(imported()).containsExactly("a");
   }
 
   @Test
-  @Promise("X8")
-  void a_goodbye_outlasts_a_rolling_restart_and_reaches_a_datacenter_that_was_cut_off() {
-    Runnable repair = sayGoodbyeThatTheEastMisses();
-    for (WanMember member : federation.members(WEST)) {
-      federation.crash(member, true);
-      federation.start(member);
-      run(15);
-    }
-
-    repair.run();
+  void listing_a_datacenter_that_does_not_exist_yet_makes_no_name_unknown() {
+    pool(EAST, listing(EAST));
     run(15);
-    assertLinked(WEST, EAST);
-    assertLinked(EAST, WEST);
-  }
-
-  @Test
-  void a_stored_datacenter_does_not_undo_a_stored_goodbye() {
-    Runnable repair = sayGoodbyeThatTheEastMisses();
-    restart(WEST, true);
-    restart(EAST, true);
     federation.watch(
         new WanChecker() {
           @Override
           public void onImportsChanged(WanMember member, List<RemoteDatacenter> before) {
-            assertThat(plain(WEST).view(FAR)).isEmpty();
+            assertThat(member.datacenters()).noneMatch(each -> each.mayHave("typo"));
           }
         });
 
-    repair.run();
-    run(15);
-    assertLinked(WEST, EAST);
-    assertLinked(EAST, WEST);
+    federation.reconfigure(members(EAST, true).get(0), listing(WEST));
+    run(5);
+    assertThat(view(WEST).freshness().isUnknown()).isTrue();
   }
 
   @Test
-  void a_gateway_that_leaves_while_it_is_cut_off_from_its_pool_says_no_goodbye() {
+  void the_leave_of_all_candidates_unlinks_nothing() {
     link();
-    WanMember gateway = members(WEST, true).get(0);
-    cutFromItsPool(gateway);
-    federation.network.cut(member -> WEST.has(member) && !member.equals(gateway), EAST::has);
-    run(60);
+    requireImported("a");
 
-    federation.node(gateway).command(new Command.Leave());
-    run(20);
-    assertThat(imported()).containsExactly("a");
+    federation
+        .members(EAST)
+        .subList(0, 4)
+        .forEach(member -> federation.node(member).command(new Command.Leave()));
+    run(30);
+    assertThat(view(WEST).freshness().isStale()).isTrue();
   }
 
   @Test
-  void a_pool_that_restarts_under_another_name_loses_the_old_one() {
-    pool(WEST, config -> config);
+  @Promise("X4")
+  void the_directory_has_the_tags_of_the_exported_instances_without_any_import() {
+    pool(WEST, config -> config.exports(List.of("tag:public")));
     pool(EAST, joining(WEST));
-    List<WanMember> old = federation.members(WEST);
-    old.forEach(member -> federation.crash(member, true));
-    Site renamed = new Site("renamed", 40);
-    for (WanMember member : federation.addPool(renamed, 2)) {
-      member.config = WanConfig.builder().join(List.of(members(EAST, true).get(0).host)).build();
-      member.stored = old.get(0).stored;
-      federation.start(member);
-    }
-    run(10);
+    register(web("a").tags("public", "v1"));
+    register(web("b").tags("public", "v2"));
+    register(web("c").tags("secret"));
+    run(1);
 
-    assertLinked(EAST, renamed);
+    RemoteDatacenter west = members(EAST, false).get(0).view(WEST).orElseThrow();
+    assertThat(west.directory()).isEqualTo(Map.of("web", List.of("public", "v1", "v2")));
+    assertThat(west.directoryFreshness().isCurrent()).isTrue();
+    assertThat(west.catalog().services()).isEmpty();
+  }
+
+  @Test
+  void an_idle_member_wakes_up_only_for_its_heartbeats() {
+    link();
+    run(60);
+    long before = plain(EAST).wakeUps;
+
+    run(60);
+    assertThat(plain(EAST).wakeUps - before).isBetween(29L, 31L);
+  }
+
+  @Test
+  @Promise("X1")
+  void thousands_of_instances_cross_a_poor_link_once_and_do_not_hold_up_another_service() {
+    Site overseas = new Site("west", 200);
+    federation.network.degrade(1_000_000, 0.02);
+    pool(overseas, config -> config.exports(List.of("*")));
+    pool(EAST, joining(overseas));
+    run(10);
+    federation.watch(
+        new WanChecker() {
+          @Override
+          public void onImportsChanged(WanMember member, List<RemoteDatacenter> before) {
+            assertThat(view(WEST).freshness().isCurrent()).isTrue();
+            assertThat(view(WEST).roundTrip().toMillis()).isBetween(400L, 450L);
+          }
+        });
+    NodeEntry node = NodeEntry.builder("node", "10.0.0.1", "west").build();
+    List<ServiceEntry> many =
+        IntStream.range(0, 3_000)
+            .mapToObj(
+                i -> ServiceEntry.of(web("i" + i).meta(Map.of("m", "x".repeat(400))).build(), node))
+            .toList();
+
+    changeSource(members(overseas, true), (copy, now) -> many.forEach(copy::put));
+    changeSource(
+        members(overseas, true),
+        (copy, now) -> {
+          many.forEach(copy::put);
+          copy.put(ServiceEntry.of(ServiceInstance.builder("db").port(0).build(), node));
+        });
+    run(2);
+    assertThat(imported()).containsExactly("db");
+    assertThat(view(WEST).catalog().service("web").freshness()).isEqualTo(WanEngine.PENDING);
+
+    run(60);
+    assertThat(imported()).hasSize(3_001);
+    assertThat(members(EAST, true)).allMatch(gateway -> gateway.bytesReceived < 2 * 3_000 * 400);
   }
 
   @Test
@@ -1132,48 +777,6 @@ final class LinkedPoolsTest {
     register(web("a"));
     pool(EAST, joining(WEST));
     assertThat(imported()).containsExactly("a");
-  }
-
-  private void separateFarWhileTheWestIsCutOff() {
-    link();
-    pool(FAR, joining(EAST));
-    run(30);
-    federation.network.cut(WEST::has, member -> !WEST.has(member));
-    run(10);
-    removeJoinAddresses(FAR);
-    assertLinked(FAR);
-    assertLinked(EAST, WEST);
-  }
-
-  /** Returns a site with the new name, by which other datacenters list the pool. */
-  private Site rename(Site site, String name) {
-    for (WanMember member : federation.members(site)) {
-      if (member.isRunning()) {
-        Map<String, String> tags = member.tags();
-        tags.put("dc", name);
-        federation.node(member).command(new Command.SetTags(tags));
-      }
-    }
-    run(60);
-    return new Site(name, 0);
-  }
-
-  private void removeJoinAddresses(Site site) {
-    federation
-        .members(site)
-        .forEach(member -> federation.reconfigure(member, config -> config.join(List.of())));
-    run(10);
-  }
-
-  /** Returns the repair of the cut. */
-  private Runnable sayGoodbyeThatTheEastMisses() {
-    link();
-    pool(FAR, joining(WEST));
-    Runnable repair = federation.network.cut(EAST::has, member -> !EAST.has(member));
-    run(10);
-    federation.members(FAR).forEach(member -> federation.node(member).command(new Command.Leave()));
-    run(5);
-    return repair;
   }
 
   private void restart(Site site, boolean withData) {
@@ -1264,7 +867,13 @@ final class LinkedPoolsTest {
       WanConfig.Builder config = WanConfig.builder();
       member.config =
           pool.indexOf(member) < 4
-              ? candidate.apply(config.candidate(true).exports(List.of("web"))).build()
+              ? candidate
+                  .apply(
+                      listing(EAST, WEST, FAR)
+                          .apply(config)
+                          .candidate(true)
+                          .exports(List.of("web")))
+                  .build()
               : config.imports(List.of("*")).build();
       federation.start(member);
     }
@@ -1273,6 +882,10 @@ final class LinkedPoolsTest {
 
   private UnaryOperator<WanConfig.Builder> joining(Site site) {
     return config -> config.join(List.of(members(site, true).get(0).host));
+  }
+
+  private static UnaryOperator<WanConfig.Builder> listing(Site... sites) {
+    return config -> config.datacenters(Stream.of(sites).map(Site::datacenter).toList());
   }
 
   private List<WanMember> members(Site site, boolean gateway) {

@@ -37,7 +37,7 @@ final class WanSwarmTest {
   }
 
   @Test
-  void a_datacenter_that_is_being_separated_makes_no_other_one_forgotten() {
+  void a_datacenter_that_is_being_unlinked_makes_no_other_one_forgotten() {
     for (long seed : new long[] {187, 297, 1012, 146086596324L, 122363167429L}) {
       SwarmReport report = run(seed);
       assertThat(report.passed()).as(report.text()).isTrue();

@@ -1,0 +1,80 @@
+package io.paceline.wan.engine;
+
+import io.paceline.gossip.swim.DeadlineQueue;
+import io.paceline.wan.config.WanLimits;
+
+/**
+ * The time of an engine's current input, and its timers. The parts of the engine set no timers of
+ * their own. They ask {@link #hasPassed}, and the engine runs a <em>review</em> of all parts when
+ * the earliest answer changes. So an engine that waits for nothing never wakes up.
+ */
+final class EngineClock {
+  private final DeadlineQueue timers = new DeadlineQueue();
+  private final Runnable review;
+
+  private long nowNanos;
+  private long reviewedNanos;
+  private long nextReviewNanos;
+  private DeadlineQueue.Timer nextReview;
+
+  /** Creates a clock whose first review is due now. */
+  EngineClock(long nowNanos, Runnable review) {
+    this.nowNanos = nowNanos;
+    this.review = review;
+    this.reviewedNanos = nowNanos;
+    this.nextReviewNanos = nowNanos;
+    this.nextReview = timers.at(nowNanos, this::onReview);
+  }
+
+  void advanceTo(long nanos) {
+    nowNanos = nanos;
+  }
+
+  long now() {
+    return nowNanos;
+  }
+
+  long since(long thenNanos) {
+    return nowNanos - thenNanos;
+  }
+
+  /** Returns whether a period has passed. If not, a review is scheduled for its end. */
+  boolean hasPassed(long startNanos, long periodNanos) {
+    long leftNanos = periodNanos - since(startNanos);
+    if (leftNanos > 0) {
+      reviewAfter(leftNanos);
+    }
+    return leftNanos <= 0;
+  }
+
+  /** Schedules a review, because a change may have given a part something to wait for. */
+  void reviewSoon() {
+    reviewAfter(WanLimits.REVIEW_NANOS);
+  }
+
+  void reviewAfter(long delayNanos) {
+    long atNanos = nowNanos + Math.max(delayNanos, WanLimits.REVIEW_NANOS - since(reviewedNanos));
+    if (!nextReview.isPending() || atNanos - nextReviewNanos < 0) {
+      nextReview.cancel();
+      nextReviewNanos = atNanos;
+      nextReview = timers.at(atNanos, this::onReview);
+    }
+  }
+
+  private void onReview(long atNanos) {
+    reviewedNanos = atNanos;
+    review.run();
+  }
+
+  void schedule(long delayNanos, Runnable action) {
+    timers.at(nowNanos + delayNanos, now -> action.run());
+  }
+
+  long nextDeadline() {
+    return timers.next();
+  }
+
+  void runDueTimers() {
+    timers.run(nowNanos);
+  }
+}

@@ -1,0 +1,147 @@
+package io.paceline.wan.engine;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.wan.engine.TopicName.Purpose;
+import io.paceline.wan.engine.WanMessage.Subscribe;
+import io.paceline.wan.engine.WanMessage.Unavailable;
+import io.paceline.wan.engine.WanMessage.Update;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One peer's subscription to a topic. Nothing is queued for it: when its link has room, it gets the
+ * difference between the copy that it has and the latest one. So a slow peer skips versions.
+ */
+final class Subscriber {
+  /** The state of the peer's last request, which is a {@link Subscribe} or a {@link Refresh}. */
+  enum Request {
+    /** It arrived after the local member last asked its own upstream. */
+    WAITING,
+    /** It will get the response to the local member's pending request. */
+    FORWARDED,
+    ANSWERED
+  }
+
+  /** How the peer's copy relates to the local one. */
+  private enum Feed {
+    /** The peer gets no changes. */
+    STOPPED,
+    /** The peer has the local copy, and gets its changes. */
+    EXACT,
+    /** The peer gets the changes, but may have extra entries from an earlier copy. */
+    MERGED
+  }
+
+  private final Link link;
+  private final Subscribe subscription;
+  private Request request = Request.WAITING;
+  private Feed feed = Feed.STOPPED;
+  private boolean fresh;
+  private long requestedRound;
+  private long answeredRound;
+  private Unavailable.@Nullable Reason lastReason;
+
+  /** The peer's copy once the running transfer has ended, or null if that is not known. */
+  private @Nullable Copy sent;
+
+  private @Nullable Copy unsent;
+  private @Nullable Transfer transfer;
+
+  Subscriber(Link link, Subscribe subscription) {
+    this.link = link;
+    this.subscription = subscription;
+    this.fresh = subscription.fresh();
+  }
+
+  Purpose purpose() {
+    return subscription.topic().purpose();
+  }
+
+  Request request() {
+    return request;
+  }
+
+  /** Returns whether the peer waits for a response that the origin has read after its request. */
+  boolean needsFreshResponse() {
+    return fresh && request != Request.ANSWERED;
+  }
+
+  void onRefresh(long round) {
+    request = Request.WAITING;
+    requestedRound = round;
+    fresh = true;
+    lastReason = null;
+  }
+
+  /** Records that the local member is sending a request upstream. */
+  void onForwarded() {
+    if (request == Request.WAITING) {
+      request = Request.FORWARDED;
+    }
+  }
+
+  /** Gives the peer exactly this copy, and all changes from now on. */
+  void respond(Copy copy) {
+    if (feed == Feed.MERGED) {
+      sent = null;
+    } else if (request == Request.ANSWERED) {
+      return;
+    } else if (sent == null && subscription.digest() == copy.digest() && feed == Feed.STOPPED) {
+      sent = copy;
+    }
+    answer(Feed.EXACT, copy);
+  }
+
+  /** Like {@link #respond}, but leaves the peer the extra entries that it has. */
+  void merge(Copy copy) {
+    if (request != Request.ANSWERED) {
+      sent = feed == Feed.STOPPED ? Copy.EMPTY : sent;
+      answer(feed == Feed.STOPPED ? Feed.MERGED : feed, copy);
+    }
+  }
+
+  private void answer(Feed next, Copy copy) {
+    feed = next;
+    request = Request.ANSWERED;
+    answeredRound = requestedRound;
+    onChanged(copy);
+  }
+
+  /** Tells a waiting peer, once, why it gets no response for now. */
+  void defer(Unavailable.Reason reason) {
+    if (request != Request.ANSWERED && reason != lastReason) {
+      lastReason = reason;
+      link.send(new Unavailable(subscription.topic(), subscription.serial(), reason));
+    }
+  }
+
+  /** Stops the changes until there is a fresh response. The peer keeps its copy. */
+  void suspend() {
+    if (feed != Feed.STOPPED) {
+      feed = Feed.STOPPED;
+      onRefresh(requestedRound);
+    }
+  }
+
+  void onChanged(Copy copy) {
+    if (feed != Feed.STOPPED) {
+      unsent = copy;
+      link.schedule(this);
+    }
+  }
+
+  boolean hasParts() {
+    return transfer != null || unsent != null;
+  }
+
+  Update nextPart(long nowNanos) {
+    if (transfer == null) {
+      transfer = new Transfer(subscription, answeredRound, sent, requireNonNull(unsent));
+      sent = unsent;
+      unsent = null;
+    }
+    Update part = transfer.nextPart(nowNanos);
+    transfer = part.more() ? transfer : null;
+    return part;
+  }
+}

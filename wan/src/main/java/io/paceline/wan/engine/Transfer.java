@@ -1,0 +1,64 @@
+package io.paceline.wan.engine;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.snapshot.Difference;
+import io.paceline.wan.config.WanLimits;
+import io.paceline.wan.engine.WanMessage.Subscribe;
+import io.paceline.wan.engine.WanMessage.Update;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/** Cuts the changes between two copies into updates. Each is encoded only when it is due. */
+final class Transfer {
+  private final Subscribe request;
+  private final long round;
+  private final Copy copy;
+  private final boolean whole;
+  private final Iterator<Difference<TopicEntry>> changes;
+
+  /** Starts a transfer. {@code base} is the receiver's copy, or null to replace whatever it has. */
+  Transfer(Subscribe request, long round, @Nullable Copy base, Copy copy) {
+    this.request = request;
+    this.round = round;
+    this.copy = copy;
+    this.whole = base == null;
+    this.changes =
+        base == null
+            ? copy.entries().values(entry -> new Difference<>(null, entry)).iterator()
+            : copy.changesSince(base).iterator();
+  }
+
+  /** Returns the next part. The last one is that without {@link Update#more}. */
+  Update nextPart(long nowNanos) {
+    Map<String, Bytes> entries = new LinkedHashMap<>();
+    List<String> removed = new ArrayList<>();
+    int size = 0;
+    while (size < WanLimits.PART_BYTES && changes.hasNext()) {
+      Difference<TopicEntry> change = changes.next();
+      String key = change.latest().key();
+      if (change.after() == null) {
+        removed.add(key);
+      } else {
+        entries.put(key, EntryCodec.value(change.after()));
+      }
+      size += EntryCodec.size(key, entries.getOrDefault(key, Bytes.EMPTY));
+    }
+    OptionalLong ageNanos =
+        copy.staleSinceNanos().stream().map(since -> nowNanos - since).findAny();
+    return new Update(
+        request.topic(),
+        request.serial(),
+        round,
+        whole,
+        changes.hasNext(),
+        copy.complete(),
+        ageNanos,
+        entries,
+        removed);
+  }
+}

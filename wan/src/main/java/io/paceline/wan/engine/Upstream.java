@@ -1,0 +1,285 @@
+package io.paceline.wan.engine;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.gossip.wire.WireFormatException;
+import io.paceline.wan.engine.WanMessage.Refresh;
+import io.paceline.wan.engine.WanMessage.Subscribe;
+import io.paceline.wan.engine.WanMessage.Unavailable;
+import io.paceline.wan.engine.WanMessage.Unsubscribe;
+import io.paceline.wan.engine.WanMessage.Update;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The local member's subscription to a topic of another datacenter. A request has no timeout: it is
+ * answered unless its link fails, however long the transfer takes.
+ */
+final class Upstream {
+  /*
+   * Copies have no versions and no tombstones. Two rules keep a removed instance from returning:
+   *
+   * 1. Changes come over one link, in order.
+   * 2. A member that has had a copy subscribes with "fresh". Each gateway on the route then passes
+   *    the request on instead of responding from its own copy, which may be older. So the response
+   *    was read at the origin after everything that the subscriber has seen.
+   */
+
+  private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  enum Phase {
+    /** There is no link, or the peer has said that it cannot respond yet. */
+    DEFERRED,
+    /** The response to the last request is on its way. */
+    REQUESTED,
+    /** The last request is answered, and the peer sends its changes. */
+    FOLLOWING,
+    /** The topic is over a memory limit, here or on the route. It is requested again later. */
+    REJECTED
+  }
+
+  final Topic topic;
+
+  private final EngineClock clock;
+  private final LocalMember local;
+  private final ProblemLog problems;
+  private final RandomGenerator random;
+  private final Supplier<EntryPool> pool;
+
+  private @Nullable Link link;
+  private Phase phase = Phase.DEFERRED;
+  private long serial;
+  private long round;
+  private long rejectedNanos;
+  private boolean hasReceivedCopy;
+
+  /** The copy that the parts of an update are building, or null between updates. */
+  private @Nullable Copy incoming;
+
+  Upstream(
+      Topic topic,
+      EngineClock clock,
+      LocalMember local,
+      ProblemLog problems,
+      RandomGenerator random,
+      Supplier<EntryPool> pool) {
+    this.topic = topic;
+    this.clock = clock;
+    this.local = local;
+    this.problems = problems;
+    this.random = random;
+    this.pool = pool;
+  }
+
+  Phase phase() {
+    return phase;
+  }
+
+  /** Returns whether the copy has been stale for the stale time. */
+  boolean hasExpired() {
+    return topic.copy().staleSinceNanos().stream()
+        .anyMatch(since -> local.policy().hasExpired(clock, since));
+  }
+
+  // Requests.
+
+  /** Moves the subscription to another link. Null means that there is none. */
+  void follow(@Nullable Link next) {
+    if (!Objects.equals(next, link)) {
+      unsubscribe();
+      link = next;
+      subscribe();
+    }
+  }
+
+  private void subscribe() {
+    if (phase == Phase.REJECTED) {
+      return;
+    }
+    if (link != null) {
+      serial = random.nextLong();
+      round = 0;
+      boolean fresh =
+          hasReceivedCopy || topic.subscribers().stream().anyMatch(Subscriber::needsFreshResponse);
+      topic.subscribers().forEach(Subscriber::onForwarded);
+      link.send(new Subscribe(topic.name, serial, fresh, topic.copy().digest()));
+    }
+    enter(link == null ? Phase.DEFERRED : Phase.REQUESTED);
+  }
+
+  private void unsubscribe() {
+    discardIncoming();
+    if (link != null) {
+      link.send(new Unsubscribe(topic.name));
+      if (topic.hasCopy() && topic.copy().isCurrent()) {
+        topic.publish(topic.copy().staleSince(link.heardNanos()));
+      }
+    }
+  }
+
+  private void enter(Phase next) {
+    phase = next;
+    for (Subscriber each : topic.subscribers()) {
+      if (each.request() != Subscriber.Request.ANSWERED) {
+        serve(each, each.needsFreshResponse());
+      }
+    }
+    topic.notifyImporter();
+  }
+
+  /** Answers a subscriber's request, passes it on, or says why neither is possible. */
+  void serve(Subscriber subscriber, boolean fresh) {
+    if (!fresh && topic.hasCopy() && (hasReceivedCopy || phase != Phase.REQUESTED)) {
+      subscriber.respond(topic.copy());
+    } else if (phase == Phase.FOLLOWING) {
+      phase = Phase.REQUESTED;
+      topic.subscribers().forEach(Subscriber::onForwarded);
+      requireNonNull(link).send(new Refresh(topic.name, ++round));
+    } else if (phase != Phase.REQUESTED) {
+      subscriber.defer(
+          phase == Phase.REJECTED ? Unavailable.Reason.LIMIT : Unavailable.Reason.NOT_YET);
+    }
+  }
+
+  // Responses.
+
+  /** Returns whether a message belongs to the present subscription. */
+  boolean expects(Link from, long itsSerial) {
+    return from.equals(link) && itsSerial == serial && phase != Phase.REJECTED;
+  }
+
+  void onUnavailable(Unavailable.Reason reason) {
+    if (reason == Unavailable.Reason.LIMIT) {
+      reject("too little memory at a gateway");
+    } else if (phase == Phase.REQUESTED) {
+      enter(Phase.DEFERRED);
+    }
+  }
+
+  void onUpdate(Update part) {
+    Copy next = requireNonNullElse(incoming, part.whole() ? Copy.EMPTY : topic.copy());
+    for (String key : part.removed()) {
+      next = without(next, key);
+    }
+    for (Map.Entry<String, Bytes> entry : part.entries().entrySet()) {
+      next = with(without(next, entry.getKey()), entry.getKey(), entry.getValue());
+    }
+    incoming = next;
+    if (!pool.get().settle()) {
+      reject("too little memory");
+    } else if (!part.more()) {
+      incoming = null;
+      hasReceivedCopy = true;
+      replaceCopy(
+          next.marked(
+              part.complete(), part.ageNanos().stream().map(age -> clock.now() - age).findAny()));
+      if (phase != Phase.FOLLOWING && part.round() == round) {
+        onResponse();
+      }
+      dropIfExpired();
+    }
+  }
+
+  private void onResponse() {
+    for (Subscriber each : topic.subscribers()) {
+      if (each.request() == Subscriber.Request.FORWARDED) {
+        each.respond(topic.copy());
+      }
+    }
+    enter(Phase.FOLLOWING);
+  }
+
+  private void reject(String cause) {
+    problems.reportLimit(
+        "could not import " + topic.name.describe() + "; retrying in a minute: " + cause);
+    rejectedNanos = clock.now();
+    unsubscribe();
+    enter(Phase.REJECTED);
+  }
+
+  // The copy. The pool holds each entry of the topic's copy and of the incoming one, once.
+
+  private Copy with(Copy next, String key, Bytes value) {
+    TopicEntry known = topic.copy().entries().get(key);
+    try {
+      boolean unchanged = known != null && known.hash() == EntryCodec.hash(key, value);
+      return next.with(
+          unchanged ? requireNonNull(known) : pool.get().acquire(topic.name, key, value));
+    } catch (WireFormatException e) {
+      problems.report("ignoring an entry of " + topic.name.describe() + ": " + e.getMessage());
+      return next;
+    }
+  }
+
+  private Copy without(Copy next, String key) {
+    TopicEntry entry = next.entries().get(key);
+    if (!Objects.equals(entry, topic.copy().entries().get(key))) {
+      pool.get().release(entry);
+    }
+    return next.without(key);
+  }
+
+  private void replaceCopy(Copy next) {
+    release(topic.copy(), next);
+    topic.publish(next);
+  }
+
+  private void discardIncoming() {
+    if (incoming != null) {
+      release(incoming, topic.copy());
+      incoming = null;
+    }
+  }
+
+  private void release(Copy dropped, Copy kept) {
+    if (!dropped.isEmpty()
+        || !kept.isEmpty()) { // a peer can name any datacenter, which needs no pool
+      EntryPool entries = pool.get();
+      kept.changesSince(dropped).forEach(change -> entries.release(change.before()));
+      entries.settle();
+    }
+  }
+
+  /** Uses a stale copy from the data directory until any other one arrives. */
+  void assume(Copy stored) {
+    discardIncoming();
+    Copy next = Copy.EMPTY.marked(true, stored.staleSinceNanos());
+    for (TopicEntry entry : stored.entries().values()) {
+      next = with(next, entry.key(), EntryCodec.value(entry));
+    }
+    replaceCopy(next);
+    subscribe();
+  }
+
+  void review() {
+    if (phase == Phase.REJECTED && clock.hasPassed(rejectedNanos, RETRY_NANOS)) {
+      phase = Phase.DEFERRED;
+      subscribe();
+    }
+    dropIfExpired();
+  }
+
+  /**
+   * Drops a copy that is too old. Subscribers keep theirs for their own stale time. A directory is
+   * kept, because it says which names an unreachable datacenter may have.
+   */
+  private void dropIfExpired() {
+    if (!topic.name.isDirectory() && !topic.copy().isEmpty() && hasExpired()) {
+      discardIncoming();
+      topic.subscribers().forEach(Subscriber::suspend);
+      replaceCopy(Copy.EMPTY.marked(true, topic.copy().staleSinceNanos()));
+      subscribe();
+    }
+  }
+
+  void close() {
+    unsubscribe();
+    replaceCopy(Copy.EMPTY);
+  }
+}
