@@ -540,6 +540,14 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
+     * Tells this process the servers' {@code limits.http_max_conns_per_client}. Processes behind a
+     * load balancer share that limit, and poll the services that exceed their share. Default: 200.
+     */
+    public Builder consulMaxConnsPerClient(int limit) {
+      return set(Settings.CONSUL_MAX_CONNS_PER_CLIENT, limit);
+    }
+
+    /**
      * Sets whether to register the local services in Consul, and to mark dead peers critical there.
      * It needs a token with write access. Default: true.
      */

@@ -143,7 +143,8 @@ class BuilderSettingsTest {
   @Test
   void a_password_in_an_address_is_rejected_without_showing_it() {
     assertThatIllegalArgumentException()
-        .isThrownBy(Paceline.builder().consul("https://user:secret@consul:8501")::validate)
-        .withMessage("consul: an address of Consul must not contain a user name or a password");
+        .isThrownBy(Paceline.builder().consul("https://user:secret@consul:8501?x")::validate)
+        .withMessageStartingWith("consul: invalid URL")
+        .withMessageNotContaining("secret");
   }
 }

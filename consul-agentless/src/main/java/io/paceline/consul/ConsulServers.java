@@ -48,8 +48,8 @@ public final class ConsulServers implements AutoCloseable {
    * <p>The catalog follows the services that are watched or were recently looked up. Any other
    * service is unknown: its first lookup starts following it, and {@link ServiceCatalog#load} waits
    * for the response. While no server with a leader is reachable, the catalog shows the last known
-   * state as stale. With more than 64 services in use, those that have been quiet for longest are
-   * polled, so that their next change may take about 10 s to arrive.
+   * state as stale. Up to 64 services have a blocking query each, or fewer if other processes share
+   * the connection limit. The others are polled after the catalog has changed.
    *
    * <p>The lists of services and nodes are unknown unless {@link ServiceCatalog#watchAll} makes the
    * catalog follow everything. A server then sends the whole catalog after every change.

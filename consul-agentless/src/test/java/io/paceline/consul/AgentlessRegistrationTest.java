@@ -3,6 +3,7 @@ package io.paceline.consul;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.client.ScriptedServer;
@@ -90,6 +91,7 @@ final class AgentlessRegistrationTest {
     System.setErr(new PrintStream(log, true, UTF_8));
     try (AgentlessRegistration registration = start()) {
       assertThat(registration.register(WEB)).isNotDone();
+      await().until(() -> log.toString(UTF_8).contains("could not register node"));
     } finally {
       System.setErr(console);
     }

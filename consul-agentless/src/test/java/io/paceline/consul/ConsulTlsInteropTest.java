@@ -8,12 +8,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.client.ConsulRequest;
-import io.paceline.consul.client.ServerDiscovery;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.consul.status.ConsulException;
@@ -123,10 +121,6 @@ final class ConsulTlsInteropTest {
     try (ConsulConnection servers =
         ConsulConnection.of(config.toBuilder().tlsServerName("server.dc1.consul").build())) {
       assertThat(servers.group().call(READ).body()).contains("srv1");
-      servers.group().await(new ServerDiscovery(servers.group())::refresh);
-      assertThat(servers.addresses())
-          .as("what the catalog names is learnt")
-          .contains(ConsulAddress.parse("https://127.0.0.1:" + port));
     }
     try (ConsulConnection servers =
         ConsulConnection.of(config.toBuilder().tlsServerName("server.dc2.consul").build())) {

@@ -15,13 +15,15 @@ final class LocalConsul {
   static void require() {
     String address = System.getenv().getOrDefault("CONSUL_HTTP_ADDR", "localhost:8500");
     try (Socket socket = new Socket()) {
-      int defaultPort = address.startsWith("https:") ? 8501 : 8500;
-      HostAndPort server = HostAndPort.parse(address.replaceAll("^https?://|/$", ""), defaultPort);
+      int defaultPort =
+          address.startsWith("https:") ? 443 : address.startsWith("http:") ? 80 : 8500;
+      HostAndPort server =
+          HostAndPort.parse(address.replaceAll("^https?://(.*@)?|/.*$", ""), defaultPort);
       socket.connect(new InetSocketAddress(server.host(), server.port()), CONNECT_TIMEOUT_MILLIS);
     } catch (IOException | IllegalArgumentException e) {
       System.err.printf(
           "This example needs Consul at %s: run `consul agent -dev`, or set CONSUL_HTTP_ADDR.%n",
-          address);
+          address.replaceFirst(".*@", ""));
       System.exit(1);
     }
   }

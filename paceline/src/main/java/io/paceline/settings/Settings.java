@@ -307,7 +307,8 @@ public final class Settings {
   public static final Setting<List<String>> CONSUL =
       add("Consul", "consul", list("HOST[:PORT]"), "HTTP addresses of Consul's servers")
           .details(
-              "The member calls the servers directly, so the host needs no Consul agent. It uses"
+              "The member calls the servers directly, so the host needs no Consul agent. An"
+                  + " address may also be a URL, as in $CONSUL_HTTP_ADDR. The member uses"
                   + " TLS if the address begins with 'https://', or if a TLS setting for Consul is"
                   + " given.");
 
@@ -384,6 +385,16 @@ public final class Settings {
                   + " its cache.")
           .byDefault("30s")
           .sets((to, time) -> to.reads.maxStale(time));
+
+  public static final Setting<Integer> CONSUL_MAX_CONNS_PER_CLIENT =
+      consul(
+              "consul-max-conns-per-client",
+              COUNT,
+              "the servers' limit on connections from one IP address")
+          .details(
+              "Set it if you have raised their 'http_max_conns_per_client'. Processes behind a load"
+                  + " balancer share that limit, and poll the services that exceed their share.")
+          .byDefault("200");
 
   public static final Setting<Boolean> CONSUL_REGISTER =
       consul("consul-register", BOOLEAN, "whether to register this member's services in Consul")

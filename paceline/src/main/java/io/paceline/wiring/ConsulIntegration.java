@@ -11,7 +11,6 @@ import io.paceline.catalog.source.CatalogSource;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.DatacenterCheck;
-import io.paceline.consul.client.ServerDiscovery;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.config.ServiceSource;
@@ -96,7 +95,6 @@ public final class ConsulIntegration {
       servers.group().require(new DatacenterCheck(datacenter, this::onWrongDatacenter));
       ConsulDatacenter.remember(settings);
     }
-    parts.add(ServerDiscovery.start(servers.group()));
     ownNode = describeNode(node);
     members.registry().addAcknowledger(this::acknowledged);
     if (inLanPool) { // the servers register the members of their pool

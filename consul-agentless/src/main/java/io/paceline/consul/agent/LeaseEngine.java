@@ -16,6 +16,7 @@ import io.paceline.consul.json.LeaseJson;
 import io.paceline.consul.read.ServerMonitor;
 import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.status.ConsulException;
+import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -181,6 +182,7 @@ final class LeaseEngine {
       String body = ConsulJson.write(LeaseJson.of(instance));
       return agents
           .sendTo(agent, ConsulRequest.put(TIMEOUT, body, "paceline", "lease"))
+          .recover(this::explainMissingEndpoint)
           .thenRun(
               () -> {
                 log.debug("registered instance {} at agent {}", id, agent);
@@ -188,6 +190,14 @@ final class LeaseEngine {
                 refused = false;
                 completeIfSettled();
               });
+    }
+
+    private Pending<ConsulResponse> explainMissingEndpoint(ConsulException e) {
+      String text =
+          agent
+              + " is not a Paceline agent; if it is Consul, use the consul setting instead of agent";
+      return Pending.failed(
+          e.kind() == Kind.NOT_FOUND ? new ConsulException(Kind.REJECTED, text, e) : e);
     }
 
     /**

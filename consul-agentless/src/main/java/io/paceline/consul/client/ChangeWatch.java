@@ -86,14 +86,14 @@ public final class ChangeWatch implements AutoCloseable {
     ConsulAddress server = servers.current();
 
     Duration wait = Collections.min(List.of(servers.blockingWait(), waitMax));
-    Duration deadline = ConsulRequest.blockingDeadline(servers.config(), wait);
     ConsulRequest query =
-        ConsulRequest.get(deadline, path.toArray(String[]::new))
+        ConsulRequest.get(servers.requestDeadline(), path.toArray(String[]::new))
             .with(ReadConsistency.STALE)
-            .with("wait", wait.toMillis() + "ms");
+            .blocking(index, wait);
+    // Only one process watches all sessions, and the others rely on it, so it never polls.
+    boolean mayPoll = !path.equals(List.of("session", "list"));
     Pending<Long> answered =
-        servers
-            .sendTo(server, query.with("index", Long.toString(index)))
+        (mayPoll ? servers.watches().send(server, query) : servers.sendTo(server, query))
             .map(
                 response -> {
                   listener.onResponse(response);

@@ -1,6 +1,6 @@
 package io.paceline.consul.client;
 
-import io.netty.channel.Channel;
+import io.paceline.consul.client.WireRequest.Reuse;
 import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
@@ -8,18 +8,20 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The connections to one server for one kind of request. An exchange takes the most recently used
- * connection, so that the spare connections left over from a burst expire. If the pool is at its
- * limit, the exchange waits for a free connection for at most the connect timeout. The pool belongs
- * to the transport's event loop.
+ * connection that can carry it, so that the others expire. If the pool is at its limit, the
+ * exchange waits for at most the connect timeout. The pool belongs to the transport's event loop.
  */
 final class ConnectionPool {
-  private record Idle(ServerConnection connection, Future<?> expiry) {}
+  /**
+   * The idle timeout of a spare connection, which counts against a limit that other processes may
+   * share. It outlasts the pause between two blocking queries.
+   */
+  private static final Duration SPARE_IDLE_MAX = Duration.ofSeconds(3);
 
   private record Waiting(Exchange exchange, Future<?> timeout) {}
 
@@ -27,9 +29,9 @@ final class ConnectionPool {
   private final Dialer dialer;
   private final Duration idleMax;
   private final Runnable onEmpty;
-  private final Deque<Idle> idle = new ArrayDeque<>();
+
+  private final Deque<ServerConnection> connections = new ArrayDeque<>();
   private final Deque<Waiting> waiting = new ArrayDeque<>();
-  private int connections; // including those that are being opened
 
   /** Creates a pool that runs {@code onEmpty} whenever its last connection has closed. */
   ConnectionPool(ClientConfig config, Dialer dialer, Duration idleMax, Runnable onEmpty) {
@@ -40,17 +42,18 @@ final class ConnectionPool {
   }
 
   void send(Exchange exchange) {
-    Idle free = idle.pollLast();
-    while (free != null && !free.connection().isOpen()) { // it is being closed
-      free = idle.pollLast();
-    }
-    if (free != null) {
-      free.expiry().cancel(false);
-      free.connection().send(exchange, config.token());
-    } else if (connections < exchange.request.pool().connections()) {
-      open(exchange);
-    } else {
+    boolean full = connections.size() >= exchange.request.pool().connections();
+    Optional<ServerConnection> usable =
+        connections.stream().filter(one -> one.canCarry(exchange)).findFirst();
+    if (usable.isPresent() && (full || exchange.request.reuse() != Reuse.NEVER)) {
+      usable.get().send(exchange);
+    } else if (full) {
       enqueue(exchange);
+    } else {
+      ServerConnection added =
+          new ServerConnection(this, config.token(), dialer.dial(exchange.server));
+      connections.addFirst(added);
+      added.send(exchange);
     }
   }
 
@@ -69,46 +72,22 @@ final class ConnectionPool {
         });
   }
 
-  private void open(Exchange exchange) {
-    connections++;
-    CompletableFuture<Channel> dialing = dialer.dial(exchange.server);
-    exchange.onAbort(() -> dialing.cancel(false));
-    dialing.whenComplete(
-        (channel, failure) -> {
-          if (failure != null) {
-            exchange.failUnreachable(failure);
-            onClosed();
-          } else {
-            use(channel, exchange);
-          }
-        });
-  }
-
-  private void use(Channel channel, Exchange first) {
-    ServerConnection connection = new ServerConnection(channel, done -> onIdle(channel, done));
-    channel
-        .closeFuture()
-        .addListener(
-            closed -> {
-              idle.removeIf(free -> free.connection().equals(connection));
-              onClosed();
-            });
-    connection.send(first, config.token());
-  }
-
-  private void onIdle(Channel channel, ServerConnection connection) {
-    if (connection.isOpen()) {
-      Future<?> expiry =
-          channel.eventLoop().schedule(connection::close, idleMax.toNanos(), TimeUnit.NANOSECONDS);
-      idle.add(new Idle(connection, expiry));
-      serveWaiting();
-    }
-  }
-
-  private void onClosed() {
-    connections--;
+  /** Reuses a connection that has become idle. Only the last one in use stays open for long. */
+  void onIdle(ServerConnection connection) {
+    connections.remove(connection);
+    boolean spare = !connections.stream().allMatch(ServerConnection::isIdle);
+    connections.forEach(other -> other.expireWithin(SPARE_IDLE_MAX));
+    connections.addFirst(connection);
+    connection.expireWithin(spare ? SPARE_IDLE_MAX : idleMax);
     serveWaiting();
-    if (connections == 0) {
+  }
+
+  /** Removes a connection, and sends the exchanges again that it has left unanswered. */
+  void onClosed(ServerConnection connection, List<Exchange> unanswered) {
+    connections.remove(connection);
+    unanswered.forEach(this::send);
+    serveWaiting();
+    if (connections.isEmpty()) {
       onEmpty.run();
     }
   }
@@ -122,6 +101,6 @@ final class ConnectionPool {
   }
 
   void closeIdle() {
-    List.copyOf(idle).forEach(free -> free.connection().close());
+    connections.stream().filter(ServerConnection::isIdle).toList().forEach(ServerConnection::close);
   }
 }

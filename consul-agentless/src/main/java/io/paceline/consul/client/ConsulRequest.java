@@ -2,8 +2,9 @@ package io.paceline.consul.client;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.consul.client.WireRequest.Pool;
+import io.paceline.consul.client.WireRequest.Reuse;
 import io.paceline.consul.config.ReadConsistency;
-import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.json.GoDuration;
 import io.paceline.consul.settings.ConsulToken;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +27,7 @@ import java.util.stream.Collectors;
  * @param deadline the timeout for the whole exchange, from the wait for a connection to the last
  *     byte
  * @param token {@link ConsulToken#NONE} for the token of this process
+ * @param reuse which connection the request may use
  */
 public record ConsulRequest(
     Method method,
@@ -33,7 +35,8 @@ public record ConsulRequest(
     Map<String, String> query,
     String body,
     Duration deadline,
-    ConsulToken token) {
+    ConsulToken token,
+    Reuse reuse) {
 
   public enum Method {
     GET,
@@ -52,32 +55,36 @@ public record ConsulRequest(
 
   public static ConsulRequest get(Duration deadline, String... segments) {
     return new ConsulRequest(
-        Method.GET, List.of(segments), Map.of(), "", deadline, ConsulToken.NONE);
+        Method.GET, List.of(segments), Map.of(), "", deadline, ConsulToken.NONE, Reuse.IDLE);
   }
 
   public static ConsulRequest put(Duration deadline, String body, String... segments) {
     return new ConsulRequest(
-        Method.PUT, List.of(segments), Map.of(), body, deadline, ConsulToken.NONE);
+        Method.PUT, List.of(segments), Map.of(), body, deadline, ConsulToken.NONE, Reuse.IDLE);
   }
 
   public static ConsulRequest post(Duration deadline, String body, String... segments) {
     return new ConsulRequest(
-        Method.POST, List.of(segments), Map.of(), body, deadline, ConsulToken.NONE);
+        Method.POST, List.of(segments), Map.of(), body, deadline, ConsulToken.NONE, Reuse.IDLE);
   }
 
   /** Returns the timeout of a blocking query. The server adds up to 1/16 of the wait as jitter. */
-  public static Duration blockingDeadline(ClientConfig config, Duration wait) {
-    return wait.plus(wait.dividedBy(16)).plus(config.requestTimeout());
+  public static Duration blockingDeadline(Duration requestTimeout, Duration wait) {
+    return wait.plus(wait.dividedBy(16)).plus(requestTimeout);
   }
 
   public ConsulRequest with(String parameter, String value) {
     Map<String, String> more = new LinkedHashMap<>(query);
     more.put(parameter, value);
-    return new ConsulRequest(method, segments, more, body, deadline, token);
+    return new ConsulRequest(method, segments, more, body, deadline, token, reuse);
   }
 
   public ConsulRequest with(ConsulToken other) {
-    return new ConsulRequest(method, segments, query, body, deadline, other);
+    return new ConsulRequest(method, segments, query, body, deadline, other, reuse);
+  }
+
+  public ConsulRequest with(Reuse other) {
+    return new ConsulRequest(method, segments, query, body, deadline, token, other);
   }
 
   public ConsulRequest with(ReadConsistency consistency) {
@@ -93,11 +100,33 @@ public record ConsulRequest(
     return query.containsKey("index");
   }
 
-  /**
-   * Returns whether the request has an index to wait for. Index 0 makes a server respond at once.
-   */
-  boolean waitsForChange() {
-    return !query.getOrDefault("index", "0").equals("0");
+  /** Returns the index that the request waits to be exceeded, or 0 if a server responds at once. */
+  long index() {
+    return Long.parseLong(query.getOrDefault("index", "0"));
+  }
+
+  /** Returns this read as a blocking query, or unchanged if the index is 0. */
+  public ConsulRequest blocking(long index, Duration wait) {
+    if (index == 0) {
+      return this;
+    }
+    Duration longer = blockingDeadline(deadline, wait);
+    return new ConsulRequest(method, segments, query, body, longer, token, Reuse.IDLE)
+        .with("index", Long.toString(index))
+        .with("wait", wait.toMillis() + "ms");
+  }
+
+  /** Returns how long a server may hold the request. */
+  Duration blockingWait() {
+    return GoDuration.parse(query.getOrDefault("wait", "0s")).orElseThrow();
+  }
+
+  /** Returns this blocking query as a read that does not wait. */
+  ConsulRequest nonBlocking(Duration timeout) {
+    Map<String, String> fewer = new LinkedHashMap<>(query);
+    fewer.remove("index");
+    fewer.remove("wait");
+    return new ConsulRequest(method, segments, fewer, body, timeout, token, reuse);
   }
 
   /** Returns the escaped path and query. They contain no secret, so they may be logged. */
@@ -124,7 +153,8 @@ public record ConsulRequest(
         Optional.of(token).filter(ConsulToken::isPresent),
         Bytes.utf8(body),
         deadline,
-        pool());
+        pool(),
+        reuse);
   }
 
   /** Percent-encodes text. URLEncoder is meant for forms, and differs from RFC 3986 only in "+". */

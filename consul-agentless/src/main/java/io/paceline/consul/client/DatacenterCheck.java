@@ -27,7 +27,7 @@ public final class DatacenterCheck {
 
   /** Returns the request for a server's datacenter. It needs neither a token nor a leader. */
   public static ConsulRequest request(Duration deadline) {
-    return ConsulRequest.get(deadline, "catalog", "datacenters");
+    return ConsulRequest.get(deadline, "catalog", "datacenters").with(WireRequest.Reuse.PIPELINED);
   }
 
   /** Returns the datacenter in the response to {@link #request}. A server lists its own first. */

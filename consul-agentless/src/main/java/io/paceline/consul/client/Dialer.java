@@ -17,6 +17,7 @@ import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulAddress;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.NoSuchAlgorithmException;
@@ -25,8 +26,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import jdk.net.ExtendedSocketOptions;
 
@@ -73,7 +76,11 @@ final class Dialer {
     return addresses;
   }
 
-  private static boolean isIpAddress(String host) {
+  static boolean isSameFamily(String ip, String other) {
+    return ip.contains(":") == other.contains(":");
+  }
+
+  static boolean isIpAddress(String host) {
     return host.contains(":") || NetUtil.isValidIpV4Address(host);
   }
 
@@ -83,21 +90,46 @@ final class Dialer {
    */
   CompletableFuture<Channel> dial(ConsulAddress server) {
     CompletableFuture<Channel> ready = new CompletableFuture<>();
-    resolve(server.host())
+    resolve(server.destination())
         .whenCompleteAsync(
             (addresses, failure) -> {
               if (failure != null) {
                 ready.completeExceptionally(Futures.unwrap(failure));
               } else {
-                connect(server, addresses.iterator(), ready);
+                connect(server, addresses.iterator(), ready, e -> tryOtherFamily(server, ready, e));
               }
             },
             loop);
     return ready;
   }
 
+  /**
+   * Falls back from IPv4 to IPv6 or vice versa, because a dual-stack name may work with only one.
+   */
+  private void tryOtherFamily(
+      ConsulAddress server, CompletableFuture<Channel> ready, Throwable failure) {
+    resolve(server.host())
+        .exceptionally(unknown -> List.of())
+        .thenAcceptAsync(
+            all -> {
+              Iterator<InetAddress> others =
+                  all.stream()
+                      .filter(ip -> !isSameFamily(ip.getHostAddress(), server.destination()))
+                      .iterator();
+              if (others.hasNext()) {
+                connect(server, others, ready, e -> ready.completeExceptionally(failure));
+              } else {
+                ready.completeExceptionally(failure);
+              }
+            },
+            loop);
+  }
+
   private void connect(
-      ConsulAddress server, Iterator<InetAddress> addresses, CompletableFuture<Channel> ready) {
+      ConsulAddress server,
+      Iterator<InetAddress> addresses,
+      CompletableFuture<Channel> ready,
+      Consumer<Throwable> onFailure) {
     if (ready.isDone()) {
       return;
     }
@@ -125,9 +157,9 @@ final class Dialer {
           } else if (connecting.isSuccess()) {
             ready.complete(channel);
           } else if (addresses.hasNext()) {
-            connect(server, addresses, ready);
+            connect(server, addresses, ready, onFailure);
           } else {
-            ready.completeExceptionally(connecting.cause());
+            onFailure.accept(connecting.cause());
           }
         };
     // If no socket was created, Netty would call a listener on another thread.
@@ -163,10 +195,23 @@ final class Dialer {
             handshake -> {
               if (handshake.isSuccess()) {
                 ready.complete(channel);
+              } else if (handshake.cause() instanceof SSLException invalid) {
+                ready.completeExceptionally(invalid);
               } else {
-                ready.completeExceptionally(handshake.cause());
+                ready.completeExceptionally(new HandshakeClosedException());
               }
             });
+  }
+
+  /**
+   * Over HTTPS, Consul closes a connection that exceeds its limit, instead of responding with 429.
+   */
+  static final class HandshakeClosedException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    HandshakeClosedException() {
+      super("the connection closed during the TLS handshake");
+    }
   }
 
   /** Prepares a socket, and handles its errors until the connection is in use. */

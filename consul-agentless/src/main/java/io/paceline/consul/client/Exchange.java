@@ -58,6 +58,9 @@ final class Exchange {
             request.deadline(),
             () -> {
               fail(new ConsulException(Kind.UNREACHABLE, timeoutMessage()));
+              if (connection != null) {
+                connection.fail(new IOException("another request on the connection timed out"));
+              }
               onTimeout.run();
             });
   }
@@ -88,7 +91,6 @@ final class Exchange {
 
   void attach(ServerConnection sending) {
     connection = sending;
-    onAbort(sending::close);
   }
 
   /** Stops or resumes reading the response. TCP then slows the server down. */

@@ -32,12 +32,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An asynchronous HTTP/1.1 client for Consul's servers, on one event loop of Netty (ADR 126). It
- * sends one request to one server. It never retries, follows a redirect, keeps a cookie, obeys the
- * JVM's proxy settings or logs a header.
+ * sends one request to one server. It never retries a failed request, follows a redirect, keeps a
+ * cookie, obeys the JVM's proxy settings or logs a header.
  *
  * <p>Each request becomes an {@link Exchange}. The {@link ConnectionPool} of its server gives it a
- * {@link ServerConnection}, which the {@link Dialer} opens if none is idle. The connection passes
- * the response to the exchange's receiver. A failure, a timeout or a cancellation closes the
+ * {@link ServerConnection}, which the {@link Dialer} opens if none can carry it. The connection
+ * passes the response to the exchange's receiver. A failure, a timeout or a cancellation closes the
  * connection, because HTTP/1.1 has no other way to abort a request.
  *
  * <p>Thread-safe; only {@link #close} blocks.

@@ -2,6 +2,7 @@ package io.paceline.consul.client;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.DecoderException;
@@ -17,55 +18,106 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.paceline.catalog.HostAndPort;
 import io.paceline.consul.client.WireRequest.Pool;
+import io.paceline.consul.client.WireRequest.Reuse;
 import io.paceline.consul.settings.ConsulToken;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** An HTTP/1.1 connection to a server, which carries one exchange at a time. */
+/**
+ * An HTTP/1.1 connection to a server. It carries one exchange at a time, or several pipelined
+ * reads, whose responses arrive in order (RFC 9112, section 9.3.2).
+ */
 final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
   private static final List<String> WITHOUT_BODY = List.of("GET", "TRACE");
 
-  /** The lifetime of a connection. Reconnecting picks up DNS changes and renewed certificates. */
+  /** The lifetime of a connection. Reconnecting picks up renewed certificates. */
   private static final long LIFE_NANOS = Duration.ofMinutes(10).toNanos();
 
-  private final Channel channel;
-  private final Consumer<ServerConnection> onIdle;
+  private final ConnectionPool pool;
+  private final ConsulToken ownToken;
+  private final CompletableFuture<Channel> dialing;
   private final long openedAt = System.nanoTime();
-  private boolean closing;
-  private @Nullable Exchange exchange;
-  private @Nullable HttpResponse head; // of the final response; an interim one (1xx) is skipped
 
-  /**
-   * Takes over a connected channel. The listener is called whenever the connection becomes idle.
-   */
-  ServerConnection(Channel channel, Consumer<ServerConnection> onIdle) {
-    this.channel = channel;
-    this.onIdle = onIdle;
-    channel.pipeline().addLast(new HttpClientCodec(), this);
+  /** The exchanges whose responses are outstanding, including aborted ones. */
+  private final Deque<Exchange> exchanges = new ArrayDeque<>();
+
+  private @Nullable Channel channel; // null until it is connected
+  private @Nullable ScheduledFuture<?> expiry;
+  private @Nullable HttpResponse head; // of the final response; an interim one (1xx) is skipped
+  private boolean closed;
+
+  /** Creates a connection that queues its exchanges until the dialer has finished. */
+  ServerConnection(ConnectionPool pool, ConsulToken ownToken, CompletableFuture<Channel> dialing) {
+    this.pool = pool;
+    this.ownToken = ownToken;
+    this.dialing = dialing;
+    dialing.whenComplete(
+        (connected, failure) -> {
+          if (failure == null) {
+            onConnected(connected);
+          } else {
+            fail(failure);
+          }
+        });
   }
 
-  void send(Exchange next, ConsulToken ownToken) {
-    exchange = next;
-    head = null;
+  private void onConnected(Channel connected) {
+    channel = connected;
+    connected.pipeline().addLast(new HttpClientCodec(), this);
+    exchanges.removeIf(Exchange::hasEnded);
+    List.copyOf(exchanges).forEach(exchange -> write(connected, exchange));
+  }
+
+  boolean isIdle() {
+    return exchanges.isEmpty();
+  }
+
+  boolean canCarry(Exchange next) {
+    Exchange last = exchanges.peekLast();
+    return (channel == null || channel.isActive())
+        && (last == null
+            || (last.request.reuse() == Reuse.PIPELINED
+                && next.request.reuse() == Reuse.PIPELINED));
+  }
+
+  void send(Exchange next) {
+    cancelExpiry();
+    exchanges.add(next);
+    next.onAbort(this::closeIfAbandoned);
+    if (channel != null) {
+      write(channel, next);
+    }
+  }
+
+  /**
+   * Closes the connection if it carries only aborted exchanges. Until then, their responses are
+   * discarded.
+   */
+  private void closeIfAbandoned() {
+    if (exchanges.stream().allMatch(Exchange::hasEnded)) {
+      close();
+    }
+  }
+
+  private void write(Channel connected, Exchange next) {
     next.attach(this);
     try {
-      channel
+      connected
           .writeAndFlush(message(next, ownToken))
-          .addListener(
-              write -> {
-                if (!write.isSuccess()) {
-                  next.failUnreachable(write.cause());
-                }
-              });
+          .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
     } catch (IllegalArgumentException e) { // a forwarded request has an invalid method or header
       next.fail(new ConsulException(Kind.REJECTED, "invalid request: " + e.getMessage(), e));
+      fail(e);
     }
   }
 
@@ -76,16 +128,17 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
         new DefaultFullHttpRequest(
             HttpVersion.HTTP_1_1,
             HttpMethod.valueOf(request.method()),
-            request.target(),
+            exchange.server.pathPrefix() + request.target(),
             hasBody ? Unpooled.wrappedBuffer(request.body().toByteArray()) : Unpooled.EMPTY_BUFFER);
     HttpHeaders headers = message.headers();
-    headers.set("Host", HostAndPort.of(exchange.server.host(), exchange.server.port()).toString());
+    headers.set("Host", exchange.server.hostHeader());
     headers.set("User-Agent", "paceline");
     if (request.pool() != Pool.FORWARDED) {
       // Consul compresses even the few bytes of a typical forwarded response, which only delays it.
       headers.set("Accept-Encoding", "gzip");
     }
     request.headers().forEach(headers::set);
+    exchange.server.authorization().ifPresent(value -> headers.set("Authorization", value));
     String secret = request.token().orElse(ownToken).secret();
     if (!secret.isEmpty()) {
       headers.set("X-Consul-Token", secret);
@@ -99,12 +152,12 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   @Override
   protected void channelRead0(ChannelHandlerContext context, HttpObject message) {
-    Exchange current = exchange;
+    Exchange current = exchanges.peek();
     Throwable invalid = message.decoderResult().cause();
-    if (current == null || current.hasEnded()) {
+    if (current == null) {
       close();
     } else if (invalid instanceof PrematureChannelClosureException) {
-      current.failUnreachable(invalid);
+      fail(invalid);
     } else if (invalid != null) {
       reject(current, " sent an invalid response: ", invalid);
     } else {
@@ -119,57 +172,95 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
   private void deliver(Exchange current, HttpObject message) throws IOException {
     if (message instanceof HttpResponse response && response.status().code() >= 200) {
       head = response;
-      current.receiver.onHead(response, current);
+      if (!current.hasEnded()) {
+        current.receiver.onHead(response, current);
+      }
     }
     HttpResponse finalHead = head;
     if (finalHead == null || !(message instanceof HttpContent content)) {
       return;
     }
-    current.receiver.onContent(content.content(), current);
+    if (!current.hasEnded()) {
+      current.receiver.onContent(content.content(), current);
+    }
     if (content instanceof LastHttpContent) {
-      exchange = null;
+      exchanges.remove(current);
+      head = null;
       setReading(true);
       current.succeed();
-      if (HttpUtil.isKeepAlive(finalHead) && System.nanoTime() - openedAt < LIFE_NANOS) {
-        onIdle.accept(this);
-      } else {
+      if (!HttpUtil.isKeepAlive(finalHead) || System.nanoTime() - openedAt >= LIFE_NANOS) {
         close();
+      } else if (!isIdle()) {
+        closeIfAbandoned();
+      } else if (!closed) {
+        pool.onIdle(this);
       }
     }
   }
 
-  private static void reject(Exchange current, String how, Throwable cause) {
+  private void reject(Exchange current, String how, Throwable cause) {
     current.fail(
         new ConsulException(Kind.BAD_RESPONSE, current.server + how + cause.getMessage(), cause));
+    close();
   }
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    if (exchange != null) {
-      exchange.failUnreachable(new IOException("the connection closed before a whole response"));
-    }
+    fail(new IOException("the connection closed before a whole response"));
   }
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable thrown) {
     // TLS wraps its errors.
     Throwable inner = thrown instanceof DecoderException ? thrown.getCause() : null;
-    if (exchange != null) {
-      exchange.failUnreachable(inner == null ? thrown : inner);
-    }
+    fail(inner == null ? thrown : inner);
+  }
+
+  /** Closes the connection, and fails all of its exchanges. */
+  void fail(Throwable cause) {
+    List.copyOf(exchanges).forEach(exchange -> exchange.failUnreachable(cause));
     close();
   }
 
-  boolean isOpen() {
-    return !closing && channel.isActive();
-  }
-
   void setReading(boolean reading) {
-    channel.config().setAutoRead(reading);
+    if (channel != null) {
+      channel.config().setAutoRead(reading);
+    }
   }
 
+  /**
+   * Closes the connection if it is idle now and stays so for this long. An earlier expiry is kept.
+   */
+  void expireWithin(Duration timeout) {
+    long nanos = timeout.toNanos();
+    if (channel != null
+        && isIdle()
+        && (expiry == null || expiry.getDelay(TimeUnit.NANOSECONDS) > nanos)) {
+      cancelExpiry();
+      expiry = channel.eventLoop().schedule(this::close, nanos, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private void cancelExpiry() {
+    if (expiry != null) {
+      expiry.cancel(false);
+      expiry = null;
+    }
+  }
+
+  /** Closes the connection. Pipelined reads that still await a response move to another one. */
   void close() {
-    closing = true; // with TLS, the socket stays open for a moment
-    channel.close();
+    if (closed) {
+      return;
+    }
+    closed = true;
+    List<Exchange> unanswered = exchanges.stream().filter(one -> !one.hasEnded()).toList();
+    exchanges.clear();
+    cancelExpiry();
+    dialing.cancel(false);
+    if (channel != null) {
+      channel.close();
+    }
+    pool.onClosed(this, unanswered);
   }
 }

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.Iterator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,9 +46,6 @@ import org.slf4j.LoggerFactory;
 public final class ServerGroup implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ServerGroup.class);
 
-  /** Limits discovered addresses, which are remote input. */
-  private static final int SERVERS_MAX = 64;
-
   private static final Pattern UNKNOWN_FIELD = Pattern.compile("unknown field \"([^\"]{1,64})\"");
 
   private final ServerKind kind;
@@ -57,6 +54,8 @@ public final class ServerGroup implements AutoCloseable {
   private final ConsulDriver driver;
   private final BlockingWait blockingWait;
 
+  private final WatchScheduler watches;
+  private final Map<ConsulAddress, ServerName> names = new LinkedHashMap<>();
   private final AtomicBoolean outage = new AtomicBoolean();
   private final List<Runnable> recoveryListeners = new CopyOnWriteArrayList<>();
 
@@ -105,7 +104,11 @@ public final class ServerGroup implements AutoCloseable {
     this.blockingWait = new BlockingWait(config.blockingQueryWait());
     this.transport = transport;
     this.driver = driver;
-    config.servers().forEach(server -> breakers.put(server, new CircuitBreaker()));
+    this.watches = new WatchScheduler(this);
+    for (ConsulAddress server : config.servers()) {
+      names.put(server, new ServerName(server, driver, this::updateServers));
+    }
+    updateServers();
   }
 
   /** Creates the client without connecting. */
@@ -145,7 +148,7 @@ public final class ServerGroup implements AutoCloseable {
     return config;
   }
 
-  /** Returns the configured servers and those that are currently discovered. */
+  /** Returns the servers: one for each IP address of each configured host. */
   public synchronized List<ConsulAddress> addresses() {
     return List.copyOf(breakers.keySet());
   }
@@ -219,26 +222,33 @@ public final class ServerGroup implements AutoCloseable {
 
   /** Like {@link #send(ConsulRequest)}, but tries the given server first if it is available. */
   public Pending<ConsulResponse> send(ConsulRequest request, @Nullable ConsulAddress preferred) {
-    List<ConsulAddress> order = new ArrayList<>(order(null));
-    if (preferred != null && order.remove(preferred)) {
-      order.add(0, preferred);
-    }
-    return failOver(order.iterator(), request);
+    List<ConsulAddress> order = order(null);
+    return failOver(
+        preferred != null && order.contains(preferred) ? preferred : order.get(0),
+        request,
+        new HashSet<>());
   }
 
   private Pending<ConsulResponse> failOver(
-      Iterator<ConsulAddress> remaining, ConsulRequest request) {
-    ConsulAddress server = remaining.next();
+      ConsulAddress server, ConsulRequest request, Set<ConsulAddress> tried) {
     use(server);
+    tried.add(server);
     return sendTo(server, request)
         .recover(
             e -> {
-              if (!mayWorkElsewhere(e) || !remaining.hasNext()) {
+              List<ConsulAddress> remaining = available();
+              remaining.removeAll(tried);
+              if (!mayWorkElsewhere(e) || remaining.isEmpty()) {
                 throw e;
               }
               log.debug("{} at {} failed: {}", request, server, e.getMessage());
-              return failOver(remaining, request);
+              return failOver(remaining.get(0), request, tried);
             });
+  }
+
+  /** Returns the scheduler for reads that follow the catalog. Use it on the driver's thread. */
+  public WatchScheduler watches() {
+    return watches;
   }
 
   /** Returns the server that {@link #send} tries first. Call it on the driver's thread. */
@@ -273,7 +283,7 @@ public final class ServerGroup implements AutoCloseable {
     if (check == null || check.isConfirmed()) {
       return sendUnchecked(server, request);
     }
-    Duration deadline = request.waitsForChange() ? requestDeadline() : request.deadline();
+    Duration deadline = request.index() > 0 ? requestDeadline() : request.deadline();
     return sendUnchecked(server, DatacenterCheck.request(deadline))
         .map(check::verify)
         .then(done -> sendUnchecked(server, request));
@@ -287,8 +297,10 @@ public final class ServerGroup implements AutoCloseable {
   private Pending<ConsulResponse> sendUnchecked(ConsulAddress server, ConsulRequest request) {
     requests.increment();
     long sentAt = driver.nanoTime();
-    return driver
-        .send(server, request)
+    refreshNames(false);
+    ServerName name = names.get(server);
+    return (name == null ? Pending.of(server) : name.awaitRoute())
+        .then(route -> driver.send(route, request))
         .map(
             response -> {
               ConsulResponse accepted = accept(server, request, response);
@@ -298,7 +310,7 @@ public final class ServerGroup implements AutoCloseable {
         .recover(
             e -> {
               boolean early = driver.nanoTime() - sentAt < request.deadline().toNanos();
-              if (early && request.waitsForChange()) {
+              if (early && request.index() > 0) {
                 blockingWait.onCut(sentAt, driver.nanoTime());
               }
               throw recordFailure(server, request, e);
@@ -316,7 +328,7 @@ public final class ServerGroup implements AutoCloseable {
   private ConsulResponse accept(
       ConsulAddress server, ConsulRequest request, ConsulResponse response) throws ConsulException {
     if (!response.isSuccess()) {
-      throw refusal(server, request, response);
+      throw refusal(route(server), request, response);
     }
     onSuccess(server);
     defaultAclPolicy = Optional.of(response.headers().defaultDeny() ? "deny" : "allow");
@@ -333,6 +345,7 @@ public final class ServerGroup implements AutoCloseable {
     if (isServersFault(e)) {
       onFailure(server, e);
     }
+    watches.onFailure(e);
     if (!request.token().isPresent() && isOutage(e)) {
       outage.set(true);
     }
@@ -371,7 +384,8 @@ public final class ServerGroup implements AutoCloseable {
       ResponseReader<T> reader)
       throws ConsulException {
     requests.increment();
-    StreamedResponse response = requireNonNull(transport).open(server, request);
+    driver.execute(() -> refreshNames(false));
+    StreamedResponse response = requireNonNull(transport).open(route(server), request);
     cancellation.whenComplete((value, failure) -> response.close());
     try {
       return response.read(
@@ -430,6 +444,17 @@ public final class ServerGroup implements AutoCloseable {
    * returns only the server that becomes available next.
    */
   public synchronized List<ConsulAddress> order(@Nullable ConsulAddress last) {
+    List<ConsulAddress> usable = available();
+    if (usable.isEmpty()) {
+      return List.of(soonest(driver.nanoTime()));
+    }
+    if (last != null && usable.remove(last)) {
+      usable.add(last);
+    }
+    return usable;
+  }
+
+  private synchronized List<ConsulAddress> available() {
     long now = driver.nanoTime();
     List<ConsulAddress> usable = new ArrayList<>();
     breakers.forEach(
@@ -438,13 +463,7 @@ public final class ServerGroup implements AutoCloseable {
             usable.add(server);
           }
         });
-    if (usable.isEmpty()) {
-      return List.of(soonest(now));
-    }
     shuffle(usable);
-    if (last != null && usable.remove(last)) {
-      usable.add(last);
-    }
     return usable;
   }
 
@@ -469,6 +488,7 @@ public final class ServerGroup implements AutoCloseable {
   }
 
   private synchronized void onFailure(ConsulAddress server, ConsulException e) {
+    driver.execute(() -> refreshNames(true));
     CircuitBreaker breaker = breakers.get(server);
     if (breaker == null) {
       return;
@@ -481,15 +501,25 @@ public final class ServerGroup implements AutoCloseable {
       // The exception names the server too, because callers see it without this message.
       String reason =
           String.valueOf(e.getMessage())
-              .replaceFirst("^" + Pattern.quote(server.toString()) + ":? ", "");
-      log.warn("{} {} failed; not using it for {} s: {}", kind.server(), server, seconds, reason);
+              .replaceFirst("^" + Pattern.quote(route(server).toString()) + ":? ", "");
+      log.warn(
+          "{} {} failed; not using it for {} s: {}", kind.server(), route(server), seconds, reason);
     }
   }
 
-  /** Replaces the discovered servers and keeps the configured ones. */
-  public synchronized void learn(List<ConsulAddress> found) {
-    List<ConsulAddress> wanted = new ArrayList<>(config.servers());
-    found.stream().limit(SERVERS_MAX).filter(s -> !wanted.contains(s)).forEach(wanted::add);
+  /** Returns the server with its IP address, if that is known. */
+  ConsulAddress route(ConsulAddress server) {
+    ServerName name = names.get(server);
+    return name == null ? server : name.route();
+  }
+
+  private void refreshNames(boolean afterFailure) {
+    names.values().forEach(name -> name.refresh(afterFailure));
+  }
+
+  private synchronized void updateServers() {
+    List<ConsulAddress> wanted =
+        names.values().stream().flatMap(name -> name.servers().stream()).toList();
     breakers.keySet().retainAll(wanted);
     wanted.forEach(server -> breakers.computeIfAbsent(server, s -> new CircuitBreaker()));
   }

@@ -17,6 +17,7 @@ import java.util.random.RandomGenerator;
 
 /** Runs the engines on a thread of its own, with the real clock and the real network. */
 final class ThreadDriver implements ConsulDriver {
+  private static final Duration RESOLVE_MAX = Duration.ofSeconds(2);
   private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
 
   private final HttpTransport transport;
@@ -74,11 +75,13 @@ final class ThreadDriver implements ConsulDriver {
   @Override
   public Pending<List<String>> resolve(String host) {
     Pending<List<String>> result = new Pending<>();
+    Subscription timeout = schedule(RESOLVE_MAX.toNanos(), () -> result.complete(List.of()));
     transport
         .resolve(host)
         .thenApply(found -> found.stream().map(InetAddress::getHostAddress).toList())
         .exceptionally(unknown -> List.of())
-        .thenAcceptAsync(result::complete, this);
+        .thenAcceptAsync(result::complete, this)
+        .thenRun(timeout::close);
     return result;
   }
 

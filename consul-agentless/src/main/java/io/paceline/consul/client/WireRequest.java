@@ -22,14 +22,29 @@ public record WireRequest(
     Optional<ConsulToken> token,
     Bytes body,
     Duration deadline,
-    Pool pool) {
+    Pool pool,
+    Reuse reuse) {
+
+  /** Which connection of its pool a request may use. */
+  public enum Reuse {
+    /** One that carries no other request. */
+    IDLE,
+    /**
+     * Also one that carries other such requests (HTTP pipelining). It is for reads that a server
+     * answers from memory.
+     */
+    PIPELINED,
+    /** Only a new one, which shows whether the server accepts any more. */
+    NEVER
+  }
+
   /**
    * Each kind of request has its own connections, so that no kind starves another. Together they
    * stay within Consul's default {@code http_max_conns_per_client} of 200.
    */
   public enum Pool {
-    CONTROL(8),
-    WATCHES(76),
+    CONTROL(12),
+    WATCHES(72),
     FORWARDED(116);
 
     private final int connections;
@@ -45,6 +60,7 @@ public record WireRequest(
   }
 
   public WireRequest withToken(ConsulToken other) {
-    return new WireRequest(method, target, headers, Optional.of(other), body, deadline, pool);
+    return new WireRequest(
+        method, target, headers, Optional.of(other), body, deadline, pool, reuse);
   }
 }

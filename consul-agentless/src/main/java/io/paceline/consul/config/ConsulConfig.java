@@ -23,8 +23,9 @@ public abstract class ConsulConfig {
   }
 
   /**
-   * Returns a builder for one or more servers, each as {@code [http[s]://]HOST[:PORT]}. An address
-   * without a scheme means HTTPS if any TLS setting is given. Host names are always verified.
+   * Returns a builder for one or more servers, each as {@code HOST[:PORT]} or as a URL like {@code
+   * CONSUL_HTTP_ADDR}. Each IP address of a host name counts as a server. An address without a
+   * scheme means HTTPS if any TLS setting is given. Host names are always verified.
    */
   public static Builder builder(String... servers) {
     return new AutoValue_ConsulConfig.Builder().servers(List.of(servers));
@@ -60,9 +61,12 @@ public abstract class ConsulConfig {
   /** Returns the TTL of the session that shows that this process is running, if it is set. */
   public abstract Optional<Duration> sessionTtl();
 
+  /** Returns the servers' limit on connections from one IP address, if it is set. */
+  public abstract Optional<Integer> maxConnsPerClient();
+
   @Override
   public final String toString() {
-    // The addresses are not validated yet, so one might contain a password.
+    // A URL may contain a password.
     return "ConsulConfig"
         + servers().stream().map(url -> url.substring(url.lastIndexOf('@') + 1)).toList();
   }
@@ -119,6 +123,13 @@ public abstract class ConsulConfig {
      * default. Default: 25 s.
      */
     public abstract Builder sessionTtl(Duration value);
+
+    /**
+     * Tells the client the servers' {@code limits.http_max_conns_per_client}. Processes behind a
+     * load balancer share that limit, and poll the services that exceed their share. Default: 200,
+     * as in Consul.
+     */
+    public abstract Builder maxConnsPerClient(int value);
 
     abstract ConsulConfig autoBuild();
 

@@ -83,9 +83,10 @@ public abstract class ForwardedRequest {
         Optional.of(token().isPresent() ? token() : ConsulToken.ANONYMOUS),
         body(),
         isBlocking()
-            ? ConsulRequest.blockingDeadline(config, blockingFor())
+            ? ConsulRequest.blockingDeadline(config.requestTimeout(), blockingFor())
             : config.requestTimeout(),
-        WireRequest.Pool.FORWARDED);
+        WireRequest.Pool.FORWARDED,
+        WireRequest.Reuse.IDLE);
   }
 
   /** Returns the method and the target. The body is omitted, because it may hold secrets. */

@@ -24,14 +24,15 @@ record AgentPart(String name, String watcher, ServerGroup agents) implements Cat
     return isEverything() ? List.of("paceline", "health") : List.of("health", "service", name);
   }
 
-  @Override
-  public boolean isEverything() {
+  private boolean isEverything() {
     return name.equals(CatalogSource.ALL);
   }
 
   @Override
   public Pending<Result> read(ConsulAddress agent, ConsulRequest request) {
-    return agents.sendTo(agent, request.with("watcher", watcher)).map(AgentPart::decode);
+    ConsulRequest named = request.with("watcher", watcher);
+    return (isEverything() ? agents.sendTo(agent, named) : agents.watches().send(agent, named))
+        .map(AgentPart::decode);
   }
 
   private static Result decode(ConsulResponse response) throws ConsulException {

@@ -30,11 +30,6 @@ final class AllServices implements CatalogPart {
   }
 
   @Override
-  public boolean isEverything() {
-    return true;
-  }
-
-  @Override
   public Pending<Result> read(ConsulAddress server, ConsulRequest request) {
     return findDatacenter(server)
         .then(found -> servers.sendTo(server, request))

@@ -153,36 +153,12 @@ final class BlockingQuery {
       server = at;
       index = ConsulIndex.START;
     }
-    return request(canBlock(at), nowNanos);
-  }
-
-  /** Returns whether the next request to this server would wait for a change. */
-  boolean canBlock(ConsulAddress at) {
-    return at.equals(server) && !needsConfirmation && !index.isStart();
-  }
-
-  /** Returns a request that does not wait, in place of one that {@linkplain #canBlock would}. */
-  ConsulRequest poll(long nowNanos) {
-    return request(false, nowNanos);
-  }
-
-  long sentAt() {
-    return sentAt;
-  }
-
-  private ConsulRequest request(boolean blocks, long nowNanos) {
     sentAt = nowNanos;
-    blocking = blocks;
+    blocking = !needsConfirmation && !index.isStart();
     waitEndsAt = nowNanos + wait.get().toNanos();
     ConsulRequest request =
-        ConsulRequest.get(
-                blocking ? deadline() : config.requestTimeout(), path.toArray(String[]::new))
-            .with(mode());
-    return !blocking
-        ? request
-        : request
-            .with("index", Long.toString(index.value()))
-            .with("wait", wait.get().toMillis() + "ms");
+        ConsulRequest.get(config.requestTimeout(), path.toArray(String[]::new)).with(mode());
+    return blocking ? request.blocking(index.value(), wait.get()) : request;
   }
 
   /** Returns the consistency mode of the current request. */
@@ -191,10 +167,6 @@ final class BlockingQuery {
       return ReadConsistency.CONSISTENT;
     }
     return blocking && kind == ServerKind.CONSUL ? ReadConsistency.STALE : consistency;
-  }
-
-  private Duration deadline() {
-    return ConsulRequest.blockingDeadline(config, wait.get());
   }
 
   /** Records that other requests have failed recently, so a server may have just restarted. */

@@ -24,9 +24,6 @@ interface CatalogPart {
   /** Returns the endpoint's path after {@code /v1}. */
   List<String> path();
 
-  /** Returns whether this part covers all services. */
-  boolean isEverything();
-
   /** Sends the request and decodes its response. */
   Pending<Result> read(ConsulAddress server, ConsulRequest request);
 }

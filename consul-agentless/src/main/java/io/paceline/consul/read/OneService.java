@@ -39,11 +39,6 @@ record OneService(String name, ServerGroup servers) implements CatalogPart {
   }
 
   @Override
-  public boolean isEverything() {
-    return false;
-  }
-
-  @Override
   public Pending<Result> read(ConsulAddress server, ConsulRequest request) {
     return send(server, request).then(result -> unlessHidden(server, result));
   }
@@ -69,7 +64,7 @@ record OneService(String name, ServerGroup servers) implements CatalogPart {
     // The parameter "near" keeps a server from using its streaming backend. That backend may get
     // its data from another server, never reports a leader, and does not say what ACLs have
     // filtered.
-    return servers.sendTo(server, request.with("near", NO_NODE)).map(this::decode);
+    return servers.watches().send(server, request.with("near", NO_NODE)).map(this::decode);
   }
 
   private Result decode(ConsulResponse response) throws ConsulException {

@@ -11,7 +11,7 @@ import java.time.Duration;
  * is over, and gets another interval for its writes. This class reads no clock.
  */
 final class OutageGrace {
-  private final String reason;
+  private final ServerKind kind;
   private final long maxStaleNanos;
   private final long lengthNanos;
 
@@ -21,7 +21,7 @@ final class OutageGrace {
   private long caughtUpAtNanos;
 
   OutageGrace(ServerKind kind, Duration maxStale) {
-    this.reason = kind.source() + " is catching up after an outage";
+    this.kind = kind;
     this.maxStaleNanos = maxStale.toNanos();
     this.lengthNanos = 2 * ServerMonitor.interval(maxStale).toNanos();
   }
@@ -48,17 +48,16 @@ final class OutageGrace {
     if (!hadLeader || !reported.isCurrent()) {
       return reported;
     }
-    if (isLongOutage(nowNanos)) { // a query has succeeded before the next probe
-      return behindSince(leaderAtNanos);
+    if (isLongOutage(nowNanos)) { // a query has succeeded since the last probe
+      return Cause.UNAVAILABLE.stale(leaderAtNanos, kind.noResponse());
     }
-    return nowNanos - caughtUpAtNanos < 0 ? behindSince(behindSinceNanos) : reported;
+    return nowNanos - caughtUpAtNanos < 0
+        ? Cause.INCOMPLETE.stale(
+            behindSinceNanos, kind.source() + " is catching up after an outage")
+        : reported;
   }
 
   private boolean isLongOutage(long nowNanos) {
     return nowNanos - leaderAtNanos > maxStaleNanos;
-  }
-
-  private Freshness behindSince(long sinceNanos) {
-    return Cause.INCOMPLETE.stale(sinceNanos, reason);
   }
 }

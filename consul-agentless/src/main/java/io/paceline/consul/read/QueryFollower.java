@@ -3,7 +3,6 @@ package io.paceline.consul.read;
 import io.paceline.catalog.Freshness;
 import io.paceline.consul.client.Alarm;
 import io.paceline.consul.client.ConsulDriver;
-import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.ServerKind;
@@ -18,19 +17,14 @@ import org.slf4j.event.Level;
 
 /**
  * Repeats one {@link BlockingQuery}, and keeps its result. After each response it pauses for as
- * long as the query's rules demand, and then waits until the {@link QueryScheduler} lets it send
- * the next request. It belongs to the driver's thread.
+ * long as the query's rules demand. It belongs to the driver's thread.
  */
 final class QueryFollower {
   private static final Logger log = LoggerFactory.getLogger(QueryFollower.class);
 
   /** The collaborators that all followers of a catalog share. */
   record Context(
-      ServerKind kind,
-      ConsulDriver driver,
-      ServerMonitor monitor,
-      QueryScheduler scheduler,
-      ReconnectJitter jitter) {}
+      ServerKind kind, ConsulDriver driver, ServerMonitor monitor, ReconnectJitter jitter) {}
 
   private final Context context;
   private final CatalogPart part;
@@ -52,7 +46,7 @@ final class QueryFollower {
     this.part = part;
     this.query = query;
     this.onChange = onChange;
-    this.pause = new Alarm(context.driver(), () -> context.scheduler().onReady(this));
+    this.pause = new Alarm(context.driver(), this::send);
   }
 
   void start() {
@@ -80,20 +74,6 @@ final class QueryFollower {
   /** Returns whether a request and this many retries have failed, or no retry can succeed. */
   boolean hasFailed(int retries) {
     return failures > (failsEverywhere ? 0 : retries);
-  }
-
-  /** Returns when the last request was sent. */
-  long sentAt() {
-    return query.sentAt();
-  }
-
-  boolean followsEverything() {
-    return part.isEverything();
-  }
-
-  /** Returns whether the next request would only wait for a change of the result. */
-  boolean canBlock() {
-    return query.canBlock(context.monitor().server());
   }
 
   /** Lets a probe of the selected server confirm the result, or find that it must be read again. */
@@ -140,27 +120,17 @@ final class QueryFollower {
     return now() - failedAt >= context.monitor().interval().toNanos() / 2;
   }
 
-  /**
-   * Sends the next request to the selected server.
-   *
-   * @param mayBlock whether the server may hold the request until the result changes
-   */
-  void send(boolean mayBlock) {
+  private void send() {
     backingOff = false;
     ConsulAddress server = context.monitor().server();
-    // The scheduler limits the rate of polls, so only other requests are paced here.
-    boolean polls = !mayBlock && canBlock();
-    ConsulRequest next = polls ? query.poll(now()) : query.next(server, now());
-    // Index 0 returns at once, but uses the pool for watches instead of the registration's pool.
-    request = part.read(server, next.isBlocking() ? next : next.with("index", "0"));
-    request.onResult(found -> onResult(server, found, polls), e -> onFailure(server, e));
+    request = part.read(server, query.next(server, now()));
+    request.onResult(found -> onResult(server, found), e -> onFailure(server, e));
   }
 
-  private void onResult(ConsulAddress server, CatalogPart.Result found, boolean polled) {
+  private void onResult(ConsulAddress server, CatalogPart.Result found) {
     if (context.monitor().hasFailedRecently()) {
       query.onServersFailed();
     }
-    CatalogPart.Result before = result;
     try {
       if (query.onResponse(now(), found.headers(), found.entries())) {
         result = found;
@@ -171,10 +141,7 @@ final class QueryFollower {
       onFailure(server, e);
       return;
     }
-    endRequest(polled ? 0 : query.reserve(now()));
-    if (before != null && !before.entries().equals(found.entries())) {
-      context.scheduler().onActive(this);
-    }
+    endRequest(query.reserve(now()));
     onChange.accept(this);
   }
 
@@ -206,7 +173,6 @@ final class QueryFollower {
 
   private void endRequest(long pauseNanos) {
     request = null;
-    context.scheduler().withdraw(this);
     pause.set(pauseNanos);
   }
 
@@ -214,16 +180,12 @@ final class QueryFollower {
     return context.driver().nanoTime();
   }
 
-  /**
-   * Aborts the request in progress. The next one is sent only when the scheduler calls {@link
-   * #send}.
-   */
+  /** Aborts the request in progress, or the pause before the next one. */
   void close() {
     pause.cancel();
     if (request != null) {
       request.cancel();
       request = null;
     }
-    context.scheduler().withdraw(this);
   }
 }

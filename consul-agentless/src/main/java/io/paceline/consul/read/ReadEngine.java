@@ -10,6 +10,7 @@ import io.paceline.common.ratelimit.Backoff;
 import io.paceline.consul.client.Alarm;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.ServerKind;
+import io.paceline.consul.client.WatchScheduler;
 import io.paceline.consul.read.CatalogPart.Result;
 import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.settings.ConsulCatalogConfig;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each service in the clients' {@link Interest} has a {@link QueryFollower}. While a client
  * needs the lists, one query for everything replaces them. The {@link ServerMonitor} selects the
- * server and finds out how current it is, and the {@link QueryScheduler} shares the connections. A
+ * server and finds out how current it is, and the {@link WatchScheduler} shares the connections. A
  * result goes to the {@link SnapshotPublisher} as soon as the {@link SessionWatch} knows whether
  * the owners of its instances still run.
  *
@@ -38,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReadEngine {
   /**
-   * How long a name that Consul lacks is followed after its last lookup, once all slots are taken.
+   * How long a name that Consul lacks is followed after its last lookup, once some names must be
+   * polled.
    */
   private static final Duration ABSENT_IDLE = Duration.ofSeconds(30);
 
@@ -57,7 +59,6 @@ final class ReadEngine {
   private final Interest interest;
   private final MemorySource published;
   private final ServerMonitor monitor;
-  private final QueryScheduler scheduler;
   private final SessionWatch sessions;
   private final SnapshotPublisher publisher;
   private final QueryFollower.Context context;
@@ -80,16 +81,11 @@ final class ReadEngine {
     this.tick = new Alarm(servers.driver(), this::onTick);
     this.update = new Alarm(servers.driver(), this::update);
     this.monitor = new ServerMonitor(servers, config.maxStale(), this::onProbed);
-    this.scheduler = new QueryScheduler(servers, monitor);
     this.sessions = new SessionWatch(servers, monitor, this::onVerdict);
     this.publisher = new SnapshotPublisher(servers, published, sessions::corrected);
     this.context =
         new QueryFollower.Context(
-            servers.kind(),
-            servers.driver(),
-            monitor,
-            scheduler,
-            new ReconnectJitter(servers.random()));
+            servers.kind(), servers.driver(), monitor, new ReconnectJitter(servers.random()));
     this.server = monitor.server();
     if (config.followAll()) {
       interest.onWatch(ALL);
@@ -109,10 +105,7 @@ final class ReadEngine {
 
   /** Reads a polled service soon, because it is about to change. */
   void onChangeExpected(String name) {
-    QueryFollower query = running.get(name);
-    if (query != null) {
-      scheduler.onActive(query);
-    }
+    servers.watches().expectChange(partFor(name).path());
   }
 
   void overlay(@Nullable OwnInstances own) {
@@ -136,14 +129,16 @@ final class ReadEngine {
     Duration length = Collections.min(List.of(TICK_MAX, monitor.interval()));
     tick.set(length.toNanos());
     update();
-    scheduler.onTick(length);
   }
 
   private void onProbed() {
     followSelectedServer();
     LeaderContact probed = monitor.contact();
+    if (probed != null && monitor.isInContact()) {
+      servers.watches().onProbe(probed.server(), probed.index(), monitor.interval());
+    }
     for (QueryFollower query : running.values()) {
-      if (probed != null && !scheduler.isOverdue(query)) {
+      if (probed != null) {
         query.onProbe(probed);
       }
       if (monitor.isInContact()) {
@@ -213,8 +208,8 @@ final class ReadEngine {
   }
 
   private Set<String> wanted() {
-    if (running.size() >= QueryScheduler.SLOTS) {
-      // Typing errors and search domains must not take the slots of services that exist.
+    if (running.size() >= WatchScheduler.HELD_MAX) {
+      // Typing errors and search domains must not take the connections of services that exist.
       CatalogSnapshot shown = published.snapshot();
       interest.forget(name -> !name.equals(ALL) && shown.service(name).isAbsent(), ABSENT_IDLE);
     }
@@ -291,7 +286,6 @@ final class ReadEngine {
   private void end(String name) {
     QueryFollower query = requireNonNull(running.remove(name));
     query.close();
-    scheduler.remove(query);
     sessions.track(name, List.of());
     publisher.forget(name);
     if (name.equals(ALL)) {
@@ -350,7 +344,6 @@ final class ReadEngine {
   /** Cancels all requests and timers. The last snapshot stays readable. */
   void close() {
     running.values().forEach(QueryFollower::close);
-    scheduler.close();
     sessions.close();
     monitor.close();
     tick.cancel();

@@ -8,6 +8,7 @@ import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.ServerKind;
+import io.paceline.consul.client.WireRequest.Reuse;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.status.ConsulException;
@@ -31,6 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class ServerMonitor {
   private static final Logger log = LoggerFactory.getLogger(ServerMonitor.class);
   private static final Duration INTERVAL_MAX = Duration.ofSeconds(10);
+  private static final int PROBES_PER_CONNECTION = 3;
   private static final Duration BACKOFF_FIRST = Duration.ofMillis(250);
 
   private final ServerGroup servers;
@@ -56,6 +58,7 @@ public final class ServerMonitor {
   private boolean outage;
   private boolean denied; // in the latest round
   private long recentFailureUntilNanos;
+  private int probes;
   private int failures;
   private String failureReason;
   private String lastError = "";
@@ -168,6 +171,9 @@ public final class ServerMonitor {
   /** Starts a round of probes. Each round schedules the next one. */
   public void probe() {
     denied = false;
+    if (!servers.addresses().contains(selected)) { // its name has moved
+      selected = servers.pick(null);
+    }
     round = probeOrReplace(selected);
     round.onResult(this::onRound, failure -> onRound(false));
   }
@@ -250,10 +256,14 @@ public final class ServerMonitor {
    * Returns the probe: a read of something nonexistent, which needs no ACL rule. An agent is asked
    * for a service, because a read of a node would make it load all of Consul's catalog.
    */
-  ConsulRequest probeRequest() {
+  private ConsulRequest probeRequest() {
     Duration timeout = Collections.min(List.of(interval, servers.requestDeadline()));
     String what = servers.kind() == ServerKind.AGENT ? "service" : "node";
-    return ConsulRequest.get(timeout, "health", what, "_probe").with(ReadConsistency.STALE);
+    // A server at its connection limit still serves the open ones, so only a new one reveals that.
+    boolean testsLimit = ++probes % PROBES_PER_CONNECTION == 0 && servers.watches().holdsMany();
+    return ConsulRequest.get(timeout, "health", what, "_probe")
+        .with(ReadConsistency.STALE)
+        .with(testsLimit ? Reuse.NEVER : Reuse.PIPELINED);
   }
 
   private Pending<Optional<LeaderContact>> probe(ConsulAddress server) {

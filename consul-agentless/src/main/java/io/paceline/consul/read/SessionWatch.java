@@ -14,6 +14,7 @@ import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.ServerKind;
+import io.paceline.consul.client.WireRequest.Reuse;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.json.SessionJson;
 import io.paceline.consul.mapping.NodeIdentity;
@@ -232,13 +233,10 @@ final class SessionWatch {
   }
 
   private void readList() {
-    Duration wait = servers.blockingWait();
     ConsulRequest request =
-        index.isStart()
-            ? get(servers.requestDeadline(), "session", "list")
-            : get(ConsulRequest.blockingDeadline(servers.config(), wait), "session", "list")
-                .with("index", Long.toString(index.value()))
-                .with("wait", wait.toMillis() + "ms");
+        get(servers.requestDeadline(), "session", "list")
+            .with(Reuse.PIPELINED)
+            .blocking(index.value(), servers.blockingWait());
     listRead = servers.sendTo(monitor.server(), request.with(ReadConsistency.STALE));
     listRead.onResult(this::onList, this::onListFailure);
   }

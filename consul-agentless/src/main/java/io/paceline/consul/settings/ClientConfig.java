@@ -35,6 +35,7 @@ public abstract class ClientConfig {
   public static ClientConfig load(ConsulConfig given) throws IOException {
     boolean hasFiles = given.caFile().isPresent() || given.certFile().isPresent();
     Builder config = builder(given.servers(), hasFiles || given.tlsServerName().isPresent());
+    given.maxConnsPerClient().ifPresent(config::maxConnsPerClient);
     given.tlsServerName().ifPresent(config::tlsServerName);
     given.token().map(ConsulToken::of).ifPresent(config::token);
     if (given.tokenFile().isPresent()) {
@@ -56,16 +57,13 @@ public abstract class ClientConfig {
    * @param tls whether TLS is configured, so that an address without a scheme means HTTPS
    */
   public static Builder builder(List<String> servers, boolean tls) {
-    ClientConfig plain =
-        of(
-            servers.stream()
-                .map(address -> address.contains("://") || !tls ? address : "https://" + address)
-                .toArray(String[]::new));
-    if (tls && plain.servers().stream().noneMatch(ConsulAddress::tls)) {
+    List<ConsulAddress> parsed =
+        servers.stream().map(text -> ConsulAddress.parse(text, tls)).distinct().toList();
+    if (tls && !parsed.isEmpty() && parsed.stream().noneMatch(ConsulAddress::tls)) {
       throw new IllegalArgumentException(
           "TLS is configured, but every address begins with http://");
     }
-    return plain.toBuilder();
+    return builder().servers(parsed);
   }
 
   /**
@@ -77,6 +75,7 @@ public abstract class ClientConfig {
     return new AutoValue_ClientConfig.Builder()
         .servers(Stream.of(servers).map(ConsulAddress::parse).distinct().toList())
         .token(ConsulToken.NONE)
+        .maxConnsPerClient(200)
         .connectTimeout(Duration.ofSeconds(2))
         .requestTimeout(Duration.ofSeconds(10))
         .blockingQueryWait(Duration.ofMinutes(5))
@@ -86,7 +85,7 @@ public abstract class ClientConfig {
   /** Returns a builder that is initialized with these settings. */
   public abstract Builder toBuilder();
 
-  /** Returns the configured servers. Server discovery never removes them. */
+  /** Returns the configured servers. */
   public abstract List<ConsulAddress> servers();
 
   /** See {@link Builder#token}. */
@@ -97,6 +96,9 @@ public abstract class ClientConfig {
 
   /** See {@link Builder#tlsServerName}. */
   public abstract Optional<String> tlsServerName();
+
+  /** See {@link Builder#maxConnsPerClient}. */
+  public abstract int maxConnsPerClient();
 
   /** See {@link Builder#connectTimeout}. */
   public abstract Duration connectTimeout();
@@ -155,6 +157,9 @@ public abstract class ClientConfig {
      */
     public abstract Builder tlsServerName(String value);
 
+    /** Sets the servers' {@code limits.http_max_conns_per_client}. Default: 200, as in Consul. */
+    public abstract Builder maxConnsPerClient(int value);
+
     // Only tests change the following four.
 
     /** Sets the timeout for opening a connection or leasing one from the pool. Default: 2 s. */
@@ -191,6 +196,9 @@ public abstract class ClientConfig {
       ClientConfig config = autoBuild();
       if (config.servers().isEmpty()) {
         throw new IllegalArgumentException("at least one Consul server is needed");
+      }
+      if (config.maxConnsPerClient() < 1) {
+        throw new IllegalArgumentException("the connection limit must be at least 1");
       }
       return config;
     }

@@ -2,8 +2,13 @@ package io.paceline.consul.settings;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.HostAndPort;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Optional;
 
-/** The HTTP address of a Consul server. */
+/** The URL of a Consul server's HTTP API. Immutable; {@code toString} omits the credentials. */
 @AutoValue
 public abstract class ConsulAddress {
   /** Consul's port for plain HTTP. */
@@ -11,9 +16,6 @@ public abstract class ConsulAddress {
 
   /** The customary port for HTTPS; Consul itself has none by default. */
   public static final int HTTPS_PORT = 8501;
-
-  private static final String HTTP = "http://";
-  private static final String HTTPS = "https://";
 
   ConsulAddress() {}
 
@@ -23,52 +25,116 @@ public abstract class ConsulAddress {
    * @throws IllegalArgumentException if the host or the port is invalid
    */
   public static ConsulAddress of(boolean tls, String host, int port) {
+    return of(tls, host, port, "", Optional.empty());
+  }
+
+  private static ConsulAddress of(
+      boolean tls, String host, int port, String pathPrefix, Optional<String> authorization) {
     if (host.isEmpty() || host.chars().anyMatch(c -> c <= ' ' || "/?#@[]\\".indexOf(c) >= 0)) {
       throw new IllegalArgumentException("\"" + host + "\" is not the name of a Consul server");
     }
     if (port < 1 || port > 65_535) {
       throw new IllegalArgumentException("port (" + port + ") must be 1 to 65535");
     }
-    return new AutoValue_ConsulAddress(tls, host, port);
+    return new AutoValue_ConsulAddress(tls, host, port, pathPrefix, authorization, host);
   }
 
   /** Returns whether to use HTTPS. */
   public abstract boolean tls();
 
-  /** Returns the host name or IP address, without brackets. */
+  /** Returns the host name or IP address for the {@code Host} header and TLS, without brackets. */
   public abstract String host();
 
   /** Returns the port, from 1 to 65535. */
   public abstract int port();
 
+  /** Returns the escaped path that precedes {@code /v1} at a reverse proxy. It may be empty. */
+  public abstract String pathPrefix();
+
+  /** Returns the {@code Authorization} header for the URL's credentials. It is a secret. */
+  public abstract Optional<String> authorization();
+
   /**
-   * Parses {@code [http[s]://]HOST[:PORT]}. The part after the scheme may have any form of {@link
-   * HostAndPort}.
-   *
-   * @throws IllegalArgumentException if the text is not a valid address
+   * Returns where to connect: the host, or the one of its IP addresses that {@link #at} has set.
    */
-  public static ConsulAddress parse(String text) {
-    return parse(text, HTTP_PORT, HTTPS_PORT);
+  public abstract String destination();
+
+  /** Returns the server at one IP address of this host. */
+  public final ConsulAddress at(String ip) {
+    return new AutoValue_ConsulAddress(tls(), host(), port(), pathPrefix(), authorization(), ip);
   }
 
-  /** Parses an address like {@link #parse(String)}, but with the given default ports. */
-  public static ConsulAddress parse(String text, int httpPort, int httpsPort) {
-    if (text.contains("@")) { // checked first, because the other error messages quote the text
-      throw new IllegalArgumentException(
-          "an address of Consul must not contain a user name or a password");
+  /**
+   * Parses {@code HOST[:PORT]}, whose default port is Consul's, or {@code
+   * http[s]://[USER:PASSWORD@]HOST[:PORT][/PREFIX]}, whose default port is 80 or 443.
+   *
+   * @throws IllegalArgumentException if the text is invalid. The message omits any credentials
+   */
+  public static ConsulAddress parse(String text) {
+    return parse(text, false);
+  }
+
+  /**
+   * Like {@link #parse(String)}, but an address without a scheme means HTTPS if {@code tls} is set.
+   */
+  static ConsulAddress parse(String text, boolean tls) {
+    if (text.contains("://") || text.contains("@")) {
+      try {
+        return ofUrl(new URI(text));
+      } catch (URISyntaxException e) {
+        throw invalidUrl(e.getReason()); // its message would quote the password
+      }
     }
-    boolean tls = text.regionMatches(true, 0, HTTPS, 0, HTTPS.length());
-    boolean plain = text.regionMatches(true, 0, HTTP, 0, HTTP.length());
-    int start = tls ? HTTPS.length() : plain ? HTTP.length() : 0;
-    int end = start > 0 && text.endsWith("/") ? text.length() - 1 : text.length();
-    HostAndPort server =
-        HostAndPort.parse(text.substring(start, Math.max(start, end)), tls ? httpsPort : httpPort);
+    HostAndPort server = HostAndPort.parse(text, tls ? HTTPS_PORT : HTTP_PORT);
     return of(tls, server.host(), server.port());
   }
 
-  /** Returns the address as a URL prefix. An IPv6 address is enclosed in brackets. */
+  private static ConsulAddress ofUrl(URI url) {
+    boolean tls = "https".equalsIgnoreCase(url.getScheme());
+    String authority = url.getAuthority(); // getHost rejects a name with an underscore
+    if (authority == null || !(tls || "http".equalsIgnoreCase(url.getScheme()))) {
+      throw invalidUrl("it must begin with http://HOST or https://HOST");
+    }
+    if (url.getQuery() != null || url.getFragment() != null || url.getRawPath().contains("@")) {
+      throw invalidUrl("it must have no query or fragment, and a password must be percent-encoded");
+    }
+    int at = authority.lastIndexOf('@');
+    HostAndPort server = HostAndPort.parse(authority.substring(at + 1), schemePort(tls));
+    return of(
+        tls,
+        server.host(),
+        server.port(),
+        url.getRawPath().replaceFirst("/+$", ""),
+        at < 0 ? Optional.empty() : Optional.of(basicAuth(authority.substring(0, at))));
+  }
+
+  private static IllegalArgumentException invalidUrl(String reason) {
+    return new IllegalArgumentException("invalid URL: " + reason);
+  }
+
+  private static String basicAuth(String userInfo) {
+    String pair = userInfo.contains(":") ? userInfo : userInfo + ":";
+    return "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static int schemePort(boolean tls) {
+    return tls ? 443 : 80;
+  }
+
+  /**
+   * Returns the {@code Host} header. It omits the scheme's default port, as routing rules expect.
+   */
+  public final String hostHeader() {
+    String authority = HostAndPort.of(host(), port()).toString();
+    return port() == schemePort(tls())
+        ? authority.substring(0, authority.lastIndexOf(':'))
+        : authority;
+  }
+
+  /** Returns the URL without credentials, followed by the IP address if {@link #at} has set one. */
   @Override
   public final String toString() {
-    return (tls() ? HTTPS : HTTP) + HostAndPort.of(host(), port());
+    String url = (tls() ? "https://" : "http://") + HostAndPort.of(host(), port()) + pathPrefix();
+    return destination().equals(host()) ? url : url + " (" + destination() + ")";
   }
 }

@@ -75,6 +75,15 @@ final class LeaseEngineTest {
     assertThat(writes()).endsWith(REGISTER, DEREGISTER);
   }
 
+  @Test
+  void a_consul_agent_in_place_of_ours_counts_as_a_refusal() {
+    driver.refusal = request -> Optional.of(VirtualDriver.error(404, "Invalid URL path"));
+    engine.update(List.of(web(81)));
+    model.time().runFor(Duration.ofSeconds(5));
+
+    assertThat(engine.settled().isOpen()).isFalse();
+  }
+
   private List<String> writes() {
     return driver.requests.stream().filter(List.of(REGISTER, DEREGISTER)::contains).toList();
   }

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.consul.client.ConsulRequest.Method;
 import io.paceline.consul.client.WireRequest.Pool;
+import io.paceline.consul.client.WireRequest.Reuse;
 import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.settings.ConsulToken;
@@ -32,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -172,7 +174,13 @@ final class HttpTransportTest {
     query.put("stale", "");
     execute(
         new ConsulRequest(
-            Method.GET, List.of("catalog", "nodes"), query, "", LONG, ConsulToken.NONE));
+            Method.GET,
+            List.of("catalog", "nodes"),
+            query,
+            "",
+            LONG,
+            ConsulToken.NONE,
+            Reuse.IDLE));
     assertThat(server.received().get(0).path())
         .isEqualTo("/v1/catalog/nodes?filter=%22v%202%22%20in%20Service.Tags&stale");
   }
@@ -440,6 +448,74 @@ final class HttpTransportTest {
   void text_above_the_limit_is_a_fault_of_the_response() {
     var response = new ConsulResponse(200, ConsulResponse.Headers.NONE, new byte[9], false, 4);
     assertThatThrownBy(response::body).isInstanceOf(ConsulException.class);
+  }
+
+  @Test
+  void request_has_the_name_the_prefix_and_the_credentials_of_its_url() {
+    String authority = "consul.invalid:" + server.address().port();
+    ConsulAddress url =
+        ConsulAddress.parse("http://Aladdin:open%20sesame@" + authority + "/consul/");
+
+    transport.fetch(url.at("127.0.0.1"), READ).join();
+
+    assertThat(server.received().get(0).path()).isEqualTo("/consul/v1/status/leader");
+    assertThat(server.received().get(0).headers())
+        .containsEntry("host", authority)
+        .containsEntry("authorization", "Basic QWxhZGRpbjpvcGVuIHNlc2FtZQ=="); // RFC 7617
+  }
+
+  private List<CompletableFuture<ConsulResponse>> pipeline(int reads) {
+    return IntStream.range(0, reads)
+        .mapToObj(i -> ConsulRequest.get(LONG, "r" + i).with(Reuse.PIPELINED))
+        .map(read -> transport.fetch(server.address(), read))
+        .toList();
+  }
+
+  @Test
+  void thirty_reads_share_one_round_trip_and_survive_a_cancelled_one() throws ConsulException {
+    CompletableFuture<Void> cancelled = new CompletableFuture<>();
+    server.script(
+        (request, out) -> {
+          if (server.received().size() == 30) {
+            cancelled.join();
+            for (ScriptedServer.Received each : server.received()) {
+              ScriptedServer.write(out, 200, each.path());
+            }
+          }
+          return true;
+        });
+    List<CompletableFuture<ConsulResponse>> responses = pipeline(30);
+    await().until(() -> server.received().size() == 30);
+    responses.get(0).cancel(false);
+    cancelled.complete(null);
+
+    for (int i = 1; i < 30; i++) {
+      assertThat(responses.get(i).join().body()).isEqualTo("/v1/r" + i);
+    }
+    assertThat(server.connections()).isOne();
+  }
+
+  @Test
+  void pipelined_reads_move_to_another_connection_when_a_proxy_ends_theirs()
+      throws ConsulException {
+    server.script(
+        (request, out) -> ScriptedServer.write(out, 200, request.path(), "Connection: close"));
+
+    List<CompletableFuture<ConsulResponse>> responses = pipeline(5);
+
+    for (int i = 0; i < 5; i++) {
+      assertThat(responses.get(i).join().body()).isEqualTo("/v1/r" + i);
+    }
+  }
+
+  @Test
+  void write_does_not_wait_behind_pipelined_reads() throws ConsulException {
+    server.script(
+        (request, out) -> request.line().startsWith("GET") || ScriptedServer.write(out, 200, ""));
+    List<CompletableFuture<ConsulResponse>> stuck = pipeline(30);
+
+    assertThat(execute(ConsulRequest.put(LONG, "", "session", "renew")).status()).isEqualTo(200);
+    assertThat(stuck).noneMatch(CompletableFuture::isDone);
   }
 
   @Test

@@ -1,13 +1,13 @@
 package io.paceline.consul.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.paceline.common.concurrent.Futures;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
@@ -147,13 +147,18 @@ final class ServerGroupTest {
   }
 
   @Test
-  void learnt_servers_come_and_go_and_configured_ones_stay() {
-    servers.learn(List.of(ConsulAddress.parse("d"), ConsulAddress.parse("a")));
-    assertThat(servers.addresses())
-        .extracting(ConsulAddress::host)
-        .containsExactly("a", "b", "c", "d");
-    servers.learn(List.of());
-    assertThat(servers.addresses()).extracting(ConsulAddress::host).containsExactly("a", "b", "c");
+  void each_address_of_a_name_is_a_server_that_keeps_the_name() {
+    VirtualDriver driver = new VirtualDriver(consul, ClientConfig.of("consul"), 1);
+    driver.dns.put("consul", List.of("10.1.0.1", "10.1.0.2", "fd00::1"));
+    driver.script =
+        (server, request) -> {
+          asked.add(server.host() + " at " + server.destination());
+          return Optional.of(VirtualDriver.error(500, ""));
+        };
+
+    assertThatThrownBy(() -> call(driver.servers())).isInstanceOf(ConsulException.class);
+
+    assertThat(asked).containsExactlyInAnyOrder("consul at 10.1.0.1", "consul at 10.1.0.2");
   }
 
   @Test

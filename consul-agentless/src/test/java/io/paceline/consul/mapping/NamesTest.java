@@ -14,7 +14,11 @@ final class NamesTest {
   void server_is_written_with_or_without_scheme_and_port() {
     assertThat(ConsulAddress.parse("consul.example")).hasToString("http://consul.example:8500");
     assertThat(ConsulAddress.parse("10.0.0.1:80")).hasToString("http://10.0.0.1:80");
-    assertThat(ConsulAddress.parse("https://c")).hasToString("https://c:8501");
+    assertThat(ConsulAddress.parse("https://c")).hasToString("https://c:443");
+    assertThat(ConsulAddress.parse("HTTP://u:p@my_consul/a%20b/"))
+        .hasToString("http://my_consul:80/a%20b");
+    assertThat(ConsulAddress.parse("http://c:80").hostHeader()).isEqualTo("c");
+    assertThat(ConsulAddress.parse("https://[::1]").hostHeader()).isEqualTo("[::1]");
     assertThat(ConsulAddress.parse("https://[2001:db8::6]:443/"))
         .isEqualTo(ConsulAddress.of(true, "2001:db8::6", 443))
         .hasToString("https://[2001:db8::6]:443");
@@ -23,8 +27,23 @@ final class NamesTest {
   @Test
   void what_is_no_server_is_refused() {
     for (String text :
-        List.of("", "a b", "ftp://x", "http://u:p@x", "x/path", "x?token=1", "x:0", "x:70000")) {
+        List.of("", "a b", "ftp://x", "http://", "x/path", "x?token=1", "x:0", "x:70000")) {
       assertThatIllegalArgumentException().as(text).isThrownBy(() -> ConsulAddress.parse(text));
+    }
+  }
+
+  @Test
+  void error_does_not_quote_a_password() {
+    for (String text :
+        List.of(
+            "u:secret@x",
+            "http://u:secret/@x",
+            "http://u:secret#@x",
+            "http://u:secret @x",
+            "http://u:secret@x:0")) {
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> ConsulAddress.parse(text))
+          .withMessageNotContaining("secret");
     }
   }
 

@@ -215,6 +215,14 @@ public final class ModelServer {
         respond(ModelResponse.of(200, knowsLeader() ? cluster.leaderAddress() : "\"\""));
       } else if (request.endpoint().equals("agent/members")) {
         respond(ModelResponse.of(200, cluster.poolMembers));
+      } else if (request.endpoint().equals("status/peers")) {
+        respond(
+            ModelResponse.of(
+                200,
+                cluster.servers().stream()
+                    .map(peer -> '"' + peer.address() + ":8300\"")
+                    .toList()
+                    .toString()));
       } else if (request.endpoint().equals("catalog/datacenters")) {
         respond(ModelResponse.of(200, "[\"dc1\"]"));
       } else if (request.has("stale") && request.has("consistent")) {

@@ -25,6 +25,8 @@ final class Reads {
    */
   private record Result(long index, Object watched, Supplier<JsonElement> body) {}
 
+  private static final String NO_NODE = "Node == \"\"";
+
   private final StateStore state;
   private final ModelRequest request;
   private final AclPolicy policy;
@@ -35,8 +37,8 @@ final class Reads {
     this.state = state;
     this.request = request;
     this.policy = policy;
-    if (request.has("filter")) {
-      throw new AssertionError("the model has no filters: " + request);
+    if (!request.parameter("filter").orElse(NO_NODE).equals(NO_NODE)) {
+      throw new AssertionError("the model has no such filter: " + request);
     }
     this.result = run(request.argument());
   }
@@ -86,7 +88,10 @@ final class Reads {
           new Result(
               state.catalogIndex(),
               state.catalogIndex(),
-              () -> toArray(readableNodes().map(this::dump)));
+              () ->
+                  request.has("filter")
+                      ? new JsonArray()
+                      : toArray(readableNodes().map(this::dump)));
       case "session/list" -> sessions(session -> true);
       case "session/node" -> sessions(session -> text(session, "Node").equalsIgnoreCase(name));
       case "session/info" -> sessions(session -> text(session, "ID").equals(name));

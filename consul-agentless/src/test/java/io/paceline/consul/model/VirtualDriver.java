@@ -14,8 +14,10 @@ import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -44,6 +46,12 @@ public final class VirtualDriver implements ConsulDriver {
   private static final long CLOCK_OFFSET = Long.MAX_VALUE - Duration.ofMinutes(5).toNanos();
 
   private static final Duration RETRANSMISSION_FIRST = Duration.ofMillis(200);
+
+  /** The address of a load balancer, which sends each request to a random server. */
+  public static final String BALANCER = "192.0.2.1";
+
+  /** The IP addresses of host names. */
+  public final Map<String, List<String>> dns = new HashMap<>();
 
   /** The requests that were sent, such as {@code PUT /v1/txn}. A test may clear the list. */
   public final List<String> requests = new ArrayList<>();
@@ -181,11 +189,10 @@ public final class VirtualDriver implements ConsulDriver {
     return call.result;
   }
 
-  /** Only IP addresses can be resolved. */
   @Override
   public Pending<List<String>> resolve(String host) {
     Pending<List<String>> addresses = new Pending<>();
-    execute(() -> addresses.complete(host.matches("[0-9.]+") ? List.of(host) : List.of()));
+    execute(() -> addresses.complete(dns.getOrDefault(host, List.of())));
     return addresses;
   }
 
@@ -218,11 +225,15 @@ public final class VirtualDriver implements ConsulDriver {
 
     /** A request that is on its way arrives even if its sender has given up meanwhile. */
     private void arrive() {
-      if (silentServers.contains(address.host())) {
+      if (silentServers.contains(address.destination())) {
         return;
       }
       Optional<ModelServer> server =
-          consul.servers().stream().filter(one -> one.address().equals(address.host())).findFirst();
+          address.destination().equals(BALANCER)
+              ? Optional.of(consul.servers().get(random.nextInt(consul.servers().size())))
+              : consul.servers().stream()
+                  .filter(one -> one.address().equals(address.destination()))
+                  .findFirst();
       if (server.isEmpty()) {
         fail("no route to host");
         return;

@@ -32,7 +32,8 @@ class OutageGraceTest {
   @Promise("A4")
   void after_a_long_outage_a_view_stays_stale_for_two_probes() {
     grace.onLeader(at(0));
-    assertThat(isCurrent(39)).isFalse();
+    assertThat(grace.apply(Freshness.CURRENT, at(39)).reason())
+        .isEqualTo("no response from Consul");
 
     grace.onLeader(at(40));
     grace.onLeader(at(50));

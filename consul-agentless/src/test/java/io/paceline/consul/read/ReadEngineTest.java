@@ -7,11 +7,14 @@ import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.Scope;
 import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.ForwardedLookups;
+import io.paceline.consul.client.WatchScheduler;
+import io.paceline.consul.client.WireRequest.Reuse;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.ModelServer;
 import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.model.VirtualDriver.Link;
+import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.consul.settings.ConsulToken;
 import io.paceline.testing.Promise;
@@ -22,6 +25,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -86,7 +90,10 @@ final class ReadEngineTest {
     reader.pass(2);
 
     assertThat(reader.driver.requests)
-        .allMatch(request -> request.matches("GET /v1/health/(service/web|node/_probe)\\?.*"));
+        .allMatch(
+            request ->
+                request.matches(
+                    "GET /v1/(health/service/web|health/node/_probe|status/peers)\\?.*"));
     assertThat(reader.driver.openRequests()).isOne();
   }
 
@@ -149,21 +156,22 @@ final class ReadEngineTest {
     reader.within(
         12,
         () -> {
-          assertThat(reader.driver.openRequests()).isLessThanOrEqualTo(74);
+          assertThat(reader.driver.openRequests())
+              .isLessThanOrEqualTo(64 + 48 + 2); // the 48 are pipelined
           return names.stream().allMatch(name -> port(name) == 81);
         });
 
     assertThat(names).allMatch(name -> reader.shown(name).freshness().isCurrent());
-    assertThat(reader.requests(EVERYTHING)).isEmpty();
+    assertThat(reader.requests(EVERYTHING)).allMatch(request -> request.contains("filter="));
   }
 
   @Test
-  void change_of_an_unused_service_costs_one_read_for_each_service_beyond_the_slots() {
-    useServices(QueryScheduler.SLOTS + 6);
+  void change_of_an_unused_service_costs_two_reads_for_each_polled_service() {
+    useServices(WatchScheduler.HELD_MAX + 6);
     put(consul, "db", 81);
     reader.pass(20);
 
-    assertThat(reader.requests("/health/service/")).hasSize(6);
+    assertThat(reader.requests("/health/service/")).hasSize(12);
   }
 
   @Test
@@ -182,6 +190,111 @@ final class ReadEngineTest {
         .last()
         .asString()
         .contains("wait=");
+  }
+
+  private void startBehindBalancer(int processes, int limit) {
+    IntStream.range(0, processes).forEach(i -> ReadingProcess.putOfMember(consul, "p" + i, "app"));
+    ClientConfig config =
+        ClientConfig.builder(VirtualDriver.BALANCER).maxConnsPerClient(limit).build();
+    reader = new ReadingProcess(consul, config, ConsulCatalogConfig.DEFAULT);
+    useServices(10);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 200, 10", "50, 200, 4", "100, 200, 1", "100, 2000, 10", "250, 200, 10"})
+  @Promise("A3")
+  void processes_behind_a_balancer_share_the_connections(int processes, int limit, int held) {
+    startBehindBalancer(processes, limit);
+    reader.pass(5);
+    assertThat(reader.driver.openRequests()).isEqualTo(held);
+    assertThat(reader.requests("/health/service/")).as("while nothing changes").isEmpty();
+
+    for (int i = 0; i < 40; i++) {
+      String service = "s" + i % 10;
+      int port = 81 + i;
+      put(consul, service, port);
+      reader.within(2, () -> port(service) == port);
+      reader.pass(i % 7);
+    }
+  }
+
+  @Test
+  void share_shrinks_when_further_processes_start() {
+    startBehindBalancer(1, 200);
+    IntStream.range(0, 100).forEach(i -> ReadingProcess.putOfMember(consul, "p" + i, "app"));
+
+    reader.within(30, () -> reader.driver.openRequests() <= 1);
+  }
+
+  @Test
+  void busy_catalog_is_rarely_scanned() {
+    startBehindBalancer(100, 200);
+    for (int second = 0; second < 120; second++) {
+      put(consul, "db", 81 + second);
+      reader.pass(1);
+    }
+
+    assertThat(reader.requests(EVERYTHING)).hasSizeLessThan(12);
+  }
+
+  @Test
+  void polled_service_follows_a_restored_backup() {
+    startBehindBalancer(100, 200);
+    ConsulModel.Backup backup = consul.backup();
+    put(consul, "s0", 81);
+    reader.pass(30);
+
+    consul.restore(backup);
+
+    reader.within(2, () -> port("s0") == 80);
+  }
+
+  @Test
+  void polling_works_although_a_proxy_forbids_the_internal_endpoint() {
+    startBehindBalancer(100, 200);
+    reader.driver.refusal =
+        request ->
+            Optional.of(VirtualDriver.error(403, ""))
+                .filter(error -> request.target().contains(EVERYTHING));
+    put(consul, "db", 81);
+    reader.pass(60);
+
+    put(consul, "s0", 81);
+
+    reader.within(2, () -> port("s0") == 81);
+  }
+
+  @Test
+  @Promise("A3")
+  void queries_give_up_their_connections_when_the_servers_accept_no_new_one() {
+    useServices(10);
+    reader.driver.refusal =
+        request ->
+            Optional.of(VirtualDriver.error(429, "too many concurrent connections"))
+                .filter(error -> request.reuse() == Reuse.NEVER);
+
+    reader.pass(45);
+
+    assertThat(reader.driver.openRequests()).isOne();
+    put(consul, "s0", 81);
+    reader.within(2, () -> port("s0") == 81);
+  }
+
+  @Test
+  void queries_follow_a_name_that_moves_and_outlive_an_outage_of_dns() {
+    ModelServer before = consul.servers().get(0);
+    ModelServer after = consul.servers().get(1);
+    reader = new ReadingProcess(consul, ClientConfig.of("consul"), ConsulCatalogConfig.DEFAULT);
+    reader.driver.dns.put("consul", List.of(before.address()));
+    reader.current("web");
+
+    reader.driver.dns.put("consul", List.of(after.address()));
+    reader.pass(55);
+    reader.driver.dns.clear();
+    reader.pass(60);
+
+    assertThat(before.openRequests()).isZero();
+    assertThat(after.openRequests()).isOne();
   }
 
   @Test

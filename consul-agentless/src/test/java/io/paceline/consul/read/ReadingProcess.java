@@ -6,6 +6,7 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.VirtualDriver;
+import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.consul.settings.ConsulToken;
 import java.time.Duration;
@@ -23,9 +24,12 @@ public final class ReadingProcess {
   }
 
   public ReadingProcess(ConsulModel consul, ConsulToken token, ConsulCatalogConfig reads) {
+    this(consul, VirtualDriver.configFor(consul).token(token).build(), reads);
+  }
+
+  public ReadingProcess(ConsulModel consul, ClientConfig config, ConsulCatalogConfig reads) {
     this.consul = consul;
-    this.driver =
-        new VirtualDriver(consul, VirtualDriver.configFor(consul).token(token).build(), 1);
+    this.driver = new VirtualDriver(consul, config, 1);
     this.catalog = CatalogFront.open(new ConsulSource(driver.servers(), reads));
   }
 

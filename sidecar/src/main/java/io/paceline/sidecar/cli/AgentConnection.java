@@ -96,10 +96,14 @@ final class AgentConnection {
     return (agent.certificate().isPresent() ? "https://" : "") + PeerAddress.of(agent.address());
   }
 
-  /** An agent has one port for HTTP, whether it speaks TLS or not. */
   private static ConsulAddress parse(String address) {
     try {
-      return ConsulAddress.parse(address, AgentSettings.HTTP_PORT, AgentSettings.HTTP_PORT);
+      ConsulAddress agent = ConsulAddress.parse(address);
+      if (agent.authorization().isPresent()) {
+        throw new IllegalArgumentException(
+            "an agent takes a token, not a user name and a password");
+      }
+      return agent;
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("--http-addr: " + e.getMessage(), e);
     }

@@ -22,8 +22,7 @@ class DrainCommandTest {
   }
 
   private static String get(Agent agent, String path) throws CommandFailure {
-    return new AgentClient(ConsulAddress.parse(address(agent), 80, 80), "", Optional.empty())
-        .get(path);
+    return new AgentClient(ConsulAddress.parse(address(agent)), "", Optional.empty()).get(path);
   }
 
   @Test

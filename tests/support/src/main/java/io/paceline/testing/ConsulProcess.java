@@ -78,9 +78,11 @@ public final class ConsulProcess implements AutoCloseable {
   }
 
   /** Starts a cluster of this many servers and waits for a leader. */
-  public static List<ConsulProcess> startCluster(int servers) throws IOException {
+  public static List<ConsulProcess> startCluster(int servers, String... options)
+      throws IOException {
     List<String> words =
         new ArrayList<>(List.of("-server", SETTINGS, "-bootstrap-expect=" + servers));
+    words.addAll(List.of(options));
     List<ConsulProcess> cluster = new ArrayList<>();
     for (int i = 1; i <= servers; i++) {
       String node = "srv" + i;

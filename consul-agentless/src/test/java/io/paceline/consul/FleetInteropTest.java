@@ -1,0 +1,176 @@
+package io.paceline.consul;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.JsonParser;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Extended;
+import io.paceline.testing.RealProgram;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * 100 applications that each register one service and use ten, behind one HAProxy with three real
+ * servers at their default connection limit. Prints how long each change took to reach all of them.
+ */
+@Extended
+final class FleetInteropTest {
+  private static final int APPLICATIONS = 100;
+  private static final int SERVICES = 10;
+  private static final int OTHER_CLIENTS = 30;
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  /** Consul ends a session after twice its TTL of 25 s. */
+  private static final Duration SESSION_LIFE = Duration.ofSeconds(55);
+
+  private final Deque<AutoCloseable> running = new ArrayDeque<>();
+  private final List<ConsulServers> applications = new ArrayList<>();
+
+  @AfterEach
+  void stop() throws Exception {
+    for (AutoCloseable part : running) {
+      part.close();
+    }
+  }
+
+  @Test
+  @Timeout(600)
+  void fleet_stays_registered_sees_changes_and_leaves_room(@TempDir Path folder) throws Exception {
+    List<ConsulProcess> cluster =
+        ConsulProcess.startCluster(3, "-hcl=limits{http_max_conns_per_client=200}");
+    cluster.forEach(running::push);
+    String url = startHaproxy(folder, cluster);
+    AgentlessRegistration provider = register(connect(url), "provider");
+    for (int i = 0; i < SERVICES; i++) {
+      provider.register(instance("s" + i, 80)).join();
+    }
+
+    List<CompletableFuture<Void>> registered = new ArrayList<>();
+    for (int i = 0; i < APPLICATIONS; i++) {
+      ConsulServers application = connect(url);
+      applications.add(application);
+      for (int used = 0; used < SERVICES; used++) {
+        application.catalog().lookup("s" + used);
+      }
+      registered.add(register(application, "app" + i).register(instance("app", 8080)));
+    }
+    await().atMost(PATIENCE).until(() -> registered.stream().allMatch(CompletableFuture::isDone));
+
+    ConsulProcess server = cluster.get(0);
+    List<String> sessions =
+        await()
+            .atMost(PATIENCE)
+            .ignoreExceptions()
+            .until(() -> sessions(server), all -> all.size() == APPLICATIONS + 1);
+    await()
+        .pollDelay(SESSION_LIFE)
+        .atMost(PATIENCE)
+        .untilAsserted(() -> assertThat(sessions(server)).isEqualTo(sessions));
+    assertThat(statusesOfOtherClients(url)).containsOnly(200);
+
+    for (int i = 0; i < SERVICES; i += 3) {
+      String service = "s" + i;
+      provider.register(instance(service, 81)).join();
+      long written = System.nanoTime();
+      await().atMost(PATIENCE).until(() -> allShow(service, 81));
+      System.out.printf("%s: %d ms%n", service, (System.nanoTime() - written) / 1_000_000);
+    }
+    assertThat(statusesOfOtherClients(url)).as("while the fleet polls").containsOnly(200);
+    assertThat(sessions(server)).isEqualTo(sessions);
+  }
+
+  private ConsulServers connect(String url) throws IOException {
+    ConsulServers servers = ConsulServers.of(ConsulConfig.of(url));
+    running.push(servers);
+    return servers;
+  }
+
+  private AgentlessRegistration register(ConsulServers servers, String node) {
+    AgentlessRegistration registration = AgentlessRegistration.start(servers, node, "10.0.0.1");
+    running.push(registration);
+    return registration;
+  }
+
+  private static ServiceInstance instance(String service, int port) {
+    return ServiceInstance.builder(service).id(service).port(port).build();
+  }
+
+  private boolean allShow(String service, int port) {
+    return applications.stream()
+        .map(application -> application.catalog().lookup(service))
+        .allMatch(
+            view ->
+                view.freshness().isCurrent()
+                    && view.entries().stream().anyMatch(entry -> entry.instance().port() == port));
+  }
+
+  private static List<String> sessions(ConsulProcess server) throws IOException {
+    return JsonParser.parseString(server.get("/v1/session/list")).getAsJsonArray().asList().stream()
+        .map(session -> session.getAsJsonObject().get("ID").getAsString())
+        .toList();
+  }
+
+  /** Sends blocking queries, so that each needs a connection of its own. */
+  private static List<Integer> statusesOfOtherClients(String url) {
+    HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    HttpRequest query =
+        HttpRequest.newBuilder(
+                URI.create(url + "/v1/catalog/service/consul?stale&index=999999&wait=2s"))
+            .build();
+    List<CompletableFuture<HttpResponse<Void>>> responses =
+        Stream.generate(() -> http.sendAsync(query, HttpResponse.BodyHandlers.discarding()))
+            .limit(OTHER_CLIENTS)
+            .toList();
+    return responses.stream().map(response -> response.join().statusCode()).toList();
+  }
+
+  private String startHaproxy(Path folder, List<ConsulProcess> cluster) throws IOException {
+    String address;
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getAllByName("127.0.0.2")[0])) {
+      address = "127.0.0.2:" + free.getLocalPort();
+    }
+    List<String> lines =
+        new ArrayList<>(
+            List.of(
+                "global",
+                "maxconn 2000",
+                "listen consul",
+                "mode http",
+                "timeout connect 5s",
+                "timeout client 11m",
+                "timeout server 11m",
+                "bind " + address));
+    for (int i = 0; i < cluster.size(); i++) {
+      lines.add("server s" + i + " " + cluster.get(i).http());
+    }
+    Path config = Files.write(folder.resolve("haproxy.cfg"), lines);
+    Process haproxy =
+        new ProcessBuilder(RealProgram.HAPROXY.path().toString(), "-db", "-f", config.toString())
+            .redirectErrorStream(true)
+            .redirectOutput(folder.resolve("haproxy.log").toFile())
+            .start();
+    running.push(haproxy::destroyForcibly);
+    return "http://" + address;
+  }
+}
