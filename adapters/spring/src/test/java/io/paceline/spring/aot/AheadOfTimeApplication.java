@@ -8,7 +8,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.annotation.Bean;
-import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.WebClient;
@@ -29,10 +29,10 @@ public class AheadOfTimeApplication {
     return WebClient.builder();
   }
 
-  @PostMapping("/")
+  @GetMapping("/")
   void order() {}
 
-  /** Spring's own balancer would fail every second POST, at the instance that is down. */
+  /** Spring's own balancer would fail every second request, at the instance that is down. */
   public static void main(String[] args) {
     try (var context = SpringApplication.run(AheadOfTimeApplication.class, args)) {
       context
@@ -42,8 +42,8 @@ public class AheadOfTimeApplication {
       RestClient blocking = context.getBean("blocking", RestClient.Builder.class).build();
       WebClient reactive = context.getBean("reactive", WebClient.Builder.class).build();
       for (int i = 0; i < 4; i++) {
-        blocking.post().uri("http://orders/").body("order").retrieve().toBodilessEntity();
-        reactive.post().uri("http://orders/").retrieve().toBodilessEntity().block();
+        blocking.get().uri("http://orders/").retrieve().toBodilessEntity();
+        reactive.get().uri("http://orders/").retrieve().toBodilessEntity().block();
       }
       System.out.println("called with generated code: " + AotDetector.useGeneratedArtifacts());
     }
