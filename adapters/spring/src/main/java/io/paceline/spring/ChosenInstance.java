@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
-import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
@@ -110,7 +109,7 @@ final class ChosenInstance implements ServiceInstance {
 
   @Override
   public URI getUri() {
-    return DefaultServiceInstance.getUri(this);
+    return details().getUri();
   }
 
   @Override
