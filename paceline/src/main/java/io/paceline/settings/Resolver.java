@@ -385,7 +385,7 @@ public final class Resolver {
     ConsulCatalogConfig reads = values.naming(Settings.CONSUL_MAX_STALE, builders.reads::build);
     return Optional.of(
         new AgentlessConfig(
-            consulServers().build(),
+            apply(custom.consulServers, consulServers()).build(),
             apply(custom.consulReads, reads.toBuilder()).build(),
             values.get(Settings.CATALOG_SOURCE).orElse(ServiceSource.BOTH),
             values.naming(

@@ -50,8 +50,7 @@ final class ConnectionPool {
     } else if (full) {
       enqueue(exchange);
     } else {
-      ServerConnection added =
-          new ServerConnection(this, config.token(), dialer.dial(exchange.server));
+      ServerConnection added = new ServerConnection(this, config, dialer.dial(exchange.server));
       connections.addFirst(added);
       added.send(exchange);
     }

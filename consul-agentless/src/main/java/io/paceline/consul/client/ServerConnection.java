@@ -20,7 +20,8 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.paceline.consul.client.WireRequest.Pool;
 import io.paceline.consul.client.WireRequest.Reuse;
-import io.paceline.consul.settings.ConsulToken;
+import io.paceline.consul.settings.ClientConfig;
+import io.paceline.consul.settings.PoolAgent;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.io.IOException;
@@ -44,7 +45,7 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
   private static final long LIFE_NANOS = Duration.ofMinutes(10).toNanos();
 
   private final ConnectionPool pool;
-  private final ConsulToken ownToken;
+  private final ClientConfig config;
   private final CompletableFuture<Channel> dialing;
   private final long openedAt = System.nanoTime();
 
@@ -57,9 +58,9 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
   private boolean closed;
 
   /** Creates a connection that queues its exchanges until the dialer has finished. */
-  ServerConnection(ConnectionPool pool, ConsulToken ownToken, CompletableFuture<Channel> dialing) {
+  ServerConnection(ConnectionPool pool, ClientConfig config, CompletableFuture<Channel> dialing) {
     this.pool = pool;
-    this.ownToken = ownToken;
+    this.config = config;
     this.dialing = dialing;
     dialing.whenComplete(
         (connected, failure) -> {
@@ -113,7 +114,7 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
     next.attach(this);
     try {
       connected
-          .writeAndFlush(message(next, ownToken))
+          .writeAndFlush(message(next, config))
           .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
     } catch (IllegalArgumentException e) { // a forwarded request has an invalid method or header
       next.fail(new ConsulException(Kind.REJECTED, "invalid request: " + e.getMessage(), e));
@@ -121,7 +122,7 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  private static FullHttpRequest message(Exchange exchange, ConsulToken ownToken) {
+  private static FullHttpRequest message(Exchange exchange, ClientConfig config) {
     WireRequest request = exchange.request;
     boolean hasBody = !WITHOUT_BODY.contains(request.method());
     FullHttpRequest message =
@@ -132,14 +133,14 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
             hasBody ? Unpooled.wrappedBuffer(request.body().toByteArray()) : Unpooled.EMPTY_BUFFER);
     HttpHeaders headers = message.headers();
     headers.set("Host", exchange.server.hostHeader());
-    headers.set("User-Agent", "paceline");
+    headers.set("User-Agent", config.poolAgent().isPresent() ? PoolAgent.USER_AGENT : "paceline");
     if (request.pool() != Pool.FORWARDED) {
       // Consul compresses even the few bytes of a typical forwarded response, which only delays it.
       headers.set("Accept-Encoding", "gzip");
     }
     request.headers().forEach(headers::set);
     exchange.server.authorization().ifPresent(value -> headers.set("Authorization", value));
-    String secret = request.token().orElse(ownToken).secret();
+    String secret = request.token().orElse(config.token()).secret();
     if (!secret.isEmpty()) {
       headers.set("X-Consul-Token", secret);
     }

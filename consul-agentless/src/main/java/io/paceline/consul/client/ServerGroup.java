@@ -53,6 +53,7 @@ public final class ServerGroup implements AutoCloseable {
   private final @Nullable HttpTransport transport; // a simulation has none, and forwards nothing
   private final ConsulDriver driver;
   private final BlockingWait blockingWait;
+  private final Optional<LookupToken> lookupToken;
 
   private final WatchScheduler watches;
   private final Map<ConsulAddress, ServerName> names = new LinkedHashMap<>();
@@ -109,6 +110,10 @@ public final class ServerGroup implements AutoCloseable {
       names.put(server, new ServerName(server, driver, this::updateServers));
     }
     updateServers();
+    this.lookupToken =
+        config
+            .poolAgent()
+            .map(agent -> new LookupToken(agent, config.requestTimeout(), driver::nanoTime));
   }
 
   /** Creates the client without connecting. */
@@ -281,12 +286,18 @@ public final class ServerGroup implements AutoCloseable {
   public Pending<ConsulResponse> sendTo(ConsulAddress server, ConsulRequest request) {
     DatacenterCheck check = datacenterCheck;
     if (check == null || check.isConfirmed()) {
-      return sendUnchecked(server, request);
+      return sendWithToken(server, request);
     }
     Duration deadline = request.index() > 0 ? requestDeadline() : request.deadline();
     return sendUnchecked(server, DatacenterCheck.request(deadline))
         .map(check::verify)
-        .then(done -> sendUnchecked(server, request));
+        .then(done -> sendWithToken(server, request));
+  }
+
+  private Pending<ConsulResponse> sendWithToken(ConsulAddress server, ConsulRequest request) {
+    return lookupToken.isPresent()
+        ? lookupToken.get().send(request, one -> sendUnchecked(server, one))
+        : sendUnchecked(server, request);
   }
 
   /** Makes all later requests depend on the check, except those that are passed through. */

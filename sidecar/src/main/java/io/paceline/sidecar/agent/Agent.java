@@ -112,7 +112,7 @@ public final class Agent implements AutoCloseable {
 
     pods = new AgentPods(checked.pods());
     try {
-      paceline = PacelineInternals.runtime(options.paceline().prepare());
+      paceline = PacelineInternals.runtime(options.paceline(checked.defaultToken()).prepare());
       parts.<AutoCloseable>add(paceline::abort); // whether to leave is decided by leave()
       parts.add(pods).registerIn(paceline);
       paceline

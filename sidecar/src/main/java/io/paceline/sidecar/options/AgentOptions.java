@@ -4,6 +4,7 @@ import io.paceline.Paceline;
 import io.paceline.common.tls.PemTls;
 import io.paceline.common.validation.DisplayText;
 import io.paceline.consul.settings.ConsulToken;
+import io.paceline.consul.settings.PoolAgent;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.gossip.host.LocalAddress;
 import io.paceline.http.access.Rights;
@@ -80,6 +81,7 @@ public final class AgentOptions {
           AgentSettings.LOG_FORMAT,
           Settings.CONSUL_TOKEN,
           AgentSettings.DEFAULT_TOKEN,
+          AgentSettings.DNS_TOKEN,
           AgentSettings.SERVICE_TOKEN);
 
   /** Variables of Consul's commands and of its container image that the agent does not read. */
@@ -258,10 +260,18 @@ public final class AgentOptions {
   }
 
   /** Gossip, DNS and Consul, ready to be started. */
-  public Paceline.Builder paceline() {
+  public Paceline.Builder paceline(ConsulToken defaultToken) {
     // Whether a signal makes the agent leave is an option.
     Paceline.Builder builder = PacelineInternals.builder(values).shutdownHook(false);
     PacelineInternals.customizations(builder).dns.add(dns -> dns.eventLoops(1));
+    if (values.has(Settings.CONSUL_LAN)) {
+      List<ConsulToken> readTokens =
+          List.of(reloaded(AgentSettings.DNS_TOKEN), defaultToken, ConsulToken.ANONYMOUS);
+      PoolAgent agent = new PoolAgent(required(Settings.NODE), readTokens);
+      PacelineInternals.customizations(builder)
+          .consulServers
+          .add(servers -> servers.poolAgent(agent));
+    }
     return PacelineInternals.customizeGossip(builder, this::asAgent);
   }
 

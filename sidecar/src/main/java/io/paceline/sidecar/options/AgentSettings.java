@@ -229,6 +229,8 @@ public final class AgentSettings {
 
   static final Setting<ConsulToken> DEFAULT_TOKEN =
       ofConsul("acl.tokens.default", Settings.CONSUL_TOKEN.type());
+  static final Setting<ConsulToken> DNS_TOKEN =
+      ofConsul("acl.tokens.dns", Settings.CONSUL_TOKEN.type());
   static final Setting<ConsulToken> SERVICE_TOKEN =
       ofConsul("token of services", Settings.CONSUL_TOKEN.type());
 

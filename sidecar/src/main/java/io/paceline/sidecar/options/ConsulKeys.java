@@ -112,7 +112,11 @@ public final class ConsulKeys {
           derived(
               "acl.tokens.agent acl_agent_token",
               Settings.CONSUL_TOKEN_FILE,
-              "DNS and catalog reads use this token too"),
+              "DNS and catalog reads use it too, if it may read other nodes"),
+          derived(
+              "acl.tokens.dns",
+              null,
+              "the token for DNS and catalog reads if the agent token may not read other nodes"),
           derived("acl.tokens.default acl_token", AgentSettings.CONSUL_DEFAULT_TOKEN_FILE, ""),
           derived(
               "acl.tokens.config_file_service_registration",
@@ -231,10 +235,6 @@ public final class ConsulKeys {
               "acl.tokens.{agent_recovery,agent_master} acl_agent_master_token",
               "",
               "run 'paceline' commands as the agent's user, or give --http-tokens"),
-          unsupported(
-              "acl.tokens.dns",
-              "",
-              "DNS uses the agent token; give that token the same read permissions"),
           unsupported(
               "acl.{token_ttl,policy_ttl,role_ttl} acl_ttl",
               "30s",

@@ -361,6 +361,7 @@ final class ConsulSettings {
           consul.text("acl.tokens.agent", "acl_agent_token").or(() -> byDefault));
     }
     put(AgentSettings.DEFAULT_TOKEN, byDefault);
+    put(AgentSettings.DNS_TOKEN, consul.text("acl.tokens.dns"));
     put(
         AgentSettings.SERVICE_TOKEN,
         consul.text("acl.tokens.config_file_service_registration").or(() -> byDefault));
@@ -380,7 +381,7 @@ final class ConsulSettings {
           .isPresent()) {
         warn(
             "data_dir/" + kind,
-            "registrations and maintenance from Consul's HTTP API are not taken over; repeat them");
+            "registrations from Consul's HTTP API are not taken over, nor is maintenance if Consul has left the cluster; repeat them");
       }
     }
     for (String own : effective(Settings.DATA_DIR)) {

@@ -8,6 +8,7 @@ enum Rejection {
   HOST_COUNT(400, "a request needs one Host header"), // RFC 9112 section 3.2
   MALFORMED_URL(400, "malformed URL"),
   FOREIGN_HOST(403, "the Host header does not name this agent"),
+  NOT_A_SERVER(503, "this is a Paceline agent, and not a Consul server"),
   FOREIGN_PAGE(403, "POST from web pages is not allowed"),
   BODY_WITHOUT_RIGHT(403, "Permission denied: a change needs the right register or operate"),
   BODY_TOO_LONG(413, "the body exceeds " + HttpLimits.BODY_BYTES_MAX + " bytes"),

@@ -1,0 +1,94 @@
+package io.paceline.consul.client;
+
+import com.google.gson.JsonArray;
+import io.paceline.consul.config.ReadConsistency;
+import io.paceline.consul.settings.ConsulToken;
+import io.paceline.consul.settings.PoolAgent;
+import io.paceline.consul.status.ConsulException;
+import io.paceline.consul.status.ConsulException.Kind;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the ACL token with which a {@link PoolAgent} reads the catalog.
+ *
+ * <p>The agent token of a Consul client is often a node identity, which sees no instance on any
+ * other node. Consul then uses the DNS, default or anonymous token for lookups. Other installations
+ * give those no rights at all. So the choice is the first token that can see the servers' own
+ * instances. It belongs to the driver's thread.
+ */
+final class LookupToken {
+  private static final Set<String> APIS = Set.of("catalog", "health", "internal", "query");
+  private static final Duration RETRY = Duration.ofSeconds(30);
+
+  private final PoolAgent agent;
+  private final ConsulRequest probe;
+  private final LongSupplier clock;
+  private @Nullable ConsulToken chosen;
+  private long retryAt;
+
+  LookupToken(PoolAgent agent, Duration deadline, LongSupplier clock) {
+    this.clock = clock;
+    this.retryAt = clock.getAsLong();
+    this.agent = agent;
+    this.probe =
+        ConsulRequest.get(deadline, "catalog", "service", "consul").with(ReadConsistency.STALE);
+  }
+
+  /** Sends a request, with the chosen token if it is a lookup. */
+  Pending<ConsulResponse> send(
+      ConsulRequest request, Function<ConsulRequest, Pending<ConsulResponse>> server) {
+    if (!isLookup(request) || (chosen == null && clock.getAsLong() - retryAt < 0)) {
+      return server.apply(request);
+    }
+    Pending<ConsulToken> token = chosen != null ? Pending.of(chosen) : choose(server);
+    return token.then(one -> server.apply(request.with(one)));
+  }
+
+  private boolean isLookup(ConsulRequest request) {
+    List<String> path = request.segments();
+    List<String> subject = path.subList(1, path.size());
+    return request.method() == ConsulRequest.Method.GET
+        && !request.token().isPresent()
+        && APIS.contains(path.get(0))
+        && !subject.equals(List.of("node", agent.node()))
+        && !subject.equals(List.of("datacenters"));
+  }
+
+  private Pending<ConsulToken> choose(Function<ConsulRequest, Pending<ConsulResponse>> server) {
+    Stream<ConsulToken> others = agent.readTokens().stream().filter(ConsulToken::isPresent);
+    return firstThatSees(Stream.concat(Stream.of(ConsulToken.NONE), others).iterator(), server);
+  }
+
+  private Pending<ConsulToken> firstThatSees(
+      Iterator<ConsulToken> tokens, Function<ConsulRequest, Pending<ConsulResponse>> server) {
+    if (!tokens.hasNext()) {
+      // An operator may still grant the rights.
+      retryAt = clock.getAsLong() + RETRY.toNanos();
+      return Pending.of(ConsulToken.NONE);
+    }
+    ConsulToken token = tokens.next();
+    return server
+        .apply(probe.with(token))
+        .map(LookupToken::seesServers)
+        .recover(e -> e.kind() == Kind.DENIED ? Pending.of(false) : Pending.failed(e))
+        .then(
+            sees -> {
+              if (!sees) {
+                return firstThatSees(tokens, server);
+              }
+              chosen = token;
+              return Pending.of(token);
+            });
+  }
+
+  private static boolean seesServers(ConsulResponse response) throws ConsulException {
+    return response.json() instanceof JsonArray instances && !instances.isEmpty();
+  }
+}
