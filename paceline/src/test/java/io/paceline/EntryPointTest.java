@@ -85,6 +85,8 @@ class EntryPointTest {
       assertTimeoutSays(member().join(plainSeed).key(key), cause);
       assertTimeoutSays(member().join(encryptedSeed), cause);
       assertTimeoutSays(member().join(encryptedSeed).key("B".repeat(32)), cause);
+      assertTimeoutSays(
+          member().join(plainSeed).cluster("other"), "cluster names differ(?!.*bootstrap)");
     }
   }
 

@@ -14,9 +14,21 @@ class FaultInjectionIT {
 
   @Test
   void every_guarantee_holds_under_random_faults() {
+    assertPasses("--modes=defaults");
+  }
+
+  @Test
+  void every_guarantee_holds_with_delay() {
+    assertPasses("--modes=delay");
+  }
+
+  private static void assertPasses(String modes) {
     int exitCode =
         FaultInjection.run(
-            "--seed=" + SEED, "--jar=../../sidecar/target/paceline.jar", "--output=target/runs");
+            "--seed=" + SEED,
+            modes,
+            "--jar=../../sidecar/target/paceline.jar",
+            "--output=target/runs");
 
     assertThat(exitCode).as("the verdict; see violations.txt in tests/faults/target/runs").isZero();
   }

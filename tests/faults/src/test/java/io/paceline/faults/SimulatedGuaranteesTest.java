@@ -60,7 +60,7 @@ class SimulatedGuaranteesTest {
     assertThat(verdict.timelines()).as(situation).isEmpty();
   }
 
-  static String violations(long seed) {
+  private static String violations(long seed) {
     int members = SIZES.get(Math.floorMod(seed, SIZES.size()));
     Distances distances = Distances.values()[Math.floorMod(seed, Distances.values().length)];
     List<Fact> history = new SimulatedHistory(seed, members, distances).facts();

@@ -51,6 +51,8 @@ public enum RealProgram {
   UNSHARE("unshare", "any", "UNSHARE_BIN"),
   IP("ip", "any", "IP_BIN"),
   IPTABLES("iptables", "any", "IPTABLES_BIN"),
+  VDE_SWITCH("vde_switch", "any", "VDE_SWITCH_BIN"),
+  WIREFILTER("wirefilter", "any", "WIREFILTER_BIN"),
   AVAHI("avahi-daemon", "any", "AVAHI_BIN"),
   AVAHI_BROWSE("avahi-browse", "any", "AVAHI_BROWSE_BIN"),
   DBUS("dbus-daemon", "any", "DBUS_BIN"),

@@ -2,7 +2,12 @@ package io.paceline.faults.testbed;
 
 import io.paceline.catalog.HostAndPort;
 import io.paceline.testing.IsolatedHost;
+import io.paceline.testing.RealProgram;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The network of one datacenter: a bridge, so that multicast DNS works, on the host that routes
@@ -13,6 +18,7 @@ final class Lan {
   private final String datacenter;
   private final int number;
   private final boolean isIpv6;
+  private final Set<String> delayed = ConcurrentHashMap.newKeySet();
 
   Lan(IsolatedHost router, String datacenter, int number, boolean isIpv6) throws IOException {
     this.router = router;
@@ -67,7 +73,38 @@ final class Lan {
   }
 
   void connect(String link) throws IOException {
-    router.ip("link set dev " + link + " master " + datacenter);
+    router.ip(
+        "link set dev " + link + " master " + (delayed.contains(link) ? "br-" + link : datacenter));
+  }
+
+  /**
+   * Moves a host behind a wire with a round trip of 100 ± 10 ms. The wire is a program between two
+   * tap devices, because not every kernel has netem.
+   */
+  void delay(String link) throws IOException {
+    router.ip("link add name br-" + link + " up type bridge mcast_snooping 0");
+    set("ipv4/conf/br-" + link + "/arp_ignore", 1);
+    for (String tap : List.of("far-" + link, "near-" + link)) {
+      router.ip("tuntap add " + tap + " mode tap");
+    }
+    router.ip("link set dev far-" + link + " up master br-" + link);
+    router.ip("link set dev near-" + link + " up master " + datacenter);
+    String hub = "/run/hub-" + link;
+    startWithOpenInput(
+        RealProgram.VDE_SWITCH.path().toString(), "--hub", "--tap", "far-" + link, "--sock", hub);
+    Retry.until("vde_switch starts", () -> router.run("ls", hub).contains("ctl"));
+    startWithOpenInput(
+        RealProgram.WIREFILTER.path().toString(), "-d", "50+5", "-v", hub + ":tap://near-" + link);
+    delayed.add(link);
+    connect(link);
+  }
+
+  /** The VDE programs exit at the end of their standard input. */
+  private void startWithOpenInput(String... command) throws IOException {
+    router.start(
+        new ProcessBuilder(command)
+            .redirectOutput(Redirect.DISCARD)
+            .redirectError(Redirect.INHERIT));
   }
 
   void disconnect(String link) throws IOException {

@@ -12,6 +12,8 @@ public enum Mode {
   ONE_DATACENTER,
   /** All hosts have only IPv6 addresses. */
   IPV6,
+  /** The second agent of each datacenter is 100 ms away from all other hosts. */
+  DELAY,
   /** The members run with libfaketime, so that their clocks can jump. */
   FAKE_CLOCKS,
   /** One seed and one WAN address of each member never respond. */
@@ -44,7 +46,7 @@ public enum Mode {
           Set.of(CONSUL_LAN, CONSUL_TLS, UNENCRYPTED, STRICT_DNS),
           Set.of(IPV6, SOURCE_GOSSIP, STATIC_LINKS),
           Set.of(FAKE_CLOCKS, DEAD_ADDRESSES, CONSUL_CONSISTENT, CONSUL_READ_ONLY),
-          Set.of(SOURCE_CONSUL, MDNS_SEED),
+          Set.of(SOURCE_CONSUL, MDNS_SEED, DELAY),
           Set.of(ONE_DATACENTER));
 
   /** Returns the modes of a seed. Any six consecutive seeds have all modes between them. */

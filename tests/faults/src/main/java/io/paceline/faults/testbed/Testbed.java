@@ -133,6 +133,9 @@ public final class Testbed implements AutoCloseable {
   private Machine machine(String name, Lan lan) throws IOException {
     Machine machine = new Machine(name, machines.size() + 1, lan, recorder, directory);
     machines.add(machine);
+    if (modes.contains(Mode.DELAY) && name.equals(lan.datacenter() + "-2")) {
+      lan.delay(name);
+    }
     return machine;
   }
 

@@ -9,6 +9,7 @@ import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ class ChartFeaturesIT {
     try (cluster) {
       cluster.start();
       guide.tutorial().forEach(cluster::shell);
+      stopRolloutWithWrongKey();
       stopRolloutAtGate();
       callThroughNodeAddress();
       runSpringApplications();
@@ -43,6 +45,29 @@ class ChartFeaturesIT {
       upgradeWhileNodeIsDown();
       deleteNode();
     }
+  }
+
+  /** An agent that merely finds no peer is ready after 20 s, but a rejected one must never be. */
+  private void stopRolloutWithWrongKey() {
+    cluster.shell(
+        """
+        paceline keygen --file wrong-key.json
+        kubectl -n paceline create secret generic wrong-key --from-file keyring.json=wrong-key.json
+        kubectl -n paceline patch daemonset paceline -p 'spec: {template: {spec: {volumes: [{name: key, secret: {secretName: wrong-key}}]}}}'
+        """);
+    awaitOutput(
+        "for pod in $(kubectl -n paceline get pods -o name); do kubectl -n paceline logs $pod || true; done",
+        "have the same key");
+    String progress =
+        "kubectl -n paceline get daemonset paceline -o jsonpath='updated={.status.updatedNumberScheduled} ready={.status.numberReady}'";
+    LocalKubernetes.patiently()
+        .during(Duration.ofSeconds(40))
+        .untilAsserted(() -> assertThat(cluster.shell(progress)).contains("updated=1 ready=2"));
+    cluster.shell(
+        """
+        kubectl -n paceline patch daemonset paceline -p 'spec: {template: {spec: {volumes: [{name: key, secret: {secretName: paceline-key}}]}}}'
+        kubectl -n paceline rollout status daemonset/paceline
+        """);
   }
 
   private void stopRolloutAtGate() {

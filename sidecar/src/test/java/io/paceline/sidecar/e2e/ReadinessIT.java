@@ -1,0 +1,57 @@
+package io.paceline.sidecar.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.testing.Http;
+import io.paceline.testing.Interop;
+import io.paceline.testing.agent.RunningAgent;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Type;
+
+/** Being ready is separate from being allowed to say that a service doesn't exist (rule F3). */
+@Interop // POSIX permissions, and 20 s of real time
+class ReadinessIT {
+  @TempDir Path directory;
+
+  /** The rejected agent starts first, so its search has timed out when the other one is ready. */
+  @Test
+  void an_agent_without_peers_serves_what_it_has_but_a_rejected_one_stays_unready()
+      throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        RunningAgent seed = RunningAgent.start(directory, "seed", "--key-file", keyFile("A"));
+        RunningAgent rejected =
+            RunningAgent.start(
+                directory, "rejected", "--key-file", keyFile("B"), "--join", seed.gossip());
+        RunningAgent alone =
+            RunningAgent.start(
+                directory, "alone", "--join", "127.0.0.1:" + silent.getLocalPort())) {
+      alone.cli("register", "--name", "web", "--port", "80");
+      alone.awaitReady();
+
+      assertThat(Http.send("GET", alone.url("/v1/catalog/services"), "").body()).contains("web");
+      assertThat(status(alone, "/v1/health/service/web")).isEqualTo(200);
+      assertThat(status(alone, "/v1/health/service/other")).isEqualTo(500);
+      assertThat(DnsClient.UDP.answer(alone, "web.service.consul.", Type.A)).hasSize(1);
+      assertThat(DnsClient.UDP.query(alone, "other.service.consul.", Type.A).getRcode())
+          .isEqualTo(Rcode.SERVFAIL);
+      assertThat(status(rejected, "/readyz")).isEqualTo(503);
+    }
+  }
+
+  private String keyFile(String letter) throws Exception {
+    Path file = Files.writeString(directory.resolve(letter + ".key"), letter.repeat(32));
+    return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"))
+        .toString();
+  }
+
+  private static int status(RunningAgent agent, String path) throws Exception {
+    return Http.send("GET", agent.url(path), "").statusCode();
+  }
+}
