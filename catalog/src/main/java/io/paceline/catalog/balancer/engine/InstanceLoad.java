@@ -75,7 +75,7 @@ final class InstanceLoad {
   private static final long TRIAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** No call is overdue sooner, so that a pause for garbage collection changes nothing. */
-  private static final long OVERDUE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final double OVERDUE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
 
   /** Fewer unanswered calls in a row may all be long by chance. */
   private static final int HUNG_CALLS_MIN = 3;

@@ -20,7 +20,10 @@ final class OverloadDetector {
   /** The late successes in a row that begin an overload. One in time ends it. */
   private static final int LATE_CALLS = 5;
 
-  /** The usual duration needs this {@linkplain ServiceBaseline#age age} to double: 10 minutes. */
+  /**
+   * The usual duration needs this {@linkplain ServiceBaseline#age age} to double: at least 10
+   * minutes.
+   */
   private static final double DOUBLING_AGE = 60;
 
   private double timeoutNanos = Double.POSITIVE_INFINITY;

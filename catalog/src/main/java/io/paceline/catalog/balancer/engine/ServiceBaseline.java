@@ -13,6 +13,7 @@ final class ServiceBaseline {
   static final int WINDOW = 100;
 
   private static final double MEMORY_NANOS = SECONDS.toNanos(10);
+  private static final double MEMORY_ROUNDS = 100;
 
   /** Added to each duration, so that differences far below it do not count. */
   private static final double RESOLUTION_NANOS = MILLISECONDS.toNanos(1);
@@ -50,7 +51,8 @@ final class ServiceBaseline {
 
   /**
    * Returns the clock by which observations fade: their weight falls to 1/e with each unit. A unit
-   * lasts 10 s.
+   * lasts 10 s, or 100 calls for each instance if those take longer. By time alone, a caller that
+   * makes few calls would forget a bad instance before its next turn.
    */
   double age() {
     return age;
@@ -82,10 +84,10 @@ final class ServiceBaseline {
 
   synchronized void addOutcome(double error, long nowNanos) {
     double elapsed = Math.max(0, nowNanos - agedAtNanos);
-    agedAtNanos += (long) elapsed;
-    double step = elapsed / MEMORY_NANOS;
+    agedAtNanos = nowNanos;
+    double step = Math.min(elapsed / MEMORY_NANOS, 1 / (MEMORY_ROUNDS * instances));
     age = age + step;
-    longestRun /= 1 + step;
+    longestRun *= 1 - step;
     errors.add(error, age, WINDOW * instances);
   }
 
