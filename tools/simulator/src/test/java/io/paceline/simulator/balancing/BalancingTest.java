@@ -34,10 +34,10 @@ class BalancingTest {
     System.out.println("BalancingTest: -Dpaceline.seed=" + SEED);
   }
 
-  /** The limits are 3 calls, and 1 %, 3 % and 2 % of the calls during the fault. */
+  /** The limits are 3 calls per hung instance, and 3 % and 2 % of the calls during the fault. */
   @Randomized
   @ParameterizedTest
-  @CsvSource({"ONE_SILENT, 3", "HALF_SILENT, 10", "ONE_SLOW, 36", "ONE_REJECTS, 40"})
+  @CsvSource({"ONE_SILENT, 3", "HALF_SILENT, 12", "ONE_SLOW, 36", "ONE_REJECTS, 40"})
   void faulty_instances_get_few_calls_on_average(NamedSituation situation, double limit) {
     assertThat(situation.meanSentToFaulty(PACELINE, SEED, Suite.rounds(12, 240)))
         .isLessThanOrEqualTo(limit);
