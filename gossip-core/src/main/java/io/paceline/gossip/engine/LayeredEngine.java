@@ -25,6 +25,7 @@ import io.paceline.gossip.serf.ReceivedQuery;
 import io.paceline.gossip.serf.SerfEvents;
 import io.paceline.gossip.serf.SerfProtocol;
 import io.paceline.gossip.swim.CloseReason;
+import io.paceline.gossip.swim.MemberKind;
 import io.paceline.gossip.swim.MessageSizer;
 import io.paceline.gossip.swim.PacketBuilder;
 import io.paceline.gossip.swim.StreamId;
@@ -495,11 +496,6 @@ public final class LayeredEngine implements GossipEngine {
     }
 
     @Override
-    public void onPurged(long nowNanos, SwimMember member) {
-      serf.onPurged(nowNanos, member);
-    }
-
-    @Override
     public boolean isRememberedDead(String name) {
       return serf.isRememberedDead(name);
     }
@@ -510,23 +506,12 @@ public final class LayeredEngine implements GossipEngine {
     }
 
     @Override
-    public boolean verifiesMembers(SwimMember peer) {
-      return serf.tags(peer.meta()).containsKey(CatalogProtocol.TAG);
-    }
-
-    @Override
-    public boolean ignoresCaseOfNames(Bytes meta) {
-      return serf.tags(meta).containsKey(CatalogProtocol.TAG);
-    }
-
-    @Override
-    public boolean supportsWatches(SwimMember member) {
-      return serf.tags(member.meta()).containsKey(CatalogProtocol.TAG);
-    }
-
-    @Override
-    public boolean isWatched(SwimMember member) {
-      return !serf.tags(member.meta()).containsKey(CatalogProtocol.AGENT_TAG);
+    public MemberKind kindOf(Bytes meta) {
+      Map<String, String> tags = serf.tags(meta);
+      if (!tags.containsKey(CatalogProtocol.TAG)) {
+        return MemberKind.MEMBERLIST;
+      }
+      return tags.containsKey(CatalogProtocol.AGENT_TAG) ? MemberKind.AGENT : MemberKind.EMBEDDED;
     }
 
     @Override

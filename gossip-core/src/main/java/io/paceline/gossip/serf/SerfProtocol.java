@@ -453,10 +453,6 @@ public final class SerfProtocol implements SwimDelegate {
     states.onDown(nowNanos, member);
   }
 
-  /** Keeps the member, because this layer remembers it until it is reaped. */
-  @Override
-  public void onPurged(long nowNanos, SwimMember member) {}
-
   @Override
   public boolean isRememberedDead(String name) {
     MemberEntry entry = directory.get(name);

@@ -109,7 +109,7 @@ final class CrashReports {
   private boolean isCandidate(SwimMember member) {
     return ring.get().contains(member.name())
         && !core.isLocal(member.name())
-        && core.delegate.isWatched(member);
+        && core.delegate.kindOf(member.meta()) == MemberKind.EMBEDDED;
   }
 
   private boolean isPeerOf(SwimMember member, String watcher) {

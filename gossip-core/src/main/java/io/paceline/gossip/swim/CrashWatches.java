@@ -61,7 +61,9 @@ final class CrashWatches {
    */
   void onMember(SwimMember member) {
     boolean takesPart =
-        member.state().isUp() && !member.crashed() && core.delegate.supportsWatches(member);
+        member.state().isUp()
+            && !member.crashed()
+            && core.delegate.kindOf(member.meta()).isPaceline();
     ring = takesPart ? ring.with(member.name()) : ring.without(member.name());
     changed = true;
   }
@@ -113,7 +115,7 @@ final class CrashWatches {
     Map<String, Target> wanted = new LinkedHashMap<>();
     for (String name : watching ? ring.successors(core.localName) : List.<String>of()) {
       SwimMember member = core.table.get(name);
-      if (member != null && core.delegate.isWatched(member)) {
+      if (member != null && core.delegate.kindOf(member.meta()) == MemberKind.EMBEDDED) {
         wanted.put(name, new Target(member.address(), member.incarnation()));
       }
     }

@@ -109,7 +109,11 @@ final class Membership {
   private void onAlive(long nowNanos, @Nullable PeerAddress sender, Alive claim, boolean trusted) {
     Alive alive = withAddress(claim);
     SwimMember known = core.table.get(alive.node());
-    if (known != null && known.address().equals(alive.address()) && !core.isLocal(known.name())) {
+    boolean isLocal = core.isLocal(alive.node());
+    boolean moves = known != null && !known.address().equals(alive.address());
+
+    // Most messages repeat what is known.
+    if (known != null && !moves && !isLocal) {
       if (known.address().equals(sender) && SwimLimits.isPlausible(alive, Versions.SERF)) {
         known = onFirstHand(known, alive);
       } else if (isUnordered(nowNanos, sender, known, alive.incarnation())) {
@@ -117,43 +121,52 @@ final class Membership {
       }
       if (!aliveOverrides(alive.incarnation(), known)) {
         reportIfContradictory(nowNanos, known, alive);
-        return; // the common case
+        return;
       }
     }
-    boolean elsewhere = known != null && !known.address().equals(alive.address());
-    boolean joins = known == null || (known.state().isDown() && !core.isLocal(known.name()));
-    SwimMember namesake = namesakeOf(alive, "");
+
     if (!SwimLimits.isPlausible(alive, Versions.SERF)) {
       core.counters.increment(SwimCounter.IMPLAUSIBLE_CLAIMS);
-    } else if (core.isLocal(alive.node()) && !elsewhere) {
-      onAliveAboutLocal(nowNanos, alive);
-    } else if (!core.admission.admits(alive)) { // it can change nothing, not even cause a conflict
+      return;
+    }
+    if (isLocal && !moves) {
+      if (needsRefutation(alive, local.member())) {
+        local.refute(nowNanos, alive.incarnation(), "", "a conflicting alive message");
+      }
+      return;
+    }
+    if (!core.admission.admits(alive)) { // it can change nothing, not even cause a conflict
       core.counters.increment(SwimCounter.CLAIMS_REFUSED);
-    } else if (namesake != null && !core.isLocal(alive.node())) {
-      onAliveElsewhere(nowNanos, namesake, alive);
+      return;
+    }
+
+    // The claim is new and valid. It is accepted now, or after a ping.
+    SwimMember namesake = isLocal ? known : namesakeOf(alive, null);
+    boolean joins = known == null || known.state().isDown();
+    if (namesake != null) {
+      challenge(nowNanos, namesake, alive);
     } else if (joins && unverified.acceptsForwarded(nowNanos, sender, alive)) {
-      onConfirmed(nowNanos, alive);
+      accept(nowNanos, known, alive);
+    } else if (known != null && moves) {
+      challenge(nowNanos, known, alive);
+    } else if (!needsVerification(known, alive, trusted)) {
+      accept(nowNanos, known, alive);
+    } else if (known != null || makeRoom(alive)) {
+      unverified.verify(nowNanos, alive, (now, verified) -> onVerified(now, verified, null));
     } else {
-      onAdmitted(nowNanos, known, alive, trusted);
+      refuse(nowNanos, alive);
     }
   }
 
   /**
-   * Handles an alive message that has passed admission. A member that was declared dead may be
-   * alive and yet unreachable, for instance because it advertises a wrong address. With memberlist
-   * it then flaps between alive and dead. So it has to ack a ping first.
+   * Returns whether a member has to ack a ping first. One that was declared dead always has to,
+   * because it may be alive and yet unreachable, for instance if it advertises a wrong address.
+   * With memberlist it then flaps between alive and dead.
    */
-  private void onAdmitted(long nowNanos, @Nullable SwimMember known, Alive alive, boolean trusted) {
-    if (known == null) {
-      boolean wasDead = core.delegate.isRememberedDead(alive.node());
-      onNewMember(nowNanos, alive, trusted && !wasDead);
-    } else if (!known.address().equals(alive.address())) {
-      onAliveElsewhere(nowNanos, known, alive);
-    } else if (known.state().isDown()) {
-      unverified.verify(nowNanos, alive, this::onConfirmed);
-    } else {
-      accept(nowNanos, known, alive);
-    }
+  private boolean needsVerification(@Nullable SwimMember known, Alive alive, boolean trusted) {
+    return known == null
+        ? !trusted || core.delegate.isRememberedDead(alive.node())
+        : known.state().isDown();
   }
 
   /** Replaces port 0 in a message with the local member's port. */
@@ -165,22 +178,6 @@ final class Membership {
     return new Alive(alive.incarnation(), alive.node(), address, alive.meta(), alive.versions());
   }
 
-  private void onAliveAboutLocal(long nowNanos, Alive alive) {
-    if (needsRefutation(alive, local.member())) {
-      local.refute(nowNanos, alive.incarnation(), "", "a conflicting alive message");
-    }
-  }
-
-  private void onNewMember(long nowNanos, Alive alive, boolean trusted) {
-    if (!makeRoom(nowNanos, alive)) {
-      refuse(nowNanos, alive);
-    } else if (trusted) {
-      accept(nowNanos, null, alive);
-    } else {
-      unverified.verify(nowNanos, alive, this::onConfirmed);
-    }
-  }
-
   boolean isVerifying() {
     return !unverified.isEmpty();
   }
@@ -189,16 +186,14 @@ final class Membership {
    * Makes room by evicting dead or left members, because the limit applies only to alive and
    * suspect ones.
    */
-  private boolean makeRoom(long nowNanos, Alive alive) {
+  private boolean makeRoom(Alive alive) {
     long heapMax =
         MemberSize.admittedOf(core.heap.limit()) - MemberSize.of(alive.node(), alive.meta());
     while (core.table.size() >= core.config.admission().membersMax()
         || core.table.heapBytes() > heapMax) {
-      SwimMember purged = core.table.purgeLongestDown();
-      if (purged == null) {
+      if (core.table.purgeLongestDown() == null) {
         return false;
       }
-      core.delegate.onPurged(nowNanos, purged);
     }
     return true;
   }
@@ -214,29 +209,31 @@ final class Membership {
   }
 
   /**
-   * Applies a claim that a ping has confirmed. The table may have changed since it was made. If
-   * another process has taken the name meanwhile, in any spelling, the claim is dropped. When it is
-   * repeated, it is handled as a conflict.
+   * Applies a claim that a ping has verified, unless the table has changed against it meanwhile. If
+   * another process has taken the name, the next copy of the claim is handled as a conflict.
+   *
+   * @param displaced the previous holder of the name, which has not acked at its address
    */
-  private void onConfirmed(long nowNanos, Alive alive) {
-    if (namesakeOf(alive, "") == null) {
-      acceptConfirmed(nowNanos, alive);
-    }
-  }
-
-  private void acceptConfirmed(long nowNanos, Alive alive) {
+  private void onVerified(long nowNanos, Alive alive, @Nullable SwimMember displaced) {
     SwimMember known = core.table.get(alive.node());
-    if (known == null) {
-      onNewMember(nowNanos, alive, true);
-    } else if (known.address().equals(alive.address())
-        ? aliveOverrides(alive.incarnation(), known)
-        : known.state().isDown()) {
+    boolean displaces =
+        known != null
+            && displaced != null
+            && known.address().equals(displaced.address())
+            && known.incarnation() == displaced.incarnation();
+    boolean overrides =
+        known == null
+            || (known.address().equals(alive.address())
+                ? aliveOverrides(alive.incarnation(), known)
+                : known.state().isDown());
+    if (displaces || (overrides && namesakeOf(alive, displaced) == null)) {
       accept(nowNanos, known, alive);
     }
   }
 
   private void accept(long nowNanos, @Nullable SwimMember known, Alive claim) {
-    if (known != null && !hasRoomToChange(known, claim)) {
+    boolean fits = known == null ? makeRoom(claim) : hasRoomToChange(known, claim);
+    if (!fits) {
       refuse(nowNanos, claim);
       return;
     }
@@ -318,7 +315,7 @@ final class Membership {
     if (SwimLimits.isInUpperHalf(claimed) == SwimLimits.isInUpperHalf(known.incarnation())
         || claimed > SwimLimits.INCARNATION_MAX
         || core.isLocal(known.name())
-        || (claimed > known.incarnation() && !core.delegate.verifiesMembers(known))) {
+        || (claimed > known.incarnation() && !core.delegate.kindOf(known.meta()).isPaceline())) {
       return false;
     }
     if (checks.begin(nowNanos, known.name())) {
@@ -355,21 +352,21 @@ final class Membership {
   /**
    * Returns the living member that a claim conflicts with because their names differ only in case.
    *
-   * @param silent the name of a member that does not count; may be empty
+   * @param ignored a member that does not count
    */
-  private @Nullable SwimMember namesakeOf(Alive alive, String silent) {
+  private @Nullable SwimMember namesakeOf(Alive alive, @Nullable SwimMember ignored) {
     for (SwimMember other : core.table.namesakes(alive.node())) {
       if (other.state().isUp()
-          && !other.name().equals(silent)
-          && core.delegate.ignoresCaseOfNames(other.meta())
-          && core.delegate.ignoresCaseOfNames(alive.meta())) {
+          && (ignored == null || !other.name().equals(ignored.name()))
+          && core.delegate.kindOf(other.meta()).isPaceline()
+          && core.delegate.kindOf(alive.meta()).isPaceline()) {
         return other;
       }
     }
     return null;
   }
 
-  private void onAliveElsewhere(long nowNanos, SwimMember known, Alive alive) {
+  private void challenge(long nowNanos, SwimMember known, Alive alive) {
     if (core.isLocal(known.name())) {
       localName.onClaim(nowNanos, alive);
       return;
@@ -404,19 +401,7 @@ final class Membership {
             alive.address());
       }
     } else { // verified like a new name, or like any return from the dead (rule M9)
-      unverified.verify(nowNanos, alive, (now, claim) -> onMoved(now, pinged, claim));
-    }
-  }
-
-  /** Applies the move, unless the member was updated since the ping. */
-  private void onMoved(long nowNanos, SwimMember pinged, Alive alive) {
-    SwimMember known = core.table.get(alive.node());
-    if (known != null
-        && known.address().equals(pinged.address())
-        && known.incarnation() == pinged.incarnation()) {
-      accept(nowNanos, known, alive);
-    } else if (namesakeOf(alive, pinged.name()) == null) {
-      acceptConfirmed(nowNanos, alive);
+      unverified.verify(nowNanos, alive, (now, claim) -> onVerified(now, claim, pinged));
     }
   }
 
@@ -650,9 +635,7 @@ final class Membership {
   /** Removes members that have been dead or left for long enough. */
   void purge(long nowNanos) {
     long toTheDeadNanos = core.config.gossip().toTheDead().toNanos();
-    for (SwimMember member : core.table.purge(nowNanos - toTheDeadNanos)) {
-      core.delegate.onPurged(nowNanos, member);
-    }
+    core.table.purge(nowNanos - toTheDeadNanos);
   }
 
   // ---- precedence ----

@@ -43,11 +43,8 @@ public interface SwimDelegate {
   /** A member is dead or has left; its state tells which. */
   void onDown(long nowNanos, SwimMember member);
 
-  /** A dead or left member was purged from the table. */
-  void onPurged(long nowNanos, SwimMember member);
-
   /**
-   * Returns whether this layer remembers a member as dead, also after {@link #onPurged}. An alive
+   * Returns whether this layer remembers a member as dead, also after SWIM has purged it. An alive
    * message about such a member counts only once it has acked a ping.
    */
   default boolean isRememberedDead(String name) {
@@ -61,27 +58,9 @@ public interface SwimDelegate {
     return false;
   }
 
-  /** Returns whether a peer verifies members before it broadcasts them. memberlist does not. */
-  default boolean verifiesMembers(SwimMember peer) {
-    return false;
-  }
-
-  /**
-   * Returns whether a member with these encoded tags takes names that differ only in case for the
-   * same name, and so stops if it loses its name to another spelling. memberlist does not.
-   */
-  default boolean ignoresCaseOfNames(Bytes meta) {
-    return false;
-  }
-
-  /** Returns whether a member holds and accepts watches, and understands crash reports. */
-  default boolean supportsWatches(SwimMember member) {
-    return false;
-  }
-
-  /** Returns whether a member is to be watched, because its services end with its process. */
-  default boolean isWatched(SwimMember member) {
-    return false;
+  /** Returns the kind of a member with these encoded tags. */
+  default MemberKind kindOf(Bytes meta) {
+    return MemberKind.MEMBERLIST;
   }
 
   /**

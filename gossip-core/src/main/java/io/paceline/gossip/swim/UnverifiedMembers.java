@@ -95,7 +95,7 @@ final class UnverifiedMembers {
     SwimMember peer = core.table.at(sender);
     return peer != null
         && peer.state() == SwimState.ALIVE
-        && core.delegate.verifiesMembers(peer)
+        && core.delegate.kindOf(peer.meta()).isPaceline()
         && (core.admission.isAuthenticated() || forwarded.tryTake(nowNanos));
   }
 

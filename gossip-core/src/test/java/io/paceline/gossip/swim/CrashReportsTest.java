@@ -31,7 +31,7 @@ class CrashReportsTest {
   }
 
   private static void join(TestEngine a) {
-    a.delegate.watches = true;
+    a.delegate.kind = MemberKind.EMBEDDED;
     a.swim.updateMeta(0, Bytes.EMPTY); // puts the local member on the ring
     a.knows("b", "c", "d").pass(1);
   }

@@ -71,7 +71,9 @@ class LargeClusterTest {
   @Promise({"G7", "M14"})
   void a_joiner_is_pinged_unless_a_verifying_member_forwards_it() {
     join(200);
-    engine.withoutKey().delegate.verifying.addAll(List.of("m1", "m3"));
+    engine.withoutKey().delegate.kind = MemberKind.AGENT;
+    engine.receive(
+        address(2), new Alive(2, "m2", address(2), RecordingDelegate.SERF_META, Versions.SERF));
     engine.receive(address(1), new Suspect(1, "m3", "m1"));
     engine.receive(address(1), TestEngine.alive(1, "c"));
     engine.receive(address(2), TestEngine.alive(1, "d")); // from a Serf agent
@@ -87,7 +89,7 @@ class LargeClusterTest {
   @Test
   void a_dead_member_returns_without_a_ping_only_if_a_peer_forwards_it() {
     join(200);
-    engine.knows("c").delegate.verifying.addAll(List.of("m1", "c"));
+    engine.knows("c").delegate.kind = MemberKind.AGENT;
     engine.learnsOfDeath(1, "c");
     engine.receive(TestEngine.C, TestEngine.alive(2, "c"));
     assertThat(engine.stateOf("c")).isEqualTo(SwimState.DEAD);
@@ -98,7 +100,7 @@ class LargeClusterTest {
   @Test
   void in_a_small_cluster_every_member_pings_a_joiner() {
     join(127);
-    engine.withoutKey().delegate.verifying.add("m1");
+    engine.withoutKey().delegate.kind = MemberKind.AGENT;
     engine.receive(address(1), TestEngine.alive(1, "c"));
     assertThat(engine.out.messagesTo(TestEngine.C, Ping.class)).hasSize(1);
   }
@@ -107,7 +109,7 @@ class LargeClusterTest {
   @Promise("L2")
   void a_forged_sender_adds_at_most_sixteen_members_per_second() {
     join(200);
-    engine.withoutKey().delegate.verifying.add("m1");
+    engine.withoutKey().delegate.kind = MemberKind.AGENT;
     for (int i = 0; i < 100; i++) {
       engine.receive(address(1), TestEngine.alive(1, "x" + i));
     }

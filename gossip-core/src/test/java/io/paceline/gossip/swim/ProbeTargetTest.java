@@ -189,6 +189,5 @@ class ProbeTargetTest {
     assertThat(a.swim.member("b")).isNotNull();
     a.pass(3_000);
     assertThat(a.swim.member("b")).isNull();
-    assertThat(a.delegate.callbacks).contains("purged b");
   }
 }

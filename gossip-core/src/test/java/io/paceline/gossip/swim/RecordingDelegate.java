@@ -7,11 +7,11 @@ import java.util.List;
 
 /** A delegate that sends nothing and records each call as one line. */
 final class RecordingDelegate implements SwimDelegate {
+  static final Bytes SERF_META = Bytes.utf8("serf");
+
   final List<String> callbacks = new ArrayList<>();
   final List<String> rememberedDead = new ArrayList<>();
-  final List<String> verifying = new ArrayList<>();
-  boolean watches;
-  boolean ignoresCase;
+  MemberKind kind = MemberKind.MEMBERLIST;
   Bytes state = Bytes.EMPTY;
   Bytes ackPayload = Bytes.utf8("payload");
 
@@ -31,11 +31,6 @@ final class RecordingDelegate implements SwimDelegate {
   @Override
   public boolean hasBroadcasts() {
     return false;
-  }
-
-  @Override
-  public boolean ignoresCaseOfNames(Bytes meta) {
-    return ignoresCase;
   }
 
   @Override
@@ -69,11 +64,6 @@ final class RecordingDelegate implements SwimDelegate {
   }
 
   @Override
-  public void onPurged(long nowNanos, SwimMember member) {
-    callbacks.add("purged " + member.name());
-  }
-
-  @Override
   public boolean isRememberedDead(String name) {
     return rememberedDead.contains(name);
   }
@@ -89,17 +79,7 @@ final class RecordingDelegate implements SwimDelegate {
   }
 
   @Override
-  public boolean supportsWatches(SwimMember member) {
-    return watches;
-  }
-
-  @Override
-  public boolean isWatched(SwimMember member) {
-    return watches;
-  }
-
-  @Override
-  public boolean verifiesMembers(SwimMember peer) {
-    return verifying.contains(peer.name());
+  public MemberKind kindOf(Bytes meta) {
+    return meta.equals(SERF_META) ? MemberKind.MEMBERLIST : kind;
   }
 }

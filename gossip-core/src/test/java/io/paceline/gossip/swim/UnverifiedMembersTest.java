@@ -113,7 +113,7 @@ class UnverifiedMembersTest {
 
   @Test
   void of_two_spellings_that_are_verified_at_once_only_the_first_becomes_a_member() {
-    a.delegate.ignoresCase = true;
+    a.delegate.kind = MemberKind.AGENT;
     a.receive(B, claim("n1", B));
     a.receive(C, claim("N1", C));
     a.ack(pingTo(B));

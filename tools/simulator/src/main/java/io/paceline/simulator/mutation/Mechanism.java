@@ -91,7 +91,8 @@ public enum Mechanism {
               in("Dissemination", "gossipToPeers", delegatesTo(PlainSwim.class)),
               in("Dissemination", "getsBroadcasts", returns(1)),
               in("PingResponder", "isSentBy", returns(1)));
-      case VERIFIED_RETURN -> List.of(in("Membership", "onAdmitted", getsZeroFrom("isDown")));
+      case VERIFIED_RETURN ->
+          List.of(in("Membership", "needsVerification", getsZeroFrom("isDown")));
       case LAG_AWARE_SUSPICION ->
           List.of(in("Suspicions$Timer", "onTimeout", getsZeroFrom("getAsBoolean")));
       case CRASH_WATCHES ->
