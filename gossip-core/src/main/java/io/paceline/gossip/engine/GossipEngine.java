@@ -35,8 +35,8 @@ public interface GossipEngine {
   /** Handles the end of a stream that the engine did not close itself. */
   void onStreamClosed(long nowNanos, StreamId stream, CloseReason reason);
 
-  /** Handles an incoming stream that was dropped, because its message did not fit into memory. */
-  default void onStreamTooLarge(long nowNanos) {}
+  /** Records that an outgoing stream is in the middle of a large message, and makes progress. */
+  default void onStreamProgress(StreamId stream) {}
 
   /** Handles a datagram that could not be sent, because the destination is reported unreachable. */
   void onSendFailed(long nowNanos, PeerAddress to);

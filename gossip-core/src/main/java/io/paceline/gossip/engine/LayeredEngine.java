@@ -42,6 +42,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ObjLongConsumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -218,12 +219,13 @@ public final class LayeredEngine implements GossipEngine {
     }
   }
 
-  private void onUserMessage(long nowNanos, @Nullable PeerAddress from, Bytes body) {
+  /** Returns the response to a message on a stream; empty if there is none. */
+  private Bytes onUserMessage(long nowNanos, @Nullable PeerAddress from, Bytes body) {
     if (!body.isEmpty() && body.at(0) == CatalogProtocol.FIRST_BYTE) {
-      catalog.onMessage(nowNanos, from, body);
-    } else {
-      serf.onUserMessage(nowNanos, body);
+      return catalog.onMessage(nowNanos, from, body);
     }
+    serf.onUserMessage(nowNanos, body);
+    return Bytes.EMPTY;
   }
 
   @Override
@@ -231,21 +233,29 @@ public final class LayeredEngine implements GossipEngine {
     input(
         nowNanos,
         () -> {
-          swim.onStream(nowNanos, stream, message);
           if (message instanceof UserMessage user && !stream.outgoing()) {
-            onUserMessage(nowNanos, null, user.body());
+            swim.replyToUser(stream, onUserMessage(nowNanos, null, user.body()));
+          } else {
+            swim.onStream(nowNanos, stream, message);
           }
         });
   }
 
   @Override
   public void onStreamClosed(long nowNanos, StreamId stream, CloseReason reason) {
-    input(nowNanos, () -> swim.onStreamClosed(nowNanos, stream, reason));
+    input(
+        nowNanos,
+        () -> {
+          swim.onStreamClosed(nowNanos, stream, reason);
+          if (reason == CloseReason.TOO_LARGE) {
+            catalog.onStreamTooLarge(nowNanos);
+          }
+        });
   }
 
   @Override
-  public void onStreamTooLarge(long nowNanos) {
-    input(nowNanos, () -> catalog.onStreamTooLarge(nowNanos));
+  public void onStreamProgress(StreamId stream) {
+    swim.onStreamProgress(stream);
   }
 
   @Override
@@ -594,6 +604,16 @@ public final class LayeredEngine implements GossipEngine {
     @Override
     public void sendReliable(PeerAddress to, Bytes body) {
       swim.sendUserReliable(to, body);
+    }
+
+    @Override
+    public void exchange(PeerAddress to, Bytes body, ObjLongConsumer<Bytes> response) {
+      swim.exchangeUser(to, body, response);
+    }
+
+    @Override
+    public long roundTripNanos(CatalogPeer peer) {
+      return swim.roundTripNanos(peer.name());
     }
 
     @Override

@@ -17,10 +17,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Dials the addresses of seeds, and joins through them with a push/pull. A dial does not wait for
- * the previous one to end, because a connection that was opened while the network was cut hangs
- * until its timeout, and TCP's own retries back off. The halves of a partition thus merge within
- * ten seconds after it heals.
+ * Dials the addresses of seeds, and joins through them with a push/pull. A dial waits for the
+ * previous one only if that is transferring data, because a connection that was opened while the
+ * network was cut hangs until its timeout, and TCP's own retries back off. The halves of a
+ * partition thus merge within ten seconds after it heals.
  *
  * <p>The address of a member that has failed or left may have been given to a member of another
  * cluster, and a push/pull would merge the two clusters. So the former member is first pinged by
@@ -190,6 +190,7 @@ final class SeedDialer {
       long nowNanos, PeerAddress address, boolean isIpAddress, boolean urgent, boolean first) {
     Target target = targets.computeIfAbsent(address, Target::new);
     if (target.inProgress >= (first ? 1 : DIALS_AT_ONCE_MAX)
+        || swim.isTransferring(address)
         || (target.dialed && nowNanos - target.dialedNanos < pauseNanos(target, urgent))) {
       return;
     }

@@ -37,6 +37,7 @@ final class AckCollector {
   private record Wait(long version, long deadlineNanos, Consumer<Acknowledgements> done) {}
 
   private final String localName;
+  private final CatalogOutbox outbox;
   private final DeadlineQueue timers;
   private final PeerTable peers;
   private final LocalLog local;
@@ -49,16 +50,19 @@ final class AckCollector {
   private final Deque<Wait> waits = new ArrayDeque<>();
 
   private final Map<String, Long> ackedVersions = new HashMap<>();
+  private final Map<String, Long> askedNanos = new HashMap<>();
   private final Deque<CatalogPeer> pass = new ArrayDeque<>();
   private long nextPassNanos;
 
   AckCollector(
       String localName,
+      CatalogOutbox outbox,
       DeadlineQueue timers,
       PeerTable peers,
       LocalLog local,
       CatalogTransmitter transmitter) {
     this.localName = localName;
+    this.outbox = outbox;
     this.timers = timers;
     this.peers = peers;
     this.local = local;
@@ -98,6 +102,7 @@ final class AckCollector {
     }
     if (waits.isEmpty()) {
       ackedVersions.clear();
+      askedNanos.clear();
       pass.clear();
       return;
     }
@@ -109,13 +114,23 @@ final class AckCollector {
 
   private void ask(long nowNanos, Wait newest) {
     if (pass.isEmpty() && nowNanos - nextPassNanos >= 0) {
-      peers.allCapable().stream().filter(peer -> !hasAcked(peer, newest)).forEach(pass::add);
+      peers.allCapable().stream()
+          .filter(peer -> !hasAcked(peer, newest) && !isInFlight(nowNanos, peer))
+          .forEach(pass::add);
     }
     for (int i = 0; i < REQUESTS_PER_TICK && !pass.isEmpty(); i++) {
       LogState own = LogState.of(local.log());
-      transmitter.send(pass.removeFirst(), new AckRequest(localName, List.of(own)));
+      CatalogPeer peer = pass.removeFirst();
+      askedNanos.put(peer.name(), nowNanos);
+      transmitter.send(peer, new AckRequest(localName, List.of(own)));
       nextPassNanos = nowNanos + PASS_PAUSE_NANOS;
     }
+  }
+
+  /** Returns whether the ack of the last request cannot have arrived yet. */
+  private boolean isInFlight(long nowNanos, CatalogPeer peer) {
+    Long asked = askedNanos.get(peer.name());
+    return asked != null && nowNanos - asked <= outbox.roundTripNanos(peer);
   }
 
   private boolean isOver(long nowNanos, Wait wait) {

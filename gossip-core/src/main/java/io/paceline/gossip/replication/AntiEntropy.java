@@ -5,9 +5,11 @@ import io.paceline.common.hash.StableHash;
 import io.paceline.common.ratelimit.TokenBucket;
 import io.paceline.gossip.replication.CatalogMessage.Completeness;
 import io.paceline.gossip.replication.CatalogMessage.Digest;
+import io.paceline.gossip.replication.CatalogMessage.Fetch;
 import io.paceline.gossip.replication.CatalogMessage.LogState;
 import io.paceline.gossip.replication.CatalogMessage.Request;
 import io.paceline.gossip.replication.CatalogMessage.Summary;
+import io.paceline.gossip.replication.CatalogMessage.Truncated;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * A  <-- Summary of the parts that differ ----------  B   crowded parts: a Digest of the part
  * A  --- Request: logs where B is ahead ----------->  B
  * A  --- Summary: logs where A is ahead ----------->  B   B requests them
- * A  <-- Blocks ------------------------------------  B
+ * A  <-- Blocks ------------------------------------  B   too large: Truncated, and A fetches them
  * }</pre>
  *
  * <p>Records are sent only on request, since only the receiver knows whether it can accept them:
@@ -43,6 +45,7 @@ final class AntiEntropy {
   private final PeerTable peers;
   private final RefusedLogs refused;
   private final CatalogTransmitter transmitter;
+  private final PageFetches fetches;
 
   private final TokenBucket answers = new TokenBucket(CatalogLimits.ANSWER_BYTES);
 
@@ -55,13 +58,15 @@ final class AntiEntropy {
       Replicas replicas,
       PeerTable peers,
       RefusedLogs refused,
-      CatalogTransmitter transmitter) {
+      CatalogTransmitter transmitter,
+      PageFetches fetches) {
     this.config = config;
     this.localName = localName;
     this.replicas = replicas;
     this.peers = peers;
     this.refused = refused;
     this.transmitter = transmitter;
+    this.fetches = fetches;
   }
 
   /**
@@ -152,7 +157,17 @@ final class AntiEntropy {
   void request(long nowNanos, CatalogPeer peer, List<LogState> theirs) {
     refused.onRequested(nowNanos, theirs.get(0));
     List<LogState> ours = theirs.stream().map(state -> wanted(state.owner())).toList();
-    transmitter.send(peer, new Request(localName, ours));
+    Bytes request = CatalogCodec.encode(new Request(localName, ours));
+    if (request.size() <= config.packetBytesMax()) {
+      transmitter.send(peer, request);
+    } else {
+      fetches.fetch(peer, ours);
+    }
+  }
+
+  /** See {@link PageFetches#isAnyRunning}. */
+  boolean isFetching() {
+    return fetches.isAnyRunning();
   }
 
   /**
@@ -271,7 +286,8 @@ final class AntiEntropy {
       }
     }
     boolean isBehind = !wanted.isEmpty();
-    wanted.removeIf(theirs -> isComing.test(theirs.owner()));
+    wanted.removeIf(
+        theirs -> isComing.test(theirs.owner()) || fetches.isFetching(theirs.owner(), sender));
     if (!wanted.isEmpty()) {
       // A log that is too large to be received must not always be the first.
       Collections.rotate(wanted, Math.floorMod(StableHash.mix(nowNanos), wanted.size()));
@@ -323,13 +339,35 @@ final class AntiEntropy {
   }
 
   void onRequest(long nowNanos, CatalogPeer sender, Request request) {
+    List<LogBlock> page = page(nowNanos, request.logs());
+    if (transmitter.fitInDatagrams(page)) {
+      answers.charge(nowNanos, transmitter.send(List.of(sender), page, false));
+    } else {
+      answers.charge(nowNanos, page.stream().mapToLong(BlockPacker::bytes).sum()); // for the work
+      transmitter.send(sender, new Truncated(localName, request.logs()));
+    }
+  }
+
+  /** Returns the response to a fetch, which is empty if there is nothing to send. */
+  Bytes onFetch(long nowNanos, Fetch fetch) {
+    List<Bytes> bodies =
+        BlockPacker.pack(page(nowNanos, fetch.logs()), false, CatalogLimits.STREAM_BYTES);
+    if (bodies.isEmpty()) {
+      return Bytes.EMPTY;
+    }
+    answers.charge(nowNanos, bodies.get(0).size());
+    return transmitter.countedForStream(bodies.get(0));
+  }
+
+  /** Returns the changes of the first of the requested logs, and of as many others as fit. */
+  private List<LogBlock> page(long nowNanos, List<LogState> requested) {
     if (!answers.hasCredit(nowNanos)) {
-      return; // prevents amplification by forged requests; the next digest retries
+      return List.of(); // prevents amplification by forged requests; the next digest retries
     }
     List<LogBlock> blocks = new ArrayList<>();
     // One message: the streams of a whole catalog would exceed the memory of both sides.
     long bytesLeft = CatalogLimits.PAGE_BYTES - BlockPacker.HEAD_BYTES;
-    for (LogState theirs : request.logs()) {
+    for (LogState theirs : requested) {
       OwnerLog log = replicas.log(theirs.owner());
       if (log != null && isUseful(log, theirs)) {
         LogBlock block = log.blockAfter(theirs.logId(), theirs.upTo());
@@ -340,7 +378,7 @@ final class AntiEntropy {
         blocks.add(block);
       }
     }
-    answers.charge(nowNanos, transmitter.send(List.of(sender), blocks, false));
+    return blocks;
   }
 
   /** Returns whether this replica can help a peer that has the given state. */

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BlockReceiver {
 
-  /** How late a missed broadcast may be before it is requested. */
+  /** How late a missed broadcast may be before it is requested. It gets at least a round trip. */
   private static final long GAP_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /**
@@ -172,7 +172,8 @@ final class BlockReceiver {
         && senderByGap.put(log.owner(), sender.name()) == null) {
       long graceNanos = refused.contains(log.owner()) ? REFUSED_GAP_GRACE_NANOS : GAP_GRACE_NANOS;
       String owner = log.owner();
-      timers.at(nowNanos + graceNanos, now -> repairGap(owner));
+      timers.at(
+          nowNanos + Math.max(graceNanos, outbox.roundTripNanos(sender)), now -> repairGap(owner));
     }
   }
 

@@ -6,9 +6,11 @@ import io.paceline.gossip.replication.CatalogMessage.AckRequest;
 import io.paceline.gossip.replication.CatalogMessage.Blocks;
 import io.paceline.gossip.replication.CatalogMessage.Completeness;
 import io.paceline.gossip.replication.CatalogMessage.Digest;
+import io.paceline.gossip.replication.CatalogMessage.Fetch;
 import io.paceline.gossip.replication.CatalogMessage.LogState;
 import io.paceline.gossip.replication.CatalogMessage.Request;
 import io.paceline.gossip.replication.CatalogMessage.Summary;
+import io.paceline.gossip.replication.CatalogMessage.Truncated;
 import io.paceline.gossip.wire.FieldNames;
 import io.paceline.gossip.wire.MsgpackReader;
 import io.paceline.gossip.wire.MsgpackWriter;
@@ -56,6 +58,10 @@ final class CatalogCodec {
       writeSenderAndStates(out, request.sender(), request.logs());
     } else if (message instanceof Ack ack) {
       writeSenderAndStates(out, ack.sender(), ack.logs());
+    } else if (message instanceof Truncated truncated) {
+      writeSenderAndStates(out, truncated.sender(), truncated.logs());
+    } else if (message instanceof Fetch fetch) {
+      writeSenderAndStates(out, fetch.sender(), fetch.logs());
     } else if (message instanceof Blocks blocks) {
       out.mapHeader(1).string("b").arrayHeader(blocks.blocks().size());
       blocks.blocks().forEach(block -> writeBlock(out, block));
@@ -181,7 +187,7 @@ final class CatalogCodec {
       throw new WireFormatException(Reason.TRUNCATED, "no catalog header");
     }
     int kind = body.at(2);
-    boolean known = kind >= Digest.KIND && kind <= Ack.KIND;
+    boolean known = kind >= Digest.KIND && kind <= Fetch.KIND;
     if (body.at(0) != CatalogProtocol.FIRST_BYTE
         || body.at(1) != CatalogProtocol.VERSION
         || !known) {
@@ -226,6 +232,8 @@ final class CatalogCodec {
         case Request.KIND -> new Request(sender, states);
         case AckRequest.KIND -> new AckRequest(sender, states);
         case Ack.KIND -> new Ack(sender, states);
+        case Truncated.KIND -> new Truncated(sender, states);
+        case Fetch.KIND -> new Fetch(sender, states);
         default -> new Blocks(blocks, kind == Blocks.BROADCAST_KIND);
       };
     }

@@ -2,7 +2,9 @@ package io.paceline.gossip.replication;
 
 import java.util.List;
 
-/** The messages of the catalog. Each is one-way: a response is a separate message. */
+/**
+ * The messages of the catalog. All but {@link Fetch} are one-way: a response is a separate message.
+ */
 sealed interface CatalogMessage {
   /** Returns the third byte of the body. */
   int kind();
@@ -111,6 +113,31 @@ sealed interface CatalogMessage {
    */
   record Ack(String sender, List<LogState> logs) implements CatalogMessage {
     static final int KIND = 7;
+
+    @Override
+    public int kind() {
+      return KIND;
+    }
+  }
+
+  /**
+   * The response to a {@link Request} whose blocks are too large for datagrams. As with the TC bit
+   * of DNS, the receiver retries on a stream.
+   *
+   * @param logs the states of the request
+   */
+  record Truncated(String sender, List<LogState> logs) implements CatalogMessage {
+    static final int KIND = 8;
+
+    @Override
+    public int kind() {
+      return KIND;
+    }
+  }
+
+  /** A request on a stream. The response is one page of {@link Blocks}, on the same stream. */
+  record Fetch(String sender, List<LogState> logs) implements CatalogMessage {
+    static final int KIND = 9;
 
     @Override
     public int kind() {

@@ -2,6 +2,7 @@ package io.paceline.gossip.replication;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.PeerAddress;
+import java.util.function.ObjLongConsumer;
 
 /**
  * The catalog's output. Calls come in order, on the engine's thread, and must never re-enter the
@@ -16,6 +17,19 @@ public interface CatalogOutbox {
 
   /** Send by stream, as a reliable user message. It may still be lost; nothing is reported. */
   void sendReliable(PeerAddress to, Bytes body);
+
+  /**
+   * Send on a stream, and read the response from it.
+   *
+   * @param response is called once, as a later input, with the body and the time. The body is empty
+   *     if the stream ended without one
+   */
+  void exchange(PeerAddress to, Bytes body, ObjLongConsumer<Bytes> response);
+
+  /** Returns the estimated round trip to a peer. */
+  default long roundTripNanos(CatalogPeer peer) {
+    return 0;
+  }
 
   /**
    * Reports that a peer may have restarted unnoticed, because the first log from its current

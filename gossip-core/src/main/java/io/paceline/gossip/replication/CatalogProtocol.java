@@ -13,9 +13,11 @@ import io.paceline.gossip.replication.CatalogMessage.AckRequest;
 import io.paceline.gossip.replication.CatalogMessage.Blocks;
 import io.paceline.gossip.replication.CatalogMessage.Completeness;
 import io.paceline.gossip.replication.CatalogMessage.Digest;
+import io.paceline.gossip.replication.CatalogMessage.Fetch;
 import io.paceline.gossip.replication.CatalogMessage.LogState;
 import io.paceline.gossip.replication.CatalogMessage.Request;
 import io.paceline.gossip.replication.CatalogMessage.Summary;
+import io.paceline.gossip.replication.CatalogMessage.Truncated;
 import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.wire.WireFormatException;
@@ -48,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link CatalogBroadcasts}: outgoing changes and their retransmission
  *   <li>{@link BlockReceiver}: incoming changes
  *   <li>{@link AntiEntropy}: comparison with one member at a time, which repairs the rest
+ *   <li>{@link PageFetches}: the large transfers that are running
  *   <li>{@link CatchUp}: whether all logs have arrived
  *   <li>{@link ReturnedOwners}: whether the kept log of a member that was down is current
  *   <li>{@link AckCollector}, {@link AckResponder}: whether the peers have the local changes
@@ -87,6 +90,7 @@ public final class CatalogProtocol {
   private final RefusedLogs refused;
   private final LocalLog local;
   private final CatalogBroadcasts broadcasts;
+  private final PageFetches fetches;
   private final AntiEntropy antiEntropy;
   private final CatchUp catchUp;
   private final ReturnedOwners returned;
@@ -117,7 +121,10 @@ public final class CatalogProtocol {
     refused = new RefusedLogs(replicas, view, outbox);
     local = new LocalLog(config, localName, heap);
     broadcasts = new CatalogBroadcasts(config, timers, replicas, peers, transmitter);
-    antiEntropy = new AntiEntropy(config, localName, replicas, peers, refused, transmitter);
+    fetches =
+        new PageFetches(localName, peers, transmitter, (page, now) -> onMessage(now, null, page));
+    antiEntropy =
+        new AntiEntropy(config, localName, replicas, peers, refused, transmitter, fetches);
     catchUp = new CatchUp(localName, timers, peers, antiEntropy);
     returned = new ReturnedOwners(timers, peers, replicas, view, antiEntropy);
 
@@ -136,7 +143,7 @@ public final class CatalogProtocol {
             antiEntropy,
             peers,
             timers);
-    ackCollector = new AckCollector(localName, timers, peers, local, transmitter);
+    ackCollector = new AckCollector(localName, outbox, timers, peers, local, transmitter);
     ackResponder =
         new AckResponder(localName, outbox, peers, replicas, refused, antiEntropy, transmitter);
     digests = new DigestSchedule(timers, random, config, this::sendStandaloneDigest);
@@ -216,21 +223,27 @@ public final class CatalogProtocol {
    * protocol is counted and dropped.
    *
    * @param from the source of the packet; null for a stream
+   * @return the response to send on that stream; empty if there is none
    */
-  public void onMessage(long nowNanos, @Nullable PeerAddress from, Bytes body) {
+  public Bytes onMessage(long nowNanos, @Nullable PeerAddress from, Bytes body) {
     if (antiEntropy.isOurDigest(body)) {
-      return; // the common case in a converged cluster: skip decoding
+      return Bytes.EMPTY; // the common case in a converged cluster: skip decoding
     }
     try {
       CatalogMessage message = CatalogCodec.decode(body);
       if (message == null) {
         counters.increment(CatalogCounter.UNKNOWN_KIND);
+      } else if (message instanceof Fetch fetch
+          && from == null
+          && peers.capable(fetch.sender()) != null) {
+        return antiEntropy.onFetch(nowNanos, fetch);
       } else {
         onMessage(nowNanos, from, message);
       }
     } catch (WireFormatException e) {
       counters.increment(CatalogCounter.MALFORMED);
     }
+    return Bytes.EMPTY;
   }
 
   /**
@@ -349,6 +362,7 @@ public final class CatalogProtocol {
     Bytes body = broadcasts.piggyback(nowNanos, bytesMax);
     if (body.isEmpty()
         && digests.mayPiggyback(nowNanos)
+        && !isLoading()
         && antiEntropy.digestOfAll().size() <= bytesMax) {
       expireState(nowNanos);
       counters.increment(CatalogCounter.DIGESTS_SENT);
@@ -385,7 +399,7 @@ public final class CatalogProtocol {
 
   // Transitions: messages.
 
-  /** Handles a message that did not fit into memory, and that may have been a requested log. */
+  /** Handles a response that did not fit into memory, and that may have been a requested log. */
   public void onStreamTooLarge(long nowNanos) {
     refused.onResponseTooLarge(nowNanos, peers);
     catchUp.onProgress(nowNanos);
@@ -412,12 +426,14 @@ public final class CatalogProtocol {
               ? catchUp.completeness(nowNanos, returned.isWaitingForOwners(nowNanos))
               : Completeness.UNSTATED;
       antiEntropy.onAskingDigest(sender, digest, own);
-    } else if (message instanceof Digest digest) {
+    } else if (message instanceof Digest digest && !isLoading()) {
       antiEntropy.onDigest(sender, digest);
     } else if (message instanceof Summary summary) {
       onSummary(nowNanos, sender, summary);
     } else if (message instanceof Request request) {
       antiEntropy.onRequest(nowNanos, sender, request);
+    } else if (message instanceof Truncated truncated) {
+      fetches.fetch(sender, truncated.logs());
     } else if (message instanceof AckRequest request) {
       ackResponder.onRequest(nowNanos, sender, request);
     } else if (message instanceof Ack ack) {
@@ -433,7 +449,7 @@ public final class CatalogProtocol {
     }
     publication.publish(nowNanos);
     boolean requested = antiEntropy.onSummary(nowNanos, sender, summary, catchUp::isFetching);
-    if (requested && !catchUp.isFetching()) {
+    if (requested && !fetches.isAnyRunning() && !catchUp.isFetching()) {
       digests.expedite(nowNanos);
     }
     returned.onSummary(nowNanos, summary, requested);
@@ -443,12 +459,20 @@ public final class CatalogProtocol {
     catchUp.onSummary(nowNanos, summary, requested);
   }
 
+  /**
+   * Returns whether the catch-up is receiving a page. A comparison would then list all missing logs
+   * again, and compete with the page for the bandwidth.
+   */
+  private boolean isLoading() {
+    return catchUp.isRunning() && fetches.isAnyRunning();
+  }
+
   // Transitions: time.
 
   private void sendStandaloneDigest(long nowNanos) {
     expireState(nowNanos);
     CatalogPeer peer = peers.randomOne().orElse(null);
-    if (peer != null) {
+    if (peer != null && !isLoading()) {
       counters.increment(CatalogCounter.DIGESTS_SENT);
       antiEntropy.compareWith(peer, false);
     }

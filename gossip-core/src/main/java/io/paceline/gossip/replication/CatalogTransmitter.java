@@ -3,6 +3,7 @@ package io.paceline.gossip.replication;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.swim.Counters;
 import java.util.List;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Sends messages to capable members, and counts them. A message that does not fit in a datagram
@@ -25,14 +26,12 @@ final class CatalogTransmitter {
   }
 
   void send(CatalogPeer to, Bytes body) {
-    boolean fits = body.size() <= config.packetBytesMax();
-    counters.add(CatalogCounter.BYTES_SENT, body.size());
-    if (fits) {
+    if (body.size() <= config.packetBytesMax()) {
       counters.increment(CatalogCounter.PACKETS_SENT);
+      counters.add(CatalogCounter.BYTES_SENT, body.size());
       outbox.send(to.address(), body);
     } else {
-      counters.increment(CatalogCounter.STREAMS_SENT);
-      outbox.sendReliable(to.address(), body);
+      outbox.sendReliable(to.address(), countedForStream(body));
     }
   }
 
@@ -42,8 +41,9 @@ final class CatalogTransmitter {
    * @return bytes sent
    */
   long send(List<CatalogPeer> to, List<LogBlock> blocks, boolean broadcast) {
+    int bodyBytes = fitInDatagrams(blocks) ? config.packetBytesMax() : CatalogLimits.STREAM_BYTES;
     long bytes = 0;
-    for (Bytes body : BlockPacker.pack(blocks, broadcast, bodyBytes(blocks))) {
+    for (Bytes body : BlockPacker.pack(blocks, broadcast, bodyBytes)) {
       for (CatalogPeer peer : to) {
         send(peer, body);
         bytes += body.size();
@@ -52,12 +52,23 @@ final class CatalogTransmitter {
     return bytes;
   }
 
-  private int bodyBytes(List<LogBlock> blocks) {
+  /** See {@link CatalogOutbox#exchange}. */
+  void exchange(CatalogPeer to, CatalogMessage request, ObjLongConsumer<Bytes> response) {
+    outbox.exchange(to.address(), countedForStream(CatalogCodec.encode(request)), response);
+  }
+
+  /** Counts a body that the caller sends on a stream, and returns it. */
+  Bytes countedForStream(Bytes body) {
+    counters.increment(CatalogCounter.STREAMS_SENT);
+    counters.add(CatalogCounter.BYTES_SENT, body.size());
+    return body;
+  }
+
+  boolean fitInDatagrams(List<LogBlock> blocks) {
     long bytes = 0;
     for (LogBlock block : blocks) {
       bytes += BlockPacker.bytes(block);
     }
-    boolean few = bytes <= (long) CatalogLimits.PACKETS_PER_ANSWER * config.packetBytesMax();
-    return few ? config.packetBytesMax() : CatalogLimits.STREAM_BYTES;
+    return bytes <= (long) CatalogLimits.PACKETS_PER_ANSWER * config.packetBytesMax();
   }
 }

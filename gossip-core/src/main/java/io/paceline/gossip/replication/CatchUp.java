@@ -198,7 +198,15 @@ final class CatchUp {
 
   private void awaitPage(long nowNanos) {
     state = State.FETCHING;
-    setTimer(nowNanos + RETRY.toNanos(), this::ask);
+    setTimer(nowNanos + RETRY.toNanos(), this::onPageLate);
+  }
+
+  private void onPageLate(long nowNanos) {
+    if (antiEntropy.isFetching()) {
+      awaitPage(nowNanos);
+    } else {
+      ask(nowNanos);
+    }
   }
 
   /**

@@ -41,7 +41,7 @@ final class AddressChallenges {
    * Sends the ping, unless one is pending for that name.
    *
    * @param tcp whether to ping over TCP as well, so that a lost datagram does not decide the result
-   * @param waitNanos how long to wait for the ack
+   * @param waitNanos how long to wait for the ack, unless the round trip requires longer
    * @return false if nothing was done
    */
   boolean begin(
@@ -60,7 +60,9 @@ final class AddressChallenges {
       ping.sendTcp();
     }
     ping.whenAcked((now, from, ack) -> end(now, ping, ack, outcome));
-    ping.timeoutAt(nowNanos + waitNanos, now -> end(now, ping, null, outcome));
+    long overTcpNanos = 2 * pings.roundTrips().timeoutNanos(name);
+    ping.timeoutAt(
+        nowNanos + Math.max(waitNanos, overTcpNanos), now -> end(now, ping, null, outcome));
     return true;
   }
 

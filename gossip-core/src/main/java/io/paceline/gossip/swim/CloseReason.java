@@ -7,7 +7,7 @@ public enum CloseReason {
   /** The connection failed for another reason, such as a missing route or no response. */
   CONNECT_FAILED("connection failed"),
   CLOSED_BY_PEER("closed by the peer"),
-  /** The stream took longer than the profile's stream timeout. */
+  /** The stream made no progress for the profile's stream timeout. */
   TIMED_OUT("timed out"),
   MALFORMED("unreadable response; check that both members have the same key and cluster name"),
   TOO_LARGE("the response is too large for this member"),

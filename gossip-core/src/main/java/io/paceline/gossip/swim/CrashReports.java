@@ -58,7 +58,6 @@ final class CrashReports {
   private final Membership membership;
   private final PendingPings pings;
   private final Supplier<WatchRing> ring;
-  private final RoundTripSampler sampler;
   private final Map<String, Check> checks = new HashMap<>(); // looked up, never iterated
   private final TokenBucket reportedChecks =
       new TokenBucket(SwimLimits.CRASH_CHECKS_PER_SECOND, SwimLimits.CRASH_CHECKS_BURST);
@@ -68,7 +67,6 @@ final class CrashReports {
     this.membership = membership;
     this.pings = pings;
     this.ring = ring;
-    this.sampler = new RoundTripSampler(core, pings);
   }
 
   // ---- inputs ----
@@ -137,26 +135,12 @@ final class CrashReports {
   }
 
   /**
-   * Returns the length of a step: at least two round trips, and longer while the local member is
-   * slow itself (Lifeguard).
+   * Returns the length of a step: enough for an ack from this member, and longer while the local
+   * member is slow itself (Lifeguard).
    */
-  private long stepNanos() {
-    return core.health.scale(Math.max(stepNanosMin(), 2 * core.roundTrips.medianNanos()));
-  }
-
-  private long stepNanosMin() {
-    return core.config.probe().timeout().toNanos() / STEPS_PER_PROBE_TIMEOUT;
-  }
-
-  /**
-   * Measures the round trips again if they are long. They may date from processes that were
-   * starting, including the local one: a JVM can take 100 ms for its first acks. Only new samples
-   * distinguish that from a slow network.
-   */
-  private void confirmLongRoundTrips(long nowNanos, String checked) {
-    if (2 * core.roundTrips.medianNanos() > stepNanosMin()) {
-      sampler.sample(nowNanos, checked);
-    }
+  private long stepNanos(String member) {
+    long shortest = core.config.probe().timeout().toNanos() / STEPS_PER_PROBE_TIMEOUT;
+    return core.health.scale(Math.max(shortest, pings.roundTrips().timeoutNanos(member)));
   }
 
   /** The evidence about one member: the local pings, and the watchers that have reported it. */
@@ -198,7 +182,7 @@ final class CrashReports {
     private void step(long nowNanos) {
       if (steps++ < (refused ? STEPS_IF_REFUSED : STEPS_IF_SILENT)) {
         ping.sendUdp();
-        awaitEndOfStep(nowNanos, nowNanos);
+        ping.timeoutAt(nowNanos + stepNanos(member.name()), this::step);
       } else {
         failed = true; // the ping stays open: a late ack still disproves the crash
         String detail = refused ? "crash check: no ack, connection refused" : "crash check: no ack";
@@ -206,21 +190,6 @@ final class CrashReports {
             member.name(),
             new SuspicionRecord(nowNanos, Kind.PROBE_FAILED, member.incarnation(), "", detail));
         conclude(nowNanos, List.copyOf(watchers));
-      }
-    }
-
-    /**
-     * Waits for the end of a step. It checks repeatedly, because new round-trip samples may change
-     * the step's length.
-     */
-    private void awaitEndOfStep(long nowNanos, long beganNanos) {
-      long leftNanos = stepNanos() - (nowNanos - beganNanos);
-      if (leftNanos <= 0) {
-        step(nowNanos);
-      } else {
-        confirmLongRoundTrips(nowNanos, member.name());
-        long nextNanos = nowNanos + Math.min(leftNanos, stepNanosMin());
-        ping.timeoutAt(nextNanos, now -> awaitEndOfStep(now, beganNanos));
       }
     }
 

@@ -152,7 +152,8 @@ final class CrashWatches {
       opened.whenAcked(
           (now, from, ack) -> {
             if (from == null) {
-              core.roundTrips.addUpperBound((now - nowNanos) / 2); // the handshake, and the ping
+              // It took two round trips: the handshake, and the ping.
+              pings.roundTrips().record(now, member, (now - nowNanos) / 2);
               onAck(now, opened);
             }
           });

@@ -122,7 +122,7 @@ final class PeerPaths {
       if (!check.udpAcked) {
         check.ping.sendUdp();
       }
-      long waitNanos = core.config.probe().timeout().toNanos() / 2;
+      long waitNanos = pings.roundTrips().probeTimeoutNanos(check.ping.message().node()) / 2;
       check.ping.timeoutAt(nowNanos + waitNanos, now -> pingAgain(now, check));
     }
   }
@@ -176,18 +176,24 @@ final class PeerPaths {
     }
   }
 
+  /**
+   * Starts the fallback at once, but reports a firewall only if a second check finds it too. One
+   * protocol can also lag for seconds in a JVM that starts with little CPU time.
+   */
   private void onBlocked(long nowNanos, PeerAddress peer, Transport transport) {
     boolean isNew = !fallback.isBlocked(peer, transport);
     fallback.block(peer, transport);
+    if (isNew) {
+      unlessMovedAt(nowNanos + core.config.probe().interval().toNanos(), now -> begin(now, peer));
+      core.table
+          .random(OTHERS_CHECKED, other -> isChecked(other) && !known.contains(other.address()))
+          .forEach(other -> check(nowNanos, other.address()));
+      return;
+    }
     checkAgain(nowNanos, peer);
     SwimMember member = core.table.at(peer);
     if (member != null) {
       core.delegate.onTransportBlocked(nowNanos, member, transport);
-    }
-    if (isNew) {
-      core.table
-          .random(OTHERS_CHECKED, other -> isChecked(other) && !known.contains(other.address()))
-          .forEach(other -> check(nowNanos, other.address()));
     }
   }
 

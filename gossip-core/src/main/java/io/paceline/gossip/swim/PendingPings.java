@@ -37,11 +37,17 @@ final class PendingPings {
   private final OutgoingStreams streams;
   private final Map<Long, PendingPing> bySeqNo = new HashMap<>(); // looked up, never iterated
   private final Map<StreamId, PendingPing> byStream = new HashMap<>(); // looked up, never iterated
+  private final PeerRoundTrips roundTrips;
   private int lastSeqNo;
 
   PendingPings(SwimCore core, OutgoingStreams streams) {
     this.core = core;
     this.streams = streams;
+    this.roundTrips = new PeerRoundTrips(core, this);
+  }
+
+  PeerRoundTrips roundTrips() {
+    return roundTrips;
   }
 
   /** Adds a ping that only a process with this name acks. Nothing is sent yet. */

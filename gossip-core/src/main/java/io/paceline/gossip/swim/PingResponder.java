@@ -192,7 +192,7 @@ final class PingResponder {
       core.counters.increment(SwimCounter.INDIRECT_PINGS_REFUSED);
       return;
     }
-    long timeoutNanos = core.config.probe().timeout().toNanos();
+    long timeoutNanos = pings.roundTrips().probeTimeoutNanos(request.node());
     long nackNanos = timeoutNanos * NACK_PERCENT / 100;
     Task task = new Task(request, requester, amongMembers, pings.add(request.node(), target));
     indirectPingsRunning++;

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * with a direct ping. Without a timely ack, indirect pings and a TCP ping follow. Without any ack
  * by the end of the period, the member becomes suspect.
  *
- * <p>One round runs at a time. Rounds take longer while local health is degraded. One missed tick
- * is made up for, because a failed round lasts until the next tick, and would otherwise cost two
- * intervals.
+ * <p>One round runs at a time. Rounds take longer for a distant member, and while local health is
+ * degraded. One missed tick is made up for, because a failed round lasts until the next tick, and
+ * would otherwise cost two intervals.
  */
 final class ProbeCycle {
   private final SwimCore core;
@@ -32,7 +32,6 @@ final class ProbeCycle {
   private final UnreachableAddress unreachable;
 
   private final long intervalNanos;
-  private final long timeoutNanos;
   private final TokenBucket requests;
   private @Nullable Round round;
   private boolean tickMissed;
@@ -55,7 +54,6 @@ final class ProbeCycle {
     this.paths = paths;
     this.unreachable = new UnreachableAddress(core);
     this.intervalNanos = core.config.probe().interval().toNanos();
-    this.timeoutNanos = core.config.probe().timeout().toNanos();
     this.requests = TokenBucket.onePer(core.config.probe().interval());
   }
 
@@ -111,7 +109,10 @@ final class ProbeCycle {
   // ---- the three stages of a round ----
 
   private void begin(long nowNanos, SwimMember target) {
-    long lengthNanos = roundNanos();
+    long timeoutNanos = pings.roundTrips().probeTimeoutNanos(target.name());
+    // An indirect ping takes two round trips, and so does one over TCP.
+    long indirectNanos = 2 * pings.roundTrips().timeoutNanos(target.name());
+    long lengthNanos = Math.max(roundNanos(), timeoutNanos + indirectNanos);
     Round begun =
         new Round(
             pings.add(target.name(), target.address()), target, nowNanos, nowNanos + lengthNanos);
@@ -244,8 +245,10 @@ final class ProbeCycle {
     core.health.apply(-1);
     core.counters.increment(
         of.indirect ? SwimCounter.PROBES_ACKED_INDIRECTLY : SwimCounter.PROBES_ACKED);
-    if (!of.indirect) { // a forwarded or late ack tells nothing about the round trip
-      core.roundTrips.add(nowNanos - of.startNanos);
+    if (from.equals(of.target.address()) || !of.indirect) {
+      pings.roundTrips().record(nowNanos, of.target.name(), nowNanos - of.startNanos);
+    }
+    if (!of.indirect) { // as in memberlist, only a timely ack moves the coordinate
       core.delegate.onPingAcked(nowNanos, of.target, nowNanos - of.startNanos, ack.payload());
     } else if (!from.equals(of.target.address())) {
       paths.check(nowNanos, of.target.address());

@@ -39,7 +39,7 @@ final class PushPullExchange {
   private final long intervalNanos;
   private DeadlineQueue.@Nullable Timer catchUp;
   private long lastCatchUpNanos;
-  private final Map<StreamId, Opened> opened = new HashMap<>(); // looked up, never iterated
+  private final Map<StreamId, Opened> opened = new HashMap<>();
 
   /** Handles an alive entry. Whether it is trusted depends on which side opened the push/pull. */
   @FunctionalInterface
@@ -47,7 +47,7 @@ final class PushPullExchange {
     void accept(long nowNanos, Alive alive);
   }
 
-  private record Opened(PeerAddress peer, boolean join) {}
+  private record Opened(PeerAddress peer, boolean join, boolean transferring) {}
 
   /** Streams on which a peer's state is inspected without merging; looked up, never iterated. */
   private final Map<StreamId, ObjLongConsumer<List<PushPullNode>>> inspected = new HashMap<>();
@@ -89,8 +89,11 @@ final class PushPullExchange {
     openToRandom(nowNanos);
   }
 
-  /** Starts a push/pull with a random alive member, if there is one. */
+  /** Starts a push/pull with a random alive member, unless a member list is being transferred. */
   void openToRandom(long nowNanos) {
+    if (opened.values().stream().anyMatch(Opened::transferring)) {
+      return;
+    }
     for (SwimMember peer :
         core.table.random(1, MemberTable.othersIn(SwimState.ALIVE, core.localName))) {
       open(nowNanos, peer.address(), false);
@@ -107,9 +110,19 @@ final class PushPullExchange {
 
   void open(long nowNanos, PeerAddress peer, boolean join) {
     StreamId stream = streams.open(peer, localState(nowNanos, join));
-    opened.put(stream, new Opened(peer, join));
+    opened.put(stream, new Opened(peer, join, false));
     long waitNanos = WAIT_PROBE_INTERVALS * core.config.probe().interval().toNanos();
     core.timers.at(nowNanos + waitNanos, now -> checkIfOpen(now, stream));
+  }
+
+  void onProgress(StreamId stream) {
+    opened.computeIfPresent(
+        stream, (id, exchange) -> new Opened(exchange.peer, exchange.join, true));
+  }
+
+  boolean isTransferring(PeerAddress peer) {
+    return opened.values().stream()
+        .anyMatch(exchange -> exchange.transferring && exchange.peer.equals(peer));
   }
 
   boolean isAnyOpen() {
@@ -122,7 +135,7 @@ final class PushPullExchange {
    */
   private void checkIfOpen(long nowNanos, StreamId stream) {
     Opened exchange = opened.get(stream);
-    if (exchange != null) {
+    if (exchange != null && !exchange.transferring) {
       paths.check(nowNanos, exchange.peer);
     }
   }

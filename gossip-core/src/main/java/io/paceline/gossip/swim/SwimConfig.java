@@ -87,7 +87,7 @@ public record SwimConfig(
    * Anti-entropy with one random member.
    *
    * @param interval how often, up to 32 members; beyond that it stretches with log2(n)
-   * @param streamTimeout how long one exchange over TCP may take in all
+   * @param streamTimeout how long one exchange over TCP may go without progress
    */
   public record PushPull(Duration interval, Duration streamTimeout) {
     public PushPull {

@@ -27,7 +27,6 @@ final class SwimCore {
   final LocalHealth health;
   final SuspicionHistory suspicionHistory;
   final DeadlineQueue timers = new DeadlineQueue();
-  final RecentRoundTrips roundTrips;
   final Counters<SwimCounter> counters = new Counters<>(SwimCounter.class);
   private final TokenBucket warnings = TokenBucket.onePer(Duration.ofSeconds(10));
 
@@ -42,7 +41,6 @@ final class SwimCore {
       HeapAccount heap) {
     this.localName = localName;
     this.config = config;
-    this.roundTrips = new RecentRoundTrips(config.probe().timeout());
     this.random = random;
     this.sizer = sizer;
     this.out = out;

@@ -16,7 +16,9 @@ import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.Message.UserMessage;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.PushPullNode;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ObjLongConsumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -68,6 +70,7 @@ public final class SwimProtocol implements SwimView {
   private final AcceptedWatches acceptedWatches;
   private final CrashReports crashes;
   private final MajorityCheck majority;
+  private final Map<StreamId, ObjLongConsumer<Bytes>> userExchanges = new HashMap<>();
 
   public SwimProtocol(
       String localName,
@@ -116,6 +119,7 @@ public final class SwimProtocol implements SwimView {
   }
 
   private void onMember(SwimMember member) {
+    pings.roundTrips().onMember(member);
     watches.onMember(member);
     crashes.onMember(member);
   }
@@ -173,6 +177,8 @@ public final class SwimProtocol implements SwimView {
       case ERROR -> onStreamFailed(nowNanos, stream, ((ErrorMessage) message).error());
       case INDIRECT_PING, SUSPECT, ALIVE, DEAD, NACK -> streams.close(stream); // packets only
     }
+    endUserExchange(
+        nowNanos, stream, message instanceof UserMessage user ? user.body() : Bytes.EMPTY);
   }
 
   private void onTcpPing(long nowNanos, StreamId stream, Ping ping) {
@@ -204,6 +210,24 @@ public final class SwimProtocol implements SwimView {
     }
     pings.onStreamEnded(nowNanos, stream);
     pushPulls.onFailed(nowNanos, stream, reason.text());
+    endUserExchange(nowNanos, stream, Bytes.EMPTY);
+  }
+
+  private void endUserExchange(long nowNanos, StreamId stream, Bytes body) {
+    ObjLongConsumer<Bytes> response = userExchanges.remove(stream);
+    if (response != null) {
+      response.accept(body, nowNanos);
+    }
+  }
+
+  /** Records that an outgoing stream is in the middle of a large message, and makes progress. */
+  public void onStreamProgress(StreamId stream) {
+    pushPulls.onProgress(stream);
+  }
+
+  /** Returns whether a long push/pull with a peer is running, as opposed to hanging. */
+  public boolean isTransferring(PeerAddress peer) {
+    return pushPulls.isTransferring(peer);
   }
 
   /** Returns why the last stream to an address failed, or null if none has since the given time. */
@@ -342,6 +366,23 @@ public final class SwimProtocol implements SwimView {
     streams.open(to, new UserMessage(body));
   }
 
+  /**
+   * Sends one message of the layer above over a stream. The callback gets the response and the
+   * time, or an empty body if the stream ends without a response.
+   */
+  public void exchangeUser(PeerAddress to, Bytes body, ObjLongConsumer<Bytes> response) {
+    userExchanges.put(streams.open(to, new UserMessage(body)), response);
+  }
+
+  /** Ends a peer's stream with a response of the layer above, or without one if it is empty. */
+  public void replyToUser(StreamId stream, Bytes body) {
+    if (body.isEmpty()) {
+      streams.close(stream);
+    } else {
+      core.out.reply(stream, new UserMessage(body));
+    }
+  }
+
   @Override
   public SwimMember local() {
     return local.member();
@@ -355,6 +396,11 @@ public final class SwimProtocol implements SwimView {
   /** Returns the member that listens at an address, if one is known. */
   public @Nullable SwimMember memberAt(PeerAddress address) {
     return core.table.at(address);
+  }
+
+  /** Returns the estimated round trip to a peer. */
+  public long roundTripNanos(String peer) {
+    return pings.roundTrips().nanos(peer);
   }
 
   /** Returns how many members are known, in any state. */

@@ -147,7 +147,7 @@ final class UnverifiedMembers {
     }
     of.attempts++;
     of.ping.sendUdp();
-    long timeoutNanos = core.config.probe().timeout().toNanos();
+    long timeoutNanos = pings.roundTrips().probeTimeoutNanos(of.key.name);
     of.ping.timeoutAt(nowNanos + timeoutNanos, now -> onDirectTimeout(now, of));
   }
 

@@ -66,7 +66,8 @@ public final class NettyDriver implements AutoCloseable {
    * @param nodeName names the threads
    * @param bind where to listen; port 0 for any that is free
    * @param wire label, encryption and compression
-   * @param streamTimeout how long connecting, one message and its answer may take, each
+   * @param streamTimeout how long connecting may take, and how long a stream may go without
+   *     progress
    * @param allowed the permitted sources of packets and streams
    * @param seedProviders are stopped with the driver
    */

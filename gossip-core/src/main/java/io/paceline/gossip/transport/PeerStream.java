@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One TCP connection with a peer: the opener sends one message, the other may answer with one and
- * closes. It ends after the profile's stream timeout, unless the engine keeps it. Confined to the
- * stream loop.
+ * closes. It ends when it has made no progress for the profile's stream timeout, unless the engine
+ * keeps it. Confined to the stream loop.
  *
  * <p>Neither side half-closes the connection: a Go peer that has sent its message keeps its side
  * open while it waits, so the end of a message is found by decoding, never by the end of the
@@ -39,6 +39,9 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
 
   /** A peer sends immediately after connecting; a silent connection only occupies a slot. */
   private static final Duration FIRST_BYTE_TIMEOUT = Duration.ofSeconds(2);
+
+  /** The bytes that restart the timeout. A peer that sends or reads less cannot hold a slot. */
+  static final int PROGRESS_BYTES = 16 << 10;
 
   /** What all streams of a driver have in common. */
   record Shared(
@@ -57,6 +60,9 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     /** Receives a message. {@link PeerStream#release} follows once the message is handled. */
     void onMessage(PeerStream stream, Message message);
 
+    /** The stream has moved {@link #PROGRESS_BYTES} since the last call. */
+    void onProgress(PeerStream stream);
+
     /** The stream ended, possibly on request. */
     void onClosed(PeerStream stream, CloseReason reason);
   }
@@ -74,7 +80,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
   private @Nullable Future<?> deadline;
   private @Nullable CloseReason reason;
   private @Nullable InetAddress slot;
-  private long openedNanos;
+  private long bytesSinceProgress;
 
   /**
    * Bytes of the shared budget that are received but not yet handled. Sent bytes are counted
@@ -138,7 +144,6 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
   @Override
   public void channelActive(ChannelHandlerContext ctx) {
     context = ctx;
-    openedNanos = System.nanoTime();
     long timeoutNanos = shared.timeout().toNanos();
     byte[] encoded = firstEncoded;
     firstEncoded = null;
@@ -178,11 +183,12 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
 
   private void onBytes(ChannelHandlerContext ctx, ByteBuf in) throws WireFormatException {
     if (!begun && first == null) {
-      setDeadline(ctx, shared.timeout().toNanos() - (System.nanoTime() - openedNanos));
+      setDeadline(ctx, shared.timeout().toNanos());
     }
     begun = true;
     int count = in.readableBytes();
     shared.traffic().received().stream(count);
+    onMoved(ctx, count);
     if (!holdOrClose(ctx, decoder.memoryFor(count))) {
       return;
     }
@@ -192,6 +198,15 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     if (message != null && holdOrClose(ctx, decoder.heapBytes())) {
       complete = true;
       listener.onMessage(this, message);
+    }
+  }
+
+  private void onMoved(ChannelHandlerContext ctx, long bytes) {
+    bytesSinceProgress += bytes;
+    if (bytesSinceProgress >= PROGRESS_BYTES && deadline != null) {
+      bytesSinceProgress = 0;
+      setDeadline(ctx, shared.timeout().toNanos());
+      listener.onProgress(this);
     }
   }
 
@@ -226,7 +241,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     complete = true;
     release();
     boolean isTooLarge = problem.reason() == WireFormatException.Reason.TOO_LARGE;
-    reason = isTooLarge && !id.outgoing() ? CloseReason.TOO_LARGE : CloseReason.MALFORMED;
+    reason = isTooLarge ? CloseReason.TOO_LARGE : CloseReason.MALFORMED;
     String text = String.valueOf(problem.getMessage());
     shared.faults().count(malformed(problem.reason()), peer, text);
     if (id.outgoing()) {
@@ -292,7 +307,12 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
       return ctx.newFailedFuture(new IOException("too little memory"));
     }
     shared.traffic().sent().stream(encoded.length);
-    return ctx.writeAndFlush(Unpooled.wrappedBuffer(encoded))
+    int offset = 0;
+    for (; encoded.length - offset > PROGRESS_BYTES; offset += PROGRESS_BYTES) {
+      ctx.write(Unpooled.wrappedBuffer(encoded, offset, PROGRESS_BYTES))
+          .addListener(written -> onMoved(ctx, written.isSuccess() ? PROGRESS_BYTES : 0));
+    }
+    return ctx.writeAndFlush(Unpooled.wrappedBuffer(encoded, offset, encoded.length - offset))
         .addListener(written -> shared.limits().returnBytes(peer, encoded.length));
   }
 

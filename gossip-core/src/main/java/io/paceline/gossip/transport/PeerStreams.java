@@ -124,6 +124,13 @@ final class PeerStreams implements PeerStream.Listener {
   }
 
   @Override
+  public void onProgress(PeerStream stream) {
+    if (stream.id().outgoing()) {
+      engineLoop.submit((engine, nowNanos) -> engine.onStreamProgress(stream.id()));
+    }
+  }
+
+  @Override
   public void onClosed(PeerStream stream, CloseReason reason) {
     StreamId id = stream.id();
     engineLoop.submit(
@@ -131,8 +138,6 @@ final class PeerStreams implements PeerStream.Listener {
           kept.remove(id);
           if (open.remove(id) != null) {
             engine.onStreamClosed(nowNanos, id, reason);
-          } else if (reason == CloseReason.TOO_LARGE && !id.outgoing()) {
-            engine.onStreamTooLarge(nowNanos);
           }
         });
   }

@@ -106,6 +106,34 @@ class CatchUpTest {
     assertThat(joiner.catalog.rejectedFreshness().isCurrent()).isTrue();
   }
 
+  @Test
+  void ten_thousand_instances_are_transferred_once_at_400_ms_with_loss_and_1_mbit() {
+    for (int n = 1; n <= OWNERS; n++) {
+      Node owner = cluster.start("n" + n, 0);
+      for (int i = 0; i < 10_000 / OWNERS; i++) {
+        owner.register(
+            ServiceInstance.builder("s" + i % 100)
+                .id("i" + i)
+                .port(80)
+                .meta(Map.of("p", "x".repeat(100)))
+                .build());
+      }
+    }
+    cluster.running().forEach(cluster::announce);
+    cluster.runFor(Duration.ofSeconds(10));
+    cluster.roundTrip = Duration.ofMillis(400);
+    cluster.loss = 0.02;
+    cluster.nanosPerByte = 8_000;
+
+    Node joiner = cluster.start("joiner", 0);
+    cluster.announce(joiner);
+    joiner.catalog.catchUp(cluster.now());
+    cluster.runUntil(unused -> !joiner.catalog.isCatchingUp(), Duration.ofSeconds(30));
+
+    assertThat(joiner.showing()).isEqualTo(10_000);
+    assertThat(joiner.bytesReceived).isBetween(10_000 * 100L, 10_000 * 160L);
+  }
+
   private Node join() {
     for (int n = 1; n <= OWNERS; n++) {
       Node owner = cluster.start("n" + n, 0);

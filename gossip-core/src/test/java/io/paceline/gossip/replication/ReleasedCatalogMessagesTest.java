@@ -9,9 +9,11 @@ import io.paceline.gossip.replication.CatalogMessage.AckRequest;
 import io.paceline.gossip.replication.CatalogMessage.Blocks;
 import io.paceline.gossip.replication.CatalogMessage.Completeness;
 import io.paceline.gossip.replication.CatalogMessage.Digest;
+import io.paceline.gossip.replication.CatalogMessage.Fetch;
 import io.paceline.gossip.replication.CatalogMessage.LogState;
 import io.paceline.gossip.replication.CatalogMessage.Request;
 import io.paceline.gossip.replication.CatalogMessage.Summary;
+import io.paceline.gossip.replication.CatalogMessage.Truncated;
 import io.paceline.testing.fakes.ReleasedData;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +61,9 @@ class ReleasedCatalogMessagesTest {
             new Blocks(List.of(log.wholeBlock()), false),
             new Blocks(List.of(log.block(1, 3)), true),
             new AckRequest("n1", List.of(LogState.of(log))),
-            new Ack("n2", List.of(LogState.of(log))));
+            new Ack("n2", List.of(LogState.of(log))),
+            new Truncated("n2", states),
+            new Fetch("n2", states));
     assertThat(samples)
         .<Class<?>>extracting(Object::getClass)
         .contains(CatalogMessage.class.getPermittedSubclasses());

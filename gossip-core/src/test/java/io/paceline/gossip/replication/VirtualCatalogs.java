@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,8 @@ final class VirtualCatalogs {
     long bytesSent;
     long packetsSent;
     long streamsSent;
+    long bytesReceived;
+    private long linkFreeNanos;
 
     private Node(String name, PeerAddress address, boolean capable, ReplicationConfig config) {
       this.name = name;
@@ -64,6 +67,13 @@ final class VirtualCatalogs {
       this.catalog =
           new CatalogProtocol(
               name, config, timers, new Random(random.nextLong()), new Wire(this), heap);
+    }
+
+    /** Queues a body on this node's link, and returns when it will have arrived. */
+    private Duration download(Bytes body) {
+      bytesReceived += body.size();
+      linkFreeNanos = Math.max(linkFreeNanos, now()) + body.size() * nanosPerByte;
+      return roundTrip.dividedBy(2).plusNanos(linkFreeNanos - now());
     }
 
     boolean isRunning() {
@@ -179,6 +189,41 @@ final class VirtualCatalogs {
       }
     }
 
+    @Override
+    public void exchange(PeerAddress to, Bytes written, ObjLongConsumer<Bytes> response) {
+      Bytes request = from.dialect.apply(written);
+      from.bytesSent += request.size();
+      at(
+          roundTrip.multipliedBy(3).dividedBy(2),
+          () -> {
+            Bytes page = respond(byAddress.get(to), request);
+            at(
+                streamDelay.plus(from.download(page)),
+                () -> {
+                  if (from.running) {
+                    response.accept(page, now());
+                    from.snapshot();
+                  }
+                });
+          });
+    }
+
+    private Bytes respond(@Nullable Node peer, Bytes request) {
+      Bytes written = peer == null ? Bytes.EMPTY : peer.catalog.onMessage(now(), null, request);
+      if (peer == null || written.isEmpty()) {
+        return Bytes.EMPTY;
+      }
+      Bytes page = peer.dialect.apply(written);
+      peer.streamsSent++;
+      peer.bytesSent += page.size();
+      return page.size() <= streamBytesMax ? page : Bytes.EMPTY;
+    }
+
+    @Override
+    public long roundTripNanos(CatalogPeer peer) {
+      return roundTrip.toNanos();
+    }
+
     private void trace(Node from, PeerAddress to, Bytes body) {
       if (tracing) {
         trace.add(now() + " " + from.name + ">" + to + " " + body.hashCode());
@@ -201,6 +246,11 @@ final class VirtualCatalogs {
   boolean tracing;
   double loss;
   double repeats;
+
+  Duration roundTrip = Duration.ZERO;
+
+  /** The inverse of the bandwidth with which a node receives streams. */
+  long nanosPerByte;
 
   Duration streamDelay = Duration.ofMillis(2);
 
@@ -329,8 +379,13 @@ final class VirtualCatalogs {
 
   private void deliver(
       Node from, PeerAddress to, Bytes body, int delayMicros, @Nullable PeerAddress source) {
+    Node target = byAddress.get(to);
+    Duration transit =
+        source == null && target != null
+            ? roundTrip.plus(target.download(body))
+            : roundTrip.dividedBy(2);
     at(
-        Duration.ofNanos(delayMicros * 1_000L),
+        transit.plusNanos(delayMicros * 1_000L),
         () -> {
           Node receiver = byAddress.get(to);
           if (receiver != null) {

@@ -17,8 +17,6 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Watches and crash reports at one of four members, which watches all others; LAN timing. */
 class CrashReportsTest {
@@ -154,87 +152,50 @@ class CrashReportsTest {
     return fresh;
   }
 
-  /** The pings over UDP that are neither probes nor part of the check. */
-  private static List<Ping> samplingPings(TestEngine engine) {
-    return engine.out.messages(Ping.class).stream()
-        .filter(ping -> ping.target() != null && !ping.node().equals("b"))
-        .toList();
+  /** The handshake of b's watch takes 150 ms per round trip, and the next ping as long as given. */
+  private void measureB(long secondMillis) {
+    a.receive(B, TestEngine.alive(2, "b"));
+    a.pass(300);
+    ack(lastToB(true));
+    a.pass(200 + secondMillis);
+    a.ackLastPingAt(B);
   }
 
   @Test
   @Promise("S2")
-  void slow_probes_of_peers_that_were_starting_do_not_lengthen_a_check() {
-    for (int i = 0; i < RecentRoundTrips.SAMPLES; i++) {
-      Ping probe = a.passUntilPing();
-      a.pass(95);
-      a.ack(probe);
-    }
-    report(1, "c", "d");
-    a.pass(1);
-    samplingPings(a).forEach(a::ack);
-    a.pass(49);
+  void a_slow_ack_of_a_member_that_was_starting_does_not_lengthen_its_check() {
+    measureB(1);
+    report(2, "c", "d");
+    a.pass(50);
     assertThat(a.member("b").crashed()).isTrue();
   }
 
-  @ParameterizedTest
-  @CsvSource({"1, 50", "30, 300", "80, 800"})
-  void a_new_member_waits_for_ten_of_the_round_trips_that_it_measures_during_the_check(
-      long roundTripMillis, long checkMillis) {
-    TestEngine fresh = reportedToANewMember();
-    fresh.pass(roundTripMillis);
-    samplingPings(fresh).forEach(fresh::ack);
-    fresh.pass(checkMillis - roundTripMillis - 1);
-    assertThat(fresh.member("b").crashed()).isFalse();
-    fresh.pass(1);
-    assertThat(fresh.member("b").crashed()).isTrue();
+  @Test
+  @Promise("S2")
+  void a_distant_member_has_time_to_ack_although_all_others_are_near() {
+    measureB(150);
+    report(2, "c", "d");
+    end(lastToB(false), CloseReason.REFUSED);
+    a.pass(449);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.ALIVE);
+    a.pass(1);
+    assertThat(a.member("b").crashed()).isTrue();
   }
 
   @Test
   @Promise("S2")
-  void quick_acks_of_a_minority_do_not_shorten_a_check() {
-    TestEngine fresh = reportedToANewMember();
-    fresh.pass(1);
-    samplingPings(fresh).subList(0, RecentRoundTrips.SAMPLES / 2).forEach(fresh::ack);
-    fresh.pass(498);
-    assertThat(fresh.member("b").crashed()).isFalse();
+  void a_distant_member_does_not_lengthen_the_check_of_a_near_one() {
+    a.passAcking(3_000, true, false);
+    measureB(150);
+    a.receive(D, new Suspect(1, "c", "d", true));
+    a.pass(50);
+    assertThat(a.stateOf("c")).isEqualTo(SwimState.SUSPECT);
   }
 
   @Test
-  void a_slow_first_round_of_samples_is_corrected_by_the_next() {
+  void a_member_that_has_measured_no_round_trip_assumes_a_slow_network() {
     TestEngine fresh = reportedToANewMember();
-    fresh.pass(45);
-    samplingPings(fresh).forEach(fresh::ack);
-    fresh.pass(6);
-    samplingPings(fresh).forEach(fresh::ack);
-    fresh.pass(49);
-    assertThat(fresh.member("b").crashed()).isTrue();
-  }
-
-  @Test
-  @Promise("S2")
-  void short_round_trips_are_not_sampled() {
-    report(1, "c");
-    a.pass(100);
-    assertThat(samplingPings(a)).isEmpty();
-  }
-
-  @Test
-  void long_round_trips_are_sampled_in_one_round_at_a_time_and_at_a_limited_rate() {
-    TestEngine fresh = reportedToANewMember();
-    fresh.pass(25);
-    assertThat(samplingPings(fresh)).hasSize(RecentRoundTrips.SAMPLES);
-    for (int i = 0; i < 7; i++) {
-      samplingPings(fresh).forEach(fresh::ack);
-      fresh.pass(30);
-    }
-    assertThat(fresh.member("b").crashed()).isFalse();
-    assertThat(samplingPings(fresh)).hasSize(4 * RecentRoundTrips.SAMPLES);
-  }
-
-  @Test
-  void a_member_that_can_measure_no_round_trip_waits_for_the_whole_probe_timeout() {
-    TestEngine fresh = reportedToANewMember();
-    fresh.pass(499);
+    fresh.pass(449);
     assertThat(fresh.member("b").crashed()).isFalse();
     fresh.pass(1);
     assertThat(fresh.member("b").crashed()).isTrue();

@@ -3,7 +3,12 @@ package io.paceline.gossip.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.paceline.catalog.Bytes;
+import io.paceline.common.memory.HeapBudget;
+import io.paceline.common.memory.HeapShare;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.Message.Ack;
 import io.paceline.gossip.message.Message.ErrorMessage;
@@ -38,6 +43,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -234,6 +240,48 @@ final class PeerStreamTest {
 
     assertThat(socket.getInputStream().read()).isEqualTo(-1);
     driver.awaitFault("stream closed: its message took too long");
+  }
+
+  @Test
+  void a_stream_that_makes_progress_outlasts_the_timeout() {
+    // An embedded channel has a virtual clock.
+    StreamCodec codec = new StreamCodec(WireOptions.plain().withCompress(false));
+    StreamLimits limits =
+        new StreamLimits(ip -> true, new HeapBudget().open(HeapShare.GOSSIP_STREAMS));
+    var traffic = new TrafficCounters.Totals(new TrafficCounters(), new TrafficCounters());
+    var shared = new PeerStream.Shared(codec, limits, new Faults(getClass()), traffic, LONG);
+    List<Object> outcomes = new ArrayList<>();
+    var listener =
+        new PeerStream.Listener() {
+          @Override
+          public void onMessage(PeerStream stream, Message message) {
+            outcomes.add(message);
+          }
+
+          @Override
+          public void onProgress(PeerStream stream) {}
+
+          @Override
+          public void onClosed(PeerStream stream, CloseReason reason) {
+            outcomes.add(reason);
+          }
+        };
+    PeerAddress peer = new PeerAddress(InetAddress.getLoopbackAddress(), 1);
+    Message large = new UserMessage(Bytes.wrap(new byte[10 * PeerStream.PROGRESS_BYTES]));
+
+    for (int piece : List.of(PeerStream.PROGRESS_BYTES, PeerStream.PROGRESS_BYTES / 4)) {
+      EmbeddedChannel channel =
+          new EmbeddedChannel(PeerStream.outgoing(OUTGOING, peer, ping(1), shared, listener));
+      channel.freezeTime();
+      ByteBuf response = Unpooled.wrappedBuffer(codec.encode(large, false));
+      while (response.isReadable() && channel.isOpen()) {
+        channel.writeInbound(response.readRetainedSlice(Math.min(piece, response.readableBytes())));
+        channel.advanceTimeBy(LONG.toSeconds() * 2 / 5, TimeUnit.SECONDS);
+        channel.runPendingTasks();
+      }
+    }
+
+    assertThat(outcomes).containsExactly(large, CloseReason.TIMED_OUT);
   }
 
   @Test

@@ -48,6 +48,9 @@ final class StreamMemoryTest {
     }
 
     @Override
+    public void onProgress(PeerStream stream) {}
+
+    @Override
     public void onClosed(PeerStream stream, CloseReason reason) {}
   }
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ObjLongConsumer;
 
 /** One catalog protocol whose messages are kept instead of sent. */
 final class Replica implements CatalogOutbox {
@@ -80,4 +81,9 @@ final class Replica implements CatalogOutbox {
 
   @Override
   public void epochChosen(long epoch) {}
+
+  @Override
+  public void exchange(PeerAddress to, Bytes body, ObjLongConsumer<Bytes> response) {
+    sent.add(body);
+  }
 }

@@ -14,6 +14,7 @@ import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.gossip.replication.ReplicationConfig;
 import io.paceline.gossip.swim.DeadlineQueue;
 import java.util.SplittableRandom;
+import java.util.function.ObjLongConsumer;
 
 /** One catalog on the network of {@link VirtualMembers}. */
 final class VirtualMember implements CatalogOutbox {
@@ -103,5 +104,10 @@ final class VirtualMember implements CatalogOutbox {
   @Override
   public void epochChosen(long epoch) {
     // not persisted
+  }
+
+  @Override
+  public void exchange(PeerAddress to, Bytes body, ObjLongConsumer<Bytes> response) {
+    network.exchange(to, body, response);
   }
 }

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ObjLongConsumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -28,7 +29,7 @@ final class VirtualMembers {
   /** The first of the two kinds that carry records. */
   private static final int BLOCKS = 4;
 
-  private static final int KINDS = 6;
+  private static final int KINDS = 10;
   private static final int KIND_AT = 2;
 
   private final RandomGenerator random;
@@ -142,6 +143,20 @@ final class VirtualMembers {
             receiver.catalog.onMessage(now(), stream ? null : from.address, body);
             receiver.catalog.snapshot(); // as an engine does after each input
           }
+        });
+  }
+
+  void exchange(PeerAddress to, Bytes request, ObjLongConsumer<Bytes> response) {
+    count(request, true);
+    at(
+        1_000_000 + random.nextLong(2_000_000),
+        () -> {
+          VirtualMember peer = byAddress.get(to);
+          Bytes page = peer == null ? Bytes.EMPTY : peer.catalog.onMessage(now(), null, request);
+          if (!page.isEmpty()) {
+            count(page, false);
+          }
+          response.accept(page, now());
         });
   }
 

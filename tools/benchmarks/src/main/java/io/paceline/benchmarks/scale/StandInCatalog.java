@@ -14,6 +14,7 @@ import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.simulator.scale.SampleFleet;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.IntStream;
 
 /**
@@ -97,6 +98,10 @@ final class StandInCatalog {
     default void sendReliable(PeerAddress to, Bytes body) {
       carry(to, body, true);
     }
+
+    /** Ignores a fetch, because the stand-ins need no logs from the agent. */
+    @Override
+    default void exchange(PeerAddress to, Bytes body, ObjLongConsumer<Bytes> response) {}
 
     @Override
     default void epochChosen(long epoch) {}

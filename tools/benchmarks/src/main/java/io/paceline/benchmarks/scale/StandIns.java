@@ -42,7 +42,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +65,7 @@ final class StandIns implements AutoCloseable {
   private final List<PushPullNode> members = new ArrayList<>();
   private final List<DatagramChannel> sockets = new ArrayList<>();
   private final InetSocketAddress agent;
-  private Consumer<Bytes> catalog = body -> {};
+  private UnaryOperator<Bytes> catalog = body -> Bytes.EMPTY;
   private int named;
   private long packetsReceived;
   private long pushPulls;
@@ -107,7 +107,7 @@ final class StandIns implements AutoCloseable {
   }
 
   /** Sets the receiver of the agent's catalog messages, which are ignored by default. */
-  void catalog(Consumer<Bytes> receiver) {
+  void catalog(UnaryOperator<Bytes> receiver) {
     catalog = receiver;
   }
 
@@ -127,10 +127,8 @@ final class StandIns implements AutoCloseable {
     }
   }
 
-  private void onUserMessage(Bytes body) {
-    if (body.at(0) == CatalogProtocol.FIRST_BYTE) {
-      catalog.accept(body);
-    }
+  private Bytes onUserMessage(Bytes body) {
+    return body.at(0) == CatalogProtocol.FIRST_BYTE ? catalog.apply(body) : Bytes.EMPTY;
   }
 
   long packetsReceived() {
@@ -258,7 +256,10 @@ final class StandIns implements AutoCloseable {
         socket.getOutputStream().write(streams.encode(state(), false));
         pushPulls++;
       } else if (request instanceof Message.UserMessage user) {
-        onUserMessage(user.body());
+        Bytes page = onUserMessage(user.body());
+        if (!page.isEmpty()) {
+          socket.getOutputStream().write(streams.encode(new Message.UserMessage(page), false));
+        }
       }
     }
   }

@@ -199,4 +199,15 @@ class BlockedTransportTest {
     scenario.hold(Duration.ofMinutes(20));
     assertThat(reports.warnings).isEmpty();
   }
+
+  @Test
+  void a_protocol_that_lags_for_a_few_seconds_is_not_reported() {
+    Scenario scenario = cluster(2, 1).drop(Transport.UDP, "b");
+    VirtualNode a = scenario.simulation().node("a");
+    assertThat(
+            scenario.simulation().runUntil(() -> !a.blockedPeers(Transport.UDP).isEmpty(), MINUTE))
+        .isTrue();
+    scenario.heal().hold(MINUTE);
+    assertThat(reports.warnings).isEmpty();
+  }
 }

@@ -1,0 +1,80 @@
+package io.paceline.gossip.replication;
+
+import static java.util.stream.Collectors.toSet;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.Suspicion;
+import io.paceline.gossip.replication.CatalogMessage.Fetch;
+import io.paceline.gossip.replication.CatalogMessage.LogState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.ObjLongConsumer;
+
+/**
+ * The pages of logs that are being fetched from peers. The receiver opens the stream, so it knows
+ * for how long a transfer runs, however slow the network is. A log is not fetched again during that
+ * time, unless the sending peer seems to have failed.
+ */
+final class PageFetches {
+  /** The limit on concurrent fetches. The next digest retries a fetch that exceeds it. */
+  private static final int RUNNING_MAX = 16;
+
+  private record Running(String peer, Set<String> owners) {}
+
+  private final String localName;
+  private final PeerTable peers;
+  private final CatalogTransmitter transmitter;
+  private final ObjLongConsumer<Bytes> onPage;
+  private final List<Running> running = new ArrayList<>();
+
+  PageFetches(
+      String localName,
+      PeerTable peers,
+      CatalogTransmitter transmitter,
+      ObjLongConsumer<Bytes> onPage) {
+    this.localName = localName;
+    this.peers = peers;
+    this.transmitter = transmitter;
+    this.onPage = onPage;
+  }
+
+  /** Fetches the changes after the given states, except for the logs that are on their way. */
+  void fetch(CatalogPeer peer, List<LogState> states) {
+    List<LogState> wanted =
+        states.stream().filter(state -> !isFetching(state.owner(), peer)).toList();
+    if (wanted.isEmpty() || running.size() >= RUNNING_MAX) {
+      return;
+    }
+    Running fetch = new Running(peer.name(), wanted.stream().map(LogState::owner).collect(toSet()));
+    running.add(fetch);
+    transmitter.exchange(
+        peer,
+        new Fetch(localName, wanted),
+        (page, now) -> {
+          running.remove(fetch);
+          if (!page.isEmpty()) {
+            onPage.accept(page, now);
+          }
+        });
+  }
+
+  /** Returns whether a log is on its way, from the given peer or from a healthy one. */
+  boolean isFetching(String owner, CatalogPeer peer) {
+    return running.stream()
+        .anyMatch(
+            fetch ->
+                fetch.owners.contains(owner)
+                    && (fetch.peer.equals(peer.name()) || isHealthy(fetch)));
+  }
+
+  /** Returns whether a healthy peer is sending a page. */
+  boolean isAnyRunning() {
+    return running.stream().anyMatch(this::isHealthy);
+  }
+
+  private boolean isHealthy(Running fetch) {
+    CatalogPeer peer = peers.capable(fetch.peer);
+    return peer != null && peer.suspicion() == Suspicion.NONE;
+  }
+}
