@@ -502,6 +502,7 @@ public final class LayeredEngine implements GossipEngine {
       swim.majority().onStateChanged(nowNanos, member);
       serf.onDown(nowNanos, member);
       restarting.onDown(member.name());
+      seeds.retryUnsettled(nowNanos);
       catalog.onMemberDown(nowNanos, member.name());
     }
 

@@ -33,9 +33,6 @@ import org.jspecify.annotations.Nullable;
  *       found alone twice. It is then the former member's successor under a new name. An empty
  *       push/pull reveals this: it gets a normal response, but discloses no member.
  * </ul>
- *
- * <p>A seed on loopback is exempt. No network reassigns that address, so the seed stands for
- * whichever process has the port.
  */
 final class SeedDialer {
   /**
@@ -129,6 +126,14 @@ final class SeedDialer {
     this.tried = tried;
   }
 
+  /**
+   * Returns whether an address stands for whichever process has that port on this host. No network
+   * lies in between, so it is cheap to dial often, and cannot be reassigned to another cluster.
+   */
+  static boolean isOnThisHost(PeerAddress address) {
+    return address.ip().isLoopbackAddress();
+  }
+
   /** Returns whether an alive member, or a suspect one, has the address. */
   boolean isAliveMember(PeerAddress address) {
     SwimMember member = memberAt(address);
@@ -142,7 +147,7 @@ final class SeedDialer {
   private @Nullable SwimMember memberAt(PeerAddress address) {
     SwimMember member = swim.memberAt(address);
     PeerAddress local = swim.local().address();
-    return member == null && address.ip().isLoopbackAddress() && address.port() != local.port()
+    return member == null && isOnThisHost(address) && address.port() != local.port()
         ? swim.memberAt(new PeerAddress(local.ip(), address.port()))
         : member;
   }
@@ -199,7 +204,7 @@ final class SeedDialer {
     target.dialed = true;
     target.dialedNanos = nowNanos;
     FormerMember former = serf.formerMemberAt(address);
-    if (former == null || address.ip().isLoopbackAddress()) {
+    if (former == null || isOnThisHost(address)) {
       join(nowNanos, target);
     } else {
       verify(nowNanos, target, former, isIpAddress);

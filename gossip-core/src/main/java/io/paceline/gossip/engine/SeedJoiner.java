@@ -5,6 +5,7 @@ import io.paceline.common.validation.DisplayText;
 import io.paceline.gossip.engine.SeedDialer.Finding;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.serf.SerfProtocol;
+import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.swim.SwimMath;
 import io.paceline.gossip.swim.SwimProtocol;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Joins the cluster through seeds, and resolves them for as long as the node runs. Each address of
@@ -26,12 +28,11 @@ import java.util.stream.Stream;
  *
  * <p>While a seed leads to no peer it is resolved and dialed every {@link #RETRY}. The first few
  * retries come sooner, because nodes that start together, as after a power cut, miss their seeds
- * only by a moment. Once it leads to a peer, or lists the local address only, it is resolved every
- * {@link #REFRESH}, and less often in a large cluster. All waits are jittered, so that many nodes
- * do not dial one seed at once.
+ * only by a moment. Once it leads to a peer, or lists the local address only, its name is resolved
+ * every {@link #REFRESH}, and less often in a large cluster. All waits are jittered, so that many
+ * nodes do not dial one seed at once.
  *
- * <p>A seed on loopback that leads to no peer is also dialed every {@link #LOOPBACK_RETRY}. The
- * program that restarts there is its own only seed, so it has to wait until a peer dials it.
+ * <p>Each seed has one timer, so an idle member with a working seed rarely wakes.
  *
  * <p>In a {@linkplain SeedKind#SHARED_LIST shared list}, an address that could not be joined counts
  * as another cluster's. It keeps no node waiting, and is dialed again with the longer pauses.
@@ -43,7 +44,10 @@ final class SeedJoiner {
   /** The first retry delay. It doubles each time, up to {@link #RETRY}. */
   private static final Duration FIRST_RETRY = RETRY.dividedBy(16);
 
-  private static final Duration LOOPBACK_RETRY = Duration.ofSeconds(1);
+  /**
+   * Replaces {@link #RETRY} for a seed that {@linkplain SeedDialer#isOnThisHost is on this host}.
+   */
+  private static final Duration RETRY_ON_THIS_HOST = Duration.ofSeconds(1);
 
   /** The timeout of a lookup. */
   private static final Duration LOOKUP_MAX = Duration.ofSeconds(60);
@@ -55,6 +59,11 @@ final class SeedJoiner {
   /** One seed as the user named it. */
   private static final class Seed {
     final SeedKind kind;
+    final Backoff backoff = Backoff.withoutJitter(FIRST_RETRY, RETRY);
+
+    /** The timer while the seed is settled. Otherwise a retry is scheduled. */
+    DeadlineQueue.@Nullable Timer refresh;
+
     List<PeerAddress> addresses = List.of();
     boolean resolving;
 
@@ -65,7 +74,6 @@ final class SeedJoiner {
     String failure = "";
 
     long askedNanos;
-    long resolvedNanos;
 
     Seed(SeedKind kind) {
       this.kind = kind;
@@ -78,10 +86,6 @@ final class SeedJoiner {
   private final Outbox out;
   private final SeedDialer dialer;
   private final Map<String, Seed> seeds = new LinkedHashMap<>();
-  private final Backoff backoff = Backoff.withoutJitter(FIRST_RETRY, RETRY);
-
-  private boolean ticking;
-  private boolean pollingLoopback;
 
   SeedJoiner(SerfProtocol serf, SwimProtocol swim, RandomGenerator random, Outbox out) {
     this.serf = serf;
@@ -95,14 +99,15 @@ final class SeedJoiner {
   void join(long nowNanos, Map<String, SeedKind> kinds) {
     kinds.forEach(
         (name, kind) -> {
-          Seed seed = seeds.computeIfAbsent(name, unused -> new Seed(kind));
+          Seed seed = seeds.get(name);
+          if (seed == null) {
+            seed = new Seed(kind);
+            seeds.put(name, seed);
+            scheduleRetry(nowNanos, name, seed);
+          }
           seed.trying = true;
           resolve(nowNanos, name, seed);
         });
-    if (!ticking && !seeds.isEmpty()) {
-      ticking = true;
-      scheduleTick(nowNanos);
-    }
   }
 
   /** Returns whether {@link #join} has been given a seed. */
@@ -190,56 +195,55 @@ final class SeedJoiner {
     out.resolve(name);
   }
 
-  private void scheduleTick(long nowNanos) {
-    long half = forClusterSize(backoff.nextNanos()) / 2;
-    swim.timers().at(nowNanos + half + random.nextLong(half), this::onTick);
+  private void scheduleRetry(long nowNanos, String name, Seed seed) {
+    long half = forClusterSize(Math.min(seed.backoff.nextNanos(), retryOf(seed).toNanos())) / 2;
+    swim.timers().at(nowNanos + half + random.nextLong(half), now -> onTimer(now, name, seed));
   }
 
-  private void onTick(long nowNanos) {
+  private Duration retryOf(Seed seed) {
+    boolean awaitsProcessOnThisHost =
+        !seed.addresses.isEmpty()
+            && seed.addresses.stream().allMatch(SeedDialer::isOnThisHost)
+            && findings(seed).noneMatch(Finding.REJECTION::equals);
+    return awaitsProcessOnThisHost ? RETRY_ON_THIS_HOST : RETRY;
+  }
+
+  private void onTimer(long nowNanos, String name, Seed seed) {
     if (swim.isLeaving()) {
       return;
     }
-    scheduleTick(nowNanos);
+    boolean settled = isSettled(nowNanos, seed);
+    boolean isDue = !settled || (seed.refresh != null && seed.kind != SeedKind.ADDRESS);
+    if (isDue && (!seed.resolving || nowNanos - seed.askedNanos >= LOOKUP_MAX.toNanos())) {
+      resolve(nowNanos, name, seed);
+    }
+    if (settled) {
+      long delayNanos = forClusterSize(REFRESH.toNanos() + random.nextLong(RETRY.toNanos() / 2));
+      seed.refresh = swim.timers().at(nowNanos + delayNanos, now -> onTimer(now, name, seed));
+    } else {
+      seed.refresh = null;
+      scheduleRetry(nowNanos, name, seed);
+    }
+  }
+
+  /** Returns whether a seed leads to a peer, or lists only the local address. */
+  private boolean isSettled(long nowNanos, Seed seed) {
+    return listsOnlyLocal(seed)
+        || withoutLocal(seed.addresses).stream()
+            .anyMatch(address -> dialer.isPeer(nowNanos, address));
+  }
+
+  /** Resumes the retries of the seeds that are no longer settled, as after the loss of a member. */
+  void retryUnsettled(long nowNanos) {
     seeds.forEach(
         (name, seed) -> {
-          if (isDue(nowNanos, seed)) {
-            resolve(nowNanos, name, seed);
+          DeadlineQueue.Timer refresh = seed.refresh;
+          if (refresh != null && !isSettled(nowNanos, seed)) {
+            refresh.cancel();
+            seed.refresh = null;
+            scheduleRetry(nowNanos, name, seed);
           }
         });
-  }
-
-  private void scheduleLoopbackPoll(long nowNanos) {
-    pollingLoopback = true;
-    swim.timers().at(nowNanos + forClusterSize(LOOPBACK_RETRY.toNanos()), this::pollLoopback);
-  }
-
-  private void pollLoopback(long nowNanos) {
-    if (swim.isLeaving()) {
-      return;
-    }
-    scheduleLoopbackPoll(nowNanos);
-    for (Seed seed : seeds.values()) {
-      for (PeerAddress address : withoutLocal(seed.addresses)) {
-        if (address.ip().isLoopbackAddress()
-            && !listsLocal(seed)
-            && !dialer.isPeer(nowNanos, address)
-            && dialer.finding(address) != Finding.REJECTION) {
-          dialer.dial(
-              nowNanos, address, /* isIpAddress= */ true, /* urgent= */ true, /* first= */ true);
-        }
-      }
-    }
-  }
-
-  private boolean isDue(long nowNanos, Seed seed) {
-    if (seed.resolving && nowNanos - seed.askedNanos < LOOKUP_MAX.toNanos()) {
-      return false;
-    }
-    List<PeerAddress> others = withoutLocal(seed.addresses);
-    boolean settled =
-        listsOnlyLocal(seed)
-            || others.stream().anyMatch(address -> dialer.isPeer(nowNanos, address));
-    return !settled || nowNanos - seed.resolvedNanos >= forClusterSize(REFRESH.toNanos());
   }
 
   /** Stretches the interval in a large cluster, where many members contact the same seeds. */
@@ -262,7 +266,6 @@ final class SeedJoiner {
       return;
     }
     seed.resolving = false;
-    seed.resolvedNanos = nowNanos;
     if (addresses.isEmpty()) {
       seed.trying = false;
       seed.failure = "could not resolve seed " + DisplayText.excerpt(name);
@@ -282,9 +285,7 @@ final class SeedJoiner {
     } else {
       dial(nowNanos, name, seed, others);
     }
-    if (!pollingLoopback && others.stream().anyMatch(address -> address.ip().isLoopbackAddress())) {
-      scheduleLoopbackPoll(nowNanos);
-    }
+    retryUnsettled(nowNanos);
     seed.trying &= others.stream().anyMatch(dialer::isAwaited);
   }
 
@@ -292,7 +293,7 @@ final class SeedJoiner {
     Optional<PeerAddress> peer =
         others.stream().filter(address -> dialer.isPeer(nowNanos, address)).findFirst();
     peer.ifPresent(address -> out.event(new EngineEvent.SeedTried(name, address, "", 0)));
-    boolean early = !backoff.hasReachedLongest(); // the first dial may still get a response
+    boolean early = !seed.backoff.hasReachedLongest(); // the first dial may still get a response
     for (PeerAddress address : chosen(seed, others)) {
       boolean urgent = peer.isEmpty() && !isForeign(seed, address);
       dialer.dial(nowNanos, address, seed.kind == SeedKind.ADDRESS, urgent, early);

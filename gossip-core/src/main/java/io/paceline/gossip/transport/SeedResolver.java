@@ -255,15 +255,15 @@ public final class SeedResolver implements AutoCloseable {
   }
 
   /**
-   * Reduces the addresses of {@code localhost} to the family that this process is bound to, if any.
-   * Otherwise the first member on 127.0.0.1 would wait for a peer at ::1, which it cannot ping.
+   * Reduces the addresses of a dual-stack name to the family that this process is bound to, because
+   * it cannot ping the other one.
    */
   static List<InetAddress> usable(List<InetAddress> resolved, InetAddress bound) {
-    return bound.isLoopbackAddress() && resolved.contains(bound)
-        ? resolved.stream()
+    List<InetAddress> sameFamily =
+        resolved.stream()
             .filter(ip -> ip.getAddress().length == bound.getAddress().length)
-            .toList()
-        : resolved;
+            .toList();
+    return bound.isAnyLocalAddress() || sameFamily.isEmpty() ? resolved : sameFamily;
   }
 
   private boolean isLocal(PeerAddress address) throws SocketException {

@@ -190,6 +190,16 @@ class SeedJoinerTest {
     assertThat(a.lookups).hasSizeBetween(9, 11); // every 60 s, and the next tick
   }
 
+  @Test
+  void an_ip_address_that_leads_to_a_peer_is_not_resolved_again() {
+    DialingEngine a = new DialingEngine(1);
+    a.appears("b", SEED);
+    a.dns.put(SEED.toString(), List.of(SEED));
+    a.command(new Command.Join(List.of(SEED.toString())));
+    a.pass(Duration.ofMinutes(2));
+    assertThat(a.lookups).hasSize(1);
+  }
+
   // ---- providers ----
 
   @Test

@@ -119,12 +119,14 @@ class SeedResolverTest {
 
   @Test
   @SuppressWarnings("AddressSelection") // the test is about both families
-  void a_member_on_loopback_ignores_the_other_address_family_of_localhost() throws Exception {
+  void a_member_bound_to_one_address_family_ignores_the_other_one_of_a_name() throws Exception {
     InetAddress ipv4 = InetAddress.getByName("127.0.0.1");
     InetAddress ipv6 = InetAddress.getByName("::1");
     List<InetAddress> localhost = List.of(ipv4, ipv6);
 
     assertThat(SeedResolver.usable(localhost, ipv4)).containsExactly(ipv4);
+    assertThat(SeedResolver.usable(localhost, InetAddress.getByName("10.0.0.1")))
+        .containsExactly(ipv4);
     assertThat(SeedResolver.usable(localhost, ipv6)).containsExactly(ipv6);
     assertThat(SeedResolver.usable(localhost, InetAddress.getByName("::"))).isEqualTo(localhost);
   }
