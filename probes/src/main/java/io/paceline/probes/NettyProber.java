@@ -7,6 +7,7 @@ import io.netty.util.concurrent.FastThreadLocalThread;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.local.Prober;
 import io.paceline.catalog.registry.probe.Probe;
+import io.paceline.common.concurrent.IdleLoops;
 import io.paceline.common.concurrent.OwnedThreads;
 import io.paceline.common.validation.RequiredLibraries;
 import java.net.InetAddress;
@@ -106,6 +107,7 @@ public final class NettyProber implements Prober {
     }
     if (group == null) {
       group = new NioEventLoopGroup(1, loopThread);
+      IdleLoops.letSleep(group);
     }
     return group.next();
   }

@@ -181,6 +181,9 @@ public final class CatalogProtocol {
     if (before != null && before.crashedNanos() != null && peer.crashedNanos() == null) {
       onMemberDown(nowNanos, peer.name()); // it may be a new process, so its log is not trusted
     }
+    if (peer.isCapable() && peers.capableCount() == 0) {
+      digests.start(nowNanos);
+    }
     peers.put(peer);
     OwnerLog kept = replicas.onUp(peer);
     if (kept != null) {
@@ -472,7 +475,11 @@ public final class CatalogProtocol {
   private void sendStandaloneDigest(long nowNanos) {
     expireState(nowNanos);
     CatalogPeer peer = peers.randomOne().orElse(null);
-    if (peer != null && !isLoading()) {
+    if (peer == null) {
+      digests.onNoPeer(nowNanos);
+      return;
+    }
+    if (!isLoading()) {
       counters.increment(CatalogCounter.DIGESTS_SENT);
       antiEntropy.compareWith(peer, false);
     }

@@ -16,6 +16,9 @@ final class DigestSchedule {
   /** How much sooner than usual the next digest follows one that found us behind. */
   private static final int EXPEDITE_FACTOR = 8;
 
+  /** How much longer than usual the timer takes without a peer, when it only expires old state. */
+  private static final int ALONE_FACTOR = 30;
+
   private final DeadlineQueue timers;
   private final RandomGenerator random;
   private final long intervalNanos;
@@ -46,6 +49,11 @@ final class DigestSchedule {
   /** Returns whether a digest should be piggybacked on a packet that is sent now. */
   boolean mayPiggyback(long nowNanos) {
     return nowNanos - piggybackFromNanos >= 0;
+  }
+
+  /** Slows the timer down until the next {@link #start}, because no peer has a catalog. */
+  void onNoPeer(long nowNanos) {
+    onSent(nowNanos, ALONE_FACTOR * intervalNanos);
   }
 
   void onPiggybacked(long nowNanos) {

@@ -42,11 +42,14 @@ public final class EngineTimer {
     this.onDeadline = onDeadline;
   }
 
-  /** Sets the timer to the engine's next deadline. One that would fire earlier is kept. */
+  /**
+   * Sets the timer to the engine's next deadline. An earlier one is cancelled, because the timeout
+   * of each acked ping would otherwise wake an idle member.
+   */
   public void arm() {
     long deadline = nextDeadline.getAsLong();
-    if (draining || deadline == NEVER || (armed != null && armedAtNanos - deadline <= 0)) {
-      return; // firing early does nothing but arm again, which is cheaper than cancelling each time
+    if (draining || deadline == NEVER || (armed != null && armedAtNanos == deadline)) {
+      return;
     }
     if (armed != null) {
       armed.cancel(false);

@@ -17,6 +17,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.internal.PlatformDependent;
+import io.paceline.common.concurrent.IdleLoops;
 import io.paceline.common.concurrent.OwnedThreads;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,6 +78,7 @@ public final class EventLoops implements AutoCloseable {
     this.streamGroup = group(streamThread);
     closeChannelsAtShutdown((SingleThreadEventLoop) engine());
     closeChannelsAtShutdown((SingleThreadEventLoop) streams());
+    IdleLoops.letSleep(streams());
   }
 
   /**

@@ -25,6 +25,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.server.ListenException;
+import io.paceline.common.concurrent.IdleLoops;
 import io.paceline.common.memory.FairBudget;
 import io.paceline.common.memory.HeapBudget;
 import io.paceline.common.memory.HeapShare;
@@ -186,7 +187,10 @@ public final class HttpServer implements AutoCloseable {
   @SuppressWarnings("deprecation") // Netty 4.1 has only these groups
   private static EventLoopGroup newLoop(boolean epoll) {
     ThreadFactory threads = new DefaultThreadFactory("paceline-http", true);
-    return epoll ? new EpollEventLoopGroup(1, threads) : new NioEventLoopGroup(1, threads);
+    EventLoopGroup loop =
+        epoll ? new EpollEventLoopGroup(1, threads) : new NioEventLoopGroup(1, threads);
+    IdleLoops.letSleep(loop);
+    return loop;
   }
 
   private static Channel bind(

@@ -1,0 +1,16 @@
+package io.paceline.common.concurrent;
+
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** Keeps idle event loops asleep. */
+public final class IdleLoops {
+  private IdleLoops() {}
+
+  /**
+   * Gives a loop a distant timer, because a Netty 4.2 loop without any timer wakes once a second.
+   */
+  public static void letSleep(ScheduledExecutorService loop) {
+    loop.scheduleWithFixedDelay(LoggedTask.of(() -> {}), 1, 1, TimeUnit.DAYS);
+  }
+}
