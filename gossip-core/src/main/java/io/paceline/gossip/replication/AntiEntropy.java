@@ -348,6 +348,16 @@ final class AntiEntropy {
     }
   }
 
+  /** Repeats a request on a stream, without the changes that have arrived since. */
+  void onTruncated(CatalogPeer sender, Truncated truncated) {
+    List<LogState> states = new ArrayList<>();
+    for (LogState requested : truncated.logs()) {
+      LogState current = wanted(requested.owner());
+      states.add(current.isAheadOf(requested) ? current : requested);
+    }
+    fetches.fetch(sender, states);
+  }
+
   /** Returns the response to a fetch, which is empty if there is nothing to send. */
   Bytes onFetch(long nowNanos, Fetch fetch) {
     List<Bytes> bodies =

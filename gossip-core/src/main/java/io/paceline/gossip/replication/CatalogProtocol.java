@@ -436,7 +436,7 @@ public final class CatalogProtocol {
     } else if (message instanceof Request request) {
       antiEntropy.onRequest(nowNanos, sender, request);
     } else if (message instanceof Truncated truncated) {
-      fetches.fetch(sender, truncated.logs());
+      antiEntropy.onTruncated(sender, truncated);
     } else if (message instanceof AckRequest request) {
       ackResponder.onRequest(nowNanos, sender, request);
     } else if (message instanceof Ack ack) {

@@ -42,7 +42,10 @@ final class PageFetches {
   /** Fetches the changes after the given states, except for the logs that are on their way. */
   void fetch(CatalogPeer peer, List<LogState> states) {
     List<LogState> wanted =
-        states.stream().filter(state -> !isFetching(state.owner(), peer)).toList();
+        states.stream()
+            .filter(
+                state -> peers.capable(state.owner()) != null && !isFetching(state.owner(), peer))
+            .toList();
     if (wanted.isEmpty() || running.size() >= RUNNING_MAX) {
       return;
     }
@@ -59,13 +62,11 @@ final class PageFetches {
         });
   }
 
-  /** Returns whether a log is on its way, from the given peer or from a healthy one. */
+  /** Returns whether a log is on its way, so that it is not worth fetching from the given peer. */
   boolean isFetching(String owner, CatalogPeer peer) {
+    boolean mayTakeOver = peer.suspicion() == Suspicion.NONE;
     return running.stream()
-        .anyMatch(
-            fetch ->
-                fetch.owners.contains(owner)
-                    && (fetch.peer.equals(peer.name()) || isHealthy(fetch)));
+        .anyMatch(fetch -> fetch.owners.contains(owner) && (isHealthy(fetch) || !mayTakeOver));
   }
 
   /** Returns whether a healthy peer is sending a page. */

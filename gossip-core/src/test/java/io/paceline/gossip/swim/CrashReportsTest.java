@@ -24,14 +24,15 @@ class CrashReportsTest {
 
   @BeforeEach
   void joinOverAFastNetwork() {
-    join(a);
+    join(a, "c", "d");
     a.ack(a.passUntilPing());
+    a.knows("b").pass(1);
   }
 
-  private static void join(TestEngine a) {
+  private static void join(TestEngine a, String... peers) {
     a.delegate.kind = MemberKind.EMBEDDED;
     a.swim.updateMeta(0, Bytes.EMPTY); // puts the local member on the ring
-    a.knows("b", "c", "d").pass(1);
+    a.knows(peers).pass(1);
   }
 
   private List<Opened> streamsToB(boolean watch) {
@@ -146,7 +147,7 @@ class CrashReportsTest {
   /** A member that has measured no round trip gets two reports about b. */
   private static TestEngine reportedToANewMember() {
     TestEngine fresh = new TestEngine();
-    join(fresh);
+    join(fresh, "b", "c", "d");
     fresh.receive(C, new Suspect(1, "b", "c", true));
     fresh.receive(D, new Suspect(1, "b", "d", true));
     return fresh;
