@@ -4,6 +4,7 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.ForwardedLookups;
@@ -15,13 +16,20 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Presents an application's own {@link ServiceCatalog} to choosers and servers. It forwards all
- * waits and watches, so it holds no subscription and needs no closing.
+ * waits and watches, so it needs no closing. The public interface has no way to request a probe, so
+ * gossip finds a failed member at its own pace.
  */
 final class ForeignCatalog extends CatalogFront {
+  private static final Duration KEEP_ALL = Duration.ofMinutes(1);
+
   private final ServiceCatalog catalog;
+
+  /** Completes when the watch that loads all services has its answer. Guarded by this. */
+  private @Nullable CompletableFuture<Void> allLoaded;
 
   ForeignCatalog(ServiceCatalog catalog) {
     super(new Source(catalog));
@@ -36,6 +44,40 @@ final class ForeignCatalog extends CatalogFront {
   @Override
   public CompletableFuture<Void> load(String service, Scope scope, Duration timeout) {
     return SharedThreads.completeAfter(timeout, catalog.load(service).copy(), null);
+  }
+
+  /**
+   * Watches the whole catalog for a while, which is how the public interface requests all of it.
+   */
+  @Override
+  public synchronized CompletableFuture<Void> loadAll(Scope scope, Duration timeout) {
+    if (scope == Scope.LINKED || !isLoadable(catalog.snapshot())) {
+      return Futures.DONE;
+    }
+    if (allLoaded == null) {
+      CompletableFuture<Void> loaded = new CompletableFuture<>();
+      Subscription watch =
+          catalog.watchAll(
+              snapshot -> {
+                if (!isLoadable(snapshot)) {
+                  loaded.complete(null);
+                }
+              });
+      SharedThreads.completeAfter(KEEP_ALL, new CompletableFuture<>(), watch)
+          .thenAccept(this::releaseAll);
+      allLoaded = loaded;
+    }
+    return SharedThreads.completeAfter(timeout, allLoaded.copy(), null);
+  }
+
+  private static boolean isLoadable(CatalogSnapshot snapshot) {
+    return snapshot.freshness().isUnknown()
+        && !Cause.UNAVAILABLE.explains(snapshot.sourceFreshness());
+  }
+
+  private synchronized void releaseAll(Subscription watch) {
+    watch.close();
+    allLoaded = null;
   }
 
   @Override

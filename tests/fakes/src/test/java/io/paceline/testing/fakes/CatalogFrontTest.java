@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.paceline.catalog.CatalogEvent;
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.balancer.CallOutcome;
@@ -12,6 +13,7 @@ import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.front.Scope;
+import io.paceline.catalog.snapshot.Cause;
 import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.RemoteCatalogs;
 import io.paceline.common.concurrent.SharedThreads;
@@ -32,6 +34,12 @@ final class CatalogFrontTest {
 
   private final FakeSource source = new FakeSource();
   private final CatalogFront catalog = source.front();
+  private final ServiceCatalog wrapper =
+      (ServiceCatalog)
+          Proxy.newProxyInstance(
+              getClass().getClassLoader(),
+              new Class<?>[] {ServiceCatalog.class},
+              (proxy, method, arguments) -> method.invoke(catalog, arguments));
 
   @ParameterizedTest
   @ValueSource(classes = {ServiceCatalog.class, CatalogSource.class, RemoteCatalogs.class})
@@ -40,14 +48,18 @@ final class CatalogFrontTest {
   }
 
   @Test
-  void an_application_may_implement_the_catalog() {
-    ServiceCatalog wrapper =
-        (ServiceCatalog)
-            Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {ServiceCatalog.class},
-                (proxy, method, arguments) -> method.invoke(catalog, arguments));
+  void a_listing_waits_for_all_services_of_an_application_catalog() {
+    source.freshness(Cause.NOT_LOADED.unknown("not read yet"));
+    CompletableFuture<Void> loaded =
+        CatalogFront.of(wrapper).loadAll(Scope.LOCAL, Duration.ofHours(1));
+    assertThat(loaded).isNotDone();
 
+    source.freshness(Freshness.CURRENT);
+    assertThat(loaded).succeedsWithin(TIMEOUT);
+  }
+
+  @Test
+  void an_application_may_implement_the_catalog() {
     source.pending(true);
     CompletableFuture<Integer> port =
         ServiceChooser.builder(wrapper, "web")
