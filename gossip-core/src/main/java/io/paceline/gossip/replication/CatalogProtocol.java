@@ -80,7 +80,6 @@ public final class CatalogProtocol {
   public static final int FIRST_BYTE = 0xC0;
 
   private final String localName;
-  private final CatalogOutbox outbox;
 
   private final Counters<CatalogCounter> counters = new Counters<>(CatalogCounter.class);
   private final CatalogView view;
@@ -111,7 +110,6 @@ public final class CatalogProtocol {
       CatalogOutbox outbox,
       HeapBudget heap) {
     this.localName = localName;
-    this.outbox = outbox;
     peers = new PeerTable(random);
     CatalogTransmitter transmitter = new CatalogTransmitter(config, outbox, counters);
 
