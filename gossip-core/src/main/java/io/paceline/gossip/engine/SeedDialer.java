@@ -265,6 +265,10 @@ final class SeedDialer {
    * @param nodes the members; empty if there was no response
    */
   private void onInspected(long nowNanos, Target target, List<PushPullNode> nodes) {
+    if (nodes.isEmpty()) { // possibly an earlier dial, so a later finding stands
+      fail(target, "no answer");
+      return;
+    }
     List<String> alive =
         nodes.stream()
             .filter(node -> node.state() == SwimState.ALIVE)
@@ -282,11 +286,9 @@ final class SeedDialer {
     }
     fail(
         target,
-        nodes.isEmpty()
-            ? "no answer"
-            : alone
-                ? "a process with another name has this address now"
-                : "a cluster of " + alive.size() + " other members has this address now");
+        alone
+            ? "a process with another name has this address now"
+            : "a cluster of " + alive.size() + " other members has this address now");
   }
 
   // ---- outcomes ----

@@ -201,7 +201,7 @@ final class VirtualCatalogs {
                 streamDelay.plus(from.download(page)),
                 () -> {
                   if (from.running) {
-                    response.accept(page, now());
+                    response.accept(page.size() <= streamBytesMax ? page : Bytes.EMPTY, now());
                     from.snapshot();
                   }
                 });
@@ -216,7 +216,7 @@ final class VirtualCatalogs {
       Bytes page = peer.dialect.apply(written);
       peer.streamsSent++;
       peer.bytesSent += page.size();
-      return page.size() <= streamBytesMax ? page : Bytes.EMPTY;
+      return page;
     }
 
     @Override
