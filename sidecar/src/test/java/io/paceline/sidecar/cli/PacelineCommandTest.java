@@ -136,7 +136,7 @@ class PacelineCommandTest {
   @Test
   void help_all_shows_every_option() {
     assertThat(run("agent", "--help-all")).isZero();
-    assertThat(out.toString()).contains(Agents.allFlags()).contains("(default: dc1)");
+    assertThat(out.toString()).contains(Agents.allFlags()).contains("(default: lan)");
   }
 
   @Test

@@ -95,12 +95,16 @@ class DigAndCurlIT {
   }
 
   @Test
-  void agent_in_another_datacenter_than_consul_says_why_it_omits_its_services() throws IOException {
-    try (ConsulProcess consul = ConsulProcess.startDev();
-        RunningAgent a =
-            RunningAgent.start(directory, "a", "--consul", consul.http(), "--dc", "wrong")) {
-      HttpExchange.ask(a.http(), "GET /v1/health/service/consul", "");
-      a.awaitLog("datacenter is wrong; set dc to Consul's datacenter, dc1");
+  void agent_exits_when_servers_that_were_down_turn_out_to_be_in_another_datacenter()
+      throws IOException {
+    try (ConsulProcess consul = ConsulProcess.startDev()) {
+      consul.pause();
+      try (RunningAgent a =
+          RunningAgent.start(directory, "a", "--consul", consul.http(), "--dc", "wrong")) {
+        consul.resume();
+        assertThat(a.awaitEnd()).isEqualTo(3);
+        assertThat(a.log()).contains("datacenter is wrong, but that of the Consul servers is dc1");
+      }
     }
   }
 
