@@ -21,6 +21,9 @@ public final class WanLimits {
   /** The least {@linkplain #timeoutNanos timeout}. It applies until a round trip is measured. */
   public static final long TIMEOUT_NANOS = 5 * SECOND;
 
+  /** The limit for the handshakes and hellos, which need three round trips, even with progress. */
+  public static final long OPENING_NANOS = 20 * SECOND;
+
   /** The default stale time. */
   public static final long STALE_NANOS = 15 * 60 * SECOND;
 

@@ -26,9 +26,6 @@ final class Link {
 
   private static final long SIGNIFICANT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  /** The limit for the handshakes and hellos, which need three round trips, even with progress. */
-  private static final long OPENING_NANOS = TimeUnit.SECONDS.toNanos(20);
-
   /** A peer that reads nothing for this long is dropped, even if it keeps sending heartbeats. */
   private static final long STALLED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -141,7 +138,7 @@ final class Link {
 
   boolean isTimedOut() {
     return clock.hasPassed(heardNanos, WanLimits.timeoutNanos(roundTripNanos))
-        || (!isOpen() && clock.hasPassed(createdNanos, OPENING_NANOS))
+        || (!isOpen() && clock.hasPassed(createdNanos, WanLimits.OPENING_NANOS))
         || (hasBacklog() && clock.hasPassed(writableNanos, STALLED_NANOS));
   }
 

@@ -36,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The connections of the WAN port, and their common limits. Confined to the stream loop. */
@@ -109,16 +110,23 @@ final class WanTransport {
       node.faults().count("too many WAN connections", oldest, "closed before it authenticated");
       oldest.close();
     }
+    // Only a peer that has begun a TLS handshake gets the time for its round trips.
+    limitOpening(channel, accepted, WanLimits.TIMEOUT_NANOS, () -> secured.contains(accepted));
+    limitOpening(channel, accepted, WanLimits.OPENING_NANOS, () -> false);
+  }
+
+  private void limitOpening(
+      Channel channel, WanChannel accepted, long nanos, BooleanSupplier isExempt) {
     Future<?> timeout =
         loop()
             .schedule(
                 LoggedTask.of(
                     () -> {
-                      if (unverified.contains(accepted)) {
+                      if (unverified.contains(accepted) && !isExempt.getAsBoolean()) {
                         accepted.fail("timed out");
                       }
                     }),
-                WanLimits.TIMEOUT_NANOS,
+                nanos,
                 TimeUnit.NANOSECONDS);
     channel.closeFuture().addListener(closed -> timeout.cancel(false));
   }
