@@ -18,6 +18,7 @@ module io.paceline.common {
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,
+      io.paceline.grpc,
       io.paceline.http,
       io.paceline.httpclient,
       io.paceline.kubernetes,

@@ -11,12 +11,12 @@ import io.paceline.catalog.balancer.NoInstanceException;
 import io.paceline.catalog.balancer.engine.Balancer;
 import io.paceline.catalog.balancer.engine.Selection;
 import io.paceline.catalog.front.CatalogFront;
+import io.paceline.common.concurrent.CoalescedTask;
 import io.paceline.grpc.ChooserLoadBalancer.Source;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +41,7 @@ final class CatalogNameResolver extends NameResolver {
   private final Balancer chooser;
   private final ChannelChooser channelChooser;
   private final Scheduling scheduling;
+  private final CoalescedTask refreshes;
   private final Object lookLock = new Object();
   private volatile Selection resolved = Selection.EMPTY;
   private volatile boolean linked;
@@ -57,6 +58,7 @@ final class CatalogNameResolver extends NameResolver {
     this.chooser = chooser.chooser;
     this.channelChooser = chooser;
     this.scheduling = scheduling;
+    this.refreshes = new CoalescedTask("a gRPC channel", this::resolve, scheduling.blocking());
   }
 
   /** TLS verifies this name, unless the channel overrides it. It must be valid in a URI. */
@@ -87,16 +89,13 @@ final class CatalogNameResolver extends NameResolver {
   /** Resolves host names again, because the channel suspects that its addresses are stale. */
   @Override
   public void refresh() {
-    try {
-      scheduling.blocking().execute(this::resolve);
-    } catch (RejectedExecutionException e) {
-      // the channel is shutting down
-    }
+    refreshes.wake();
   }
 
   @Override
   public void shutdown() {
     shutdown = true;
+    refreshes.close();
     watches.forEach(Subscription::close);
     if (nextRefresh != null) {
       nextRefresh.cancel(false);

@@ -117,6 +117,16 @@ class CatalogNameResolverTest {
     return results.get(results.size() - 1).getAddressesOrError().getValue();
   }
 
+  /** The channel's executor would start a thread for each of many failed connections. */
+  @Test
+  void a_burst_of_refreshes_is_one_task() {
+    NameResolver resolver = start();
+    for (int i = 0; i < 50; i++) {
+      resolver.refresh();
+    }
+    assertThat(tasks).hasSize(1);
+  }
+
   @Test
   void channel_waits_for_the_first_import_and_follows_its_filter_across_datacenters() {
     FakeDatacenters world =
