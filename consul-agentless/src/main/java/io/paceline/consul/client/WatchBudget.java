@@ -63,6 +63,11 @@ final class WatchBudget {
     return estimate == null ? 0 : estimate.watches();
   }
 
+  /** Returns whether the budget may soon shrink, because further processes start. */
+  boolean isProvisional() {
+    return estimate != null && estimate.valid().equals(SHARE_VALID);
+  }
+
   /** Estimates the budget again if it has expired. */
   void refresh(ConsulAddress server) {
     boolean valid = estimate != null && servers.nanoTime() - expiresAt < 0;

@@ -41,6 +41,12 @@ public final class WatchScheduler {
   /** How long a query is held before another may displace it, which closes a connection. */
   private static final long HELD_MIN_NANOS = Duration.ofSeconds(10).toNanos();
 
+  /**
+   * The longest wait behind a proxy. HAProxy keeps the server's connection of an aborted request
+   * until the response, so parking a query frees that connection only when its wait ends.
+   */
+  private static final Duration PROXIED_WAIT = Duration.ofSeconds(20);
+
   private final ServerGroup servers;
   private final WatchBudget budget;
   private final CatalogActivity activity;
@@ -145,9 +151,13 @@ public final class WatchScheduler {
   void onFailure(ConsulException e) {
     budget.onFailure(e);
     if (e.kind() == Kind.RATE_LIMITED && !parked.isEmpty() && !paused) {
-      paused = true;
-      tick.set(servers.random().nextLong(TICK_NANOS, 4 * TICK_NANOS));
+      pause();
     }
+  }
+
+  private void pause() {
+    paused = true;
+    tick.set(servers.random().nextLong(TICK_NANOS, 4 * TICK_NANOS));
   }
 
   private void applyBudget() {
@@ -173,8 +183,27 @@ public final class WatchScheduler {
     withdraw(read);
     held.add(read);
     read.sentAt = now();
-    read.exchange = servers.sendTo(read.server, read.request);
-    read.exchange.onResult(response -> complete(read, response), e -> fail(read, e));
+    block(read);
+  }
+
+  private void block(Read read) {
+    long partEndsAt = now() + PROXIED_WAIT.toNanos();
+    long index = read.request.index();
+    boolean inParts =
+        budget.isProvisional() && read.request.blockingWait().compareTo(PROXIED_WAIT) > 0;
+    ConsulRequest request =
+        inParts ? withoutWait(read.request).blocking(index, PROXIED_WAIT) : read.request;
+    read.exchange = servers.sendTo(read.server, request);
+    read.exchange.onResult(
+        response -> {
+          boolean unchanged = response.headers().index().orElse(0) == index;
+          if (inParts && unchanged && now() - partEndsAt >= 0 && !read.isWaitOver()) {
+            block(read);
+          } else {
+            complete(read, response);
+          }
+        },
+        e -> fail(read, e));
   }
 
   private void park(Read read) {
@@ -195,6 +224,10 @@ public final class WatchScheduler {
   }
 
   private void onTick() {
+    if (!paused && running.stream().anyMatch(this::isSlowPoll)) {
+      pause(); // more polls would only add to the server's load
+      return;
+    }
     paused = false;
     if (parked.isEmpty()) {
       activity.reset();
@@ -211,6 +244,10 @@ public final class WatchScheduler {
     due.forEach(parked::remove);
     parked.addAll(due);
     due.forEach(this::enqueue);
+  }
+
+  private boolean isSlowPoll(Read read) {
+    return parked.contains(read) && now() - read.sentAt >= TICK_NANOS * 3 / 4;
   }
 
   private void enqueue(Read read) {

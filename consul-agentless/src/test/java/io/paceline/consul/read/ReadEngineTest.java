@@ -205,9 +205,9 @@ final class ReadEngineTest {
   @Promise("A3")
   void processes_behind_a_balancer_share_the_connections(int processes, int limit, int held) {
     startBehindBalancer(processes, limit);
-    reader.pass(5);
+    reader.pass(25);
     assertThat(reader.driver.openRequests()).isEqualTo(held);
-    assertThat(reader.requests("/health/service/")).as("while nothing changes").isEmpty();
+    assertThat(reader.requests("/health/service/")).allMatch(one -> one.contains("wait=20000ms"));
 
     for (int i = 0; i < 40; i++) {
       String service = "s" + i % 10;
@@ -221,6 +221,7 @@ final class ReadEngineTest {
   @Test
   void share_shrinks_when_further_processes_start() {
     startBehindBalancer(1, 200);
+    reader.within(25, () -> !reader.requests("wait=20000ms").isEmpty()); // so the proxy frees them
     IntStream.range(0, 100).forEach(i -> ReadingProcess.putOfMember(consul, "p" + i, "app"));
 
     reader.within(30, () -> reader.driver.openRequests() <= 1);
