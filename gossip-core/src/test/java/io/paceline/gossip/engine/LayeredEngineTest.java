@@ -30,7 +30,7 @@ class LayeredEngineTest {
   }
 
   @Test
-  void a_death_that_a_peer_reports_is_no_sign_of_isolation_even_if_few_others_are_heard() {
+  void a_death_that_a_peer_reports_is_no_proof_of_a_majority() {
     EngineNet.Node a = net.start("a");
     List<EngineNet.Node> peers =
         IntStream.range(0, 8).mapToObj(i -> net.start("n" + i, "a")).toList();
@@ -40,7 +40,7 @@ class LayeredEngineTest {
     a.receive(peers.get(0).address, new Message.Dead(9, "n1", "n0"));
 
     net.until(() -> a.sees("n1") == MemberStatus.FAILED, 2);
-    assertThat(a.engine.catalog().freshness().isCurrent()).isTrue();
+    assertThat(a.engine.catalog().freshness().isStale()).isTrue();
   }
 
   @Test
