@@ -540,11 +540,12 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Tells this process the servers' {@code limits.http_max_conns_per_client}. Processes behind a
-     * load balancer share that limit, and poll the services that exceed their share. Default: 200.
+     * Sets how many blocking queries on Consul's catalog this process may hold, from 0 to 64. Each
+     * takes a connection, and further services are polled. Default: 64, or 0 behind a proxy or a
+     * load balancer, whose clients share the servers' connection limit.
      */
-    public Builder consulMaxConnsPerClient(int limit) {
-      return set(Settings.CONSUL_MAX_CONNS_PER_CLIENT, limit);
+    public Builder consulMaxWatches(int limit) {
+      return set(Settings.CONSUL_MAX_WATCHES, limit);
     }
 
     /**

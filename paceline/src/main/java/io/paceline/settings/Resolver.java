@@ -421,7 +421,7 @@ public final class Resolver {
     ClientConfig.Builder servers =
         values.naming(
             Settings.CONSUL, () -> ClientConfig.builder(values.list(Settings.CONSUL), tls));
-    values.get(Settings.CONSUL_MAX_CONNS_PER_CLIENT).ifPresent(servers::maxConnsPerClient);
+    values.get(Settings.CONSUL_MAX_WATCHES).ifPresent(servers::maxWatches);
     values.get(Settings.CONSUL_TLS_SERVER_NAME).ifPresent(servers::tlsServerName);
     values.get(Settings.CONSUL_TOKEN).ifPresent(servers::token);
     if (values.has(Settings.CONSUL_TOKEN_FILE)) {

@@ -386,15 +386,14 @@ public final class Settings {
           .byDefault("30s")
           .sets((to, time) -> to.reads.maxStale(time));
 
-  public static final Setting<Integer> CONSUL_MAX_CONNS_PER_CLIENT =
+  public static final Setting<Integer> CONSUL_MAX_WATCHES =
       consul(
-              "consul-max-conns-per-client",
+              "consul-max-watches",
               COUNT,
-              "the servers' limit on connections from one IP address")
+              "the maximum number of blocking queries on the catalog, up to 64")
           .details(
-              "Set it if you have raised their 'http_max_conns_per_client'. Processes behind a load"
-                  + " balancer share that limit, and poll the services that exceed their share.")
-          .byDefault("200");
+              "Further services are polled. The default is 64, or 0 behind a proxy or"
+                  + " a load balancer, whose clients share the connection limit of the servers.");
 
   public static final Setting<Boolean> CONSUL_REGISTER =
       consul("consul-register", BOOLEAN, "whether to register this member's services in Consul")

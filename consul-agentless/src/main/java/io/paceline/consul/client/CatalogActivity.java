@@ -1,89 +1,99 @@
 package io.paceline.consul.client;
 
-import io.paceline.common.ratelimit.Backoff;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.settings.ConsulAddress;
 import java.time.Duration;
 
 /**
- * Tells for how long polls are worthwhile, with one blocking query that any change of a node, a
- * service or a check ends. Its filter matches nothing, so the response is only an index.
+ * Reports that a node, a service or a check may have changed, by following the catalog's index.
  *
- * <p>A change starts a period of polling, and the query is repeated only after it. One poll would
- * not do, because a load balancer may send it to a server that lags. The period doubles while the
- * catalog stays busy, because a server scans its whole catalog for this query. A failure counts as
- * a change, so polling works without the query too.
- *
- * <p>This class belongs to the driver's thread.
+ * <p>Reading that index is cheap, but a server scans its whole catalog for the only query that
+ * blocks on it. So the index is polled, and that query is used only while the catalog is quiet. A
+ * failure counts as a change. This class belongs to the driver's thread.
  */
-final class CatalogActivity {
-  private static final Duration PERIOD_FIRST = Duration.ofSeconds(1);
-  private static final Duration PERIOD_LONGEST = Duration.ofSeconds(16);
-  private static final long QUIET_NANOS = Duration.ofSeconds(3).toNanos();
+public final class CatalogActivity {
+  private static final long QUIET_NANOS = Duration.ofSeconds(30).toNanos();
 
   private final ServerGroup servers;
   private final Runnable onChange;
-  private final Backoff period = Backoff.withoutJitter(PERIOD_FIRST, PERIOD_LONGEST);
 
-  private Pending<Long> query = Pending.of(0L);
-  private long index;
-  private long pollUntil;
+  private Pending<Long> request = Pending.of(0L);
+  private long index; // 0 if it is unknown
+  private long changedAt;
 
   CatalogActivity(ServerGroup servers, Runnable onChange) {
     this.servers = servers;
     this.onChange = onChange;
   }
 
-  /** Returns whether a read that was sent at this time may have missed a change. */
-  boolean mayHaveChangedSince(long nanos) {
-    return index == 0 || nanos - pollUntil < 0;
+  /**
+   * Returns an empty read that needs no ACL rule. With {@code node-meta}, Consul gives the checks
+   * of an unknown service the index of the whole catalog.
+   */
+  public static ConsulRequest indexRequest(Duration timeout) {
+    return ConsulRequest.get(timeout, "health", "checks", "_probe").indexOnly();
   }
 
-  /** Waits for the next change, if the period of polling is over. An agent has no such query. */
-  void watch(ConsulAddress server) {
-    long sentAt = servers.nanoTime();
-    if (query.isOpen() || sentAt - pollUntil < 0 || servers.kind() == ServerKind.AGENT) {
-      return;
+  /** Reads the index, unless a request is in progress. An agent has no such index. */
+  void poll(ConsulAddress server) {
+    if (servers.kind() == ServerKind.AGENT) {
+      onChange.run();
+    } else if (!request.isOpen()) {
+      request = send(server, indexRequest(servers.requestDeadline()));
+      request.onResult(found -> onPolled(server, found), e -> changeTo(0));
     }
+  }
+
+  private void onPolled(ConsulAddress server, long found) {
+    if (found != index || found == 0) {
+      changeTo(found);
+    } else if (servers.nanoTime() - changedAt >= QUIET_NANOS) {
+      onChange.run(); // a load balancer may have sent the last reads to a server that lagged
+      block(server);
+    }
+  }
+
+  private void block(ConsulAddress server) {
     Duration wait = servers.blockingWait();
-    ConsulRequest request =
+    long waitEndsAt = servers.nanoTime() + wait.toNanos();
+    ConsulRequest noNodes =
         ConsulRequest.get(servers.requestDeadline(), "internal", "ui", "nodes")
-            .with(ReadConsistency.STALE)
             .with("filter", "Node == \"\"")
-            .with(WireRequest.Reuse.PIPELINED)
-            .blocking(index, wait);
-    query = servers.sendTo(server, request).map(response -> response.headers().index().orElse(0));
-    query.onResult(
+            .with(ReadConsistency.STALE);
+    request = send(server, noNodes.blocking(index, wait));
+    request.onResult(
         found -> {
-          if (found != index) {
-            startPeriod(found, sentAt);
-          } else if (servers.nanoTime() - sentAt < wait.toNanos()) { // a backup was restored
-            startPeriod(0, sentAt);
+          // Restoring a backup ends the wait early, with the old index.
+          if (found == index && servers.nanoTime() - waitEndsAt >= 0) {
+            block(server);
           } else {
-            watch(server);
+            changeTo(found);
           }
         },
-        failure -> startPeriod(0, sentAt));
+        e -> changeTo(0));
   }
 
-  private void startPeriod(long found, long sentAt) {
-    if (servers.nanoTime() - sentAt >= QUIET_NANOS) {
-      period.reset();
+  private Pending<Long> send(ConsulAddress server, ConsulRequest read) {
+    return servers.sendTo(server, read).map(response -> response.headers().index().orElse(0));
+  }
+
+  /** Takes the index from a probe, in case the blocking query waits at a server that hangs. */
+  void onProbe(long found) {
+    if (index != 0 && found != index) {
+      changeTo(found);
     }
+  }
+
+  private void changeTo(long found) {
+    request.cancel();
     index = found;
-    pollUntil = servers.nanoTime() + period.nextNanos();
+    changedAt = servers.nanoTime();
     onChange.run();
   }
 
-  /** Returns whether the query should have returned, because another read has seen this index. */
-  boolean hasMissed(long seen) {
-    return query.isOpen() && index > 0 && seen > index;
-  }
-
-  /** Aborts the query, and forgets its index. */
+  /** Aborts the request, and forgets the index. */
   void reset() {
-    query.cancel();
+    request.cancel();
     index = 0;
-    pollUntil = servers.nanoTime() + PERIOD_FIRST.toNanos();
   }
 }

@@ -90,10 +90,9 @@ public final class ChangeWatch implements AutoCloseable {
         ConsulRequest.get(servers.requestDeadline(), path.toArray(String[]::new))
             .with(ReadConsistency.STALE)
             .blocking(index, wait);
-    // Only one process watches all sessions, and the others rely on it, so it never polls.
-    boolean mayPoll = !path.equals(List.of("session", "list"));
+    boolean inCatalog = !path.get(0).equals("session");
     Pending<Long> answered =
-        (mayPoll ? servers.watches().send(server, query) : servers.sendTo(server, query))
+        (inCatalog ? servers.watches().send(server, query) : servers.sendTo(server, query))
             .map(
                 response -> {
                   listener.onResponse(response);

@@ -10,6 +10,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The connections to one server for one kind of request. An exchange takes the most recently used
@@ -25,6 +26,9 @@ final class ConnectionPool {
 
   private record Waiting(Exchange exchange, Future<?> timeout) {}
 
+  /** Whether new connections may pipeline. All pools of a transport share it. */
+  final AtomicBoolean pipelining;
+
   private final ClientConfig config;
   private final Dialer dialer;
   private final Duration idleMax;
@@ -34,10 +38,16 @@ final class ConnectionPool {
   private final Deque<Waiting> waiting = new ArrayDeque<>();
 
   /** Creates a pool that runs {@code onEmpty} whenever its last connection has closed. */
-  ConnectionPool(ClientConfig config, Dialer dialer, Duration idleMax, Runnable onEmpty) {
+  ConnectionPool(
+      ClientConfig config,
+      Dialer dialer,
+      Duration idleMax,
+      AtomicBoolean pipelining,
+      Runnable onEmpty) {
     this.config = config;
     this.dialer = dialer;
     this.idleMax = idleMax;
+    this.pipelining = pipelining;
     this.onEmpty = onEmpty;
   }
 

@@ -129,6 +129,11 @@ public record ConsulRequest(
     return new ConsulRequest(method, segments, fewer, body, timeout, token, reuse);
   }
 
+  /** Returns this read with a filter that no node matches, which makes it cheap for a server. */
+  ConsulRequest indexOnly() {
+    return with("node-meta", "_none:_none").with(ReadConsistency.STALE).with(Reuse.PIPELINED);
+  }
+
   /** Returns the escaped path and query. They contain no secret, so they may be logged. */
   public String target() {
     String path = segments.stream().map(s -> "/" + escape(s)).collect(Collectors.joining());

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +62,7 @@ public final class HttpTransport implements AutoCloseable {
 
   // owned by the event loop
   private final Map<Route, ConnectionPool> pools = new HashMap<>();
+  private final AtomicBoolean pipelining = new AtomicBoolean(true);
   private final Set<Exchange> exchanges = new LinkedHashSet<>();
 
   /** Creates the client. Its thread starts with the first request. */
@@ -139,7 +141,8 @@ public final class HttpTransport implements AutoCloseable {
     pools
         .computeIfAbsent(
             new Route(exchange.server, exchange.request.pool()),
-            route -> new ConnectionPool(config, dialer, idleMax, () -> pools.remove(route)))
+            route ->
+                new ConnectionPool(config, dialer, idleMax, pipelining, () -> pools.remove(route)))
         .send(exchange);
   }
 

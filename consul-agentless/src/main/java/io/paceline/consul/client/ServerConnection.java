@@ -36,7 +36,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An HTTP/1.1 connection to a server. It carries one exchange at a time, or several pipelined
- * reads, whose responses arrive in order (RFC 9112, section 9.3.2).
+ * reads, whose responses arrive in order (RFC 9112, section 9.3.2). Some proxies answer only the
+ * first. So once a connection has failed in the middle of a pipeline, later ones send their reads
+ * one after the other.
  */
 final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
   private static final List<String> WITHOUT_BODY = List.of("GET", "TRACE");
@@ -47,6 +49,7 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
   private final ConnectionPool pool;
   private final ClientConfig config;
   private final CompletableFuture<Channel> dialing;
+  private final boolean pipelines;
   private final long openedAt = System.nanoTime();
 
   /** The exchanges whose responses are outstanding, including aborted ones. */
@@ -55,6 +58,7 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
   private @Nullable Channel channel; // null until it is connected
   private @Nullable ScheduledFuture<?> expiry;
   private @Nullable HttpResponse head; // of the final response; an interim one (1xx) is skipped
+  private boolean midPipeline;
   private boolean closed;
 
   /** Creates a connection that queues its exchanges until the dialer has finished. */
@@ -62,6 +66,7 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
     this.pool = pool;
     this.config = config;
     this.dialing = dialing;
+    this.pipelines = pool.pipelining.get();
     dialing.whenComplete(
         (connected, failure) -> {
           if (failure == null) {
@@ -75,8 +80,15 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
   private void onConnected(Channel connected) {
     channel = connected;
     connected.pipeline().addLast(new HttpClientCodec(), this);
+    writeQueued(connected);
+  }
+
+  private void writeQueued(Channel connected) {
     exchanges.removeIf(Exchange::hasEnded);
-    List.copyOf(exchanges).forEach(exchange -> write(connected, exchange));
+    exchanges.stream()
+        .limit(pipelines ? exchanges.size() : 1)
+        .toList()
+        .forEach(exchange -> write(connected, exchange));
   }
 
   boolean isIdle() {
@@ -95,7 +107,7 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
     cancelExpiry();
     exchanges.add(next);
     next.onAbort(this::closeIfAbandoned);
-    if (channel != null) {
+    if (channel != null && (pipelines || exchanges.size() == 1)) {
       write(channel, next);
     }
   }
@@ -187,12 +199,16 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (content instanceof LastHttpContent) {
       exchanges.remove(current);
       head = null;
+      midPipeline = !isIdle();
       setReading(true);
       current.succeed();
       if (!HttpUtil.isKeepAlive(finalHead) || System.nanoTime() - openedAt >= LIFE_NANOS) {
         close();
       } else if (!isIdle()) {
         closeIfAbandoned();
+        if (!pipelines && channel != null) {
+          writeQueued(channel);
+        }
       } else if (!closed) {
         pool.onIdle(this);
       }
@@ -207,7 +223,9 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    fail(new IOException("the connection closed before a whole response"));
+    if (!closed) {
+      fail(new IOException("the connection closed before a whole response"));
+    }
   }
 
   @Override
@@ -219,6 +237,9 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   /** Closes the connection, and fails all of its exchanges. */
   void fail(Throwable cause) {
+    if (midPipeline) {
+      pool.pipelining.set(false);
+    }
     List.copyOf(exchanges).forEach(exchange -> exchange.failUnreachable(cause));
     close();
   }

@@ -14,43 +14,33 @@ import org.jspecify.annotations.Nullable;
  * Runs any number of blocking queries on the catalog over few connections (rule A3).
  *
  * <p>A query is <em>held</em> by its server if the {@link WatchBudget} allows that. Any other query
- * is <em>parked</em> here, and polled while {@link CatalogActivity} reports changes. The caller
- * sees no difference: it gets a response when the index has changed, or when the wait is over.
+ * is <em>parked</em> here, and its index is polled after {@link CatalogActivity} has reported a
+ * change. The caller sees no difference: it gets a response when the index has changed, or when the
+ * wait is over.
  *
  * <p>This class belongs to the driver's thread.
  */
 public final class WatchScheduler {
-  /** The largest number of held queries. */
-  public static final int HELD_MAX = 64;
-
   /** The limit on concurrent pipelined reads, which share a connection. */
   private static final int PIPELINED_MAX = 48;
 
   /** The limit on other concurrent reads. It leaves connections for the registration. */
   private static final int UNPIPELINED_MAX = 6;
 
-  private static final long TICK_NANOS = Duration.ofMillis(1_250).toNanos();
-  private static final int POLLS_PER_TICK_MIN = 16;
+  private static final long TICK_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final int POLLS_PER_TICK_MIN = 32;
 
-  /** The delay between a change and the first poll. A follower learns of a commit within 100 ms. */
-  private static final long REPLICATION_NANOS = Duration.ofMillis(150).toNanos();
-
-  /** How old the index of a new query may be, because callers pause between their queries. */
-  private static final long INDEX_AGE_MAX_NANOS = Duration.ofMinutes(1).toNanos();
+  /** The delay between a change and the polls. A follower learns of a commit within 100 ms. */
+  private static final long REPLICATION_NANOS = Duration.ofMillis(250).toNanos();
 
   /** How long a query is held before another may displace it, which closes a connection. */
   private static final long HELD_MIN_NANOS = Duration.ofSeconds(10).toNanos();
-
-  /**
-   * The longest wait behind a proxy. HAProxy keeps the server's connection of an aborted request
-   * until the response, so parking a query frees that connection only when its wait ends.
-   */
-  private static final Duration PROXIED_WAIT = Duration.ofSeconds(20);
 
   private final ServerGroup servers;
   private final WatchBudget budget;
   private final CatalogActivity activity;
   private final Alarm tick;
+  private final Alarm polls;
 
   // Each is ordered by the time of the last request.
   private final Set<Read> held = new LinkedHashSet<>();
@@ -60,7 +50,6 @@ public final class WatchScheduler {
   private final Set<Read> queued = new LinkedHashSet<>();
   private final Set<Read> running = new LinkedHashSet<>();
 
-  private boolean paused; // until the next tick
   private @Nullable ConsulAddress probed;
   private Duration round = Duration.ofSeconds(10);
 
@@ -72,6 +61,7 @@ public final class WatchScheduler {
     final long waitEndsAt;
     Pending<ConsulResponse> exchange = new Pending<>();
     long sentAt;
+    boolean due; // whether the catalog may have changed since the last poll
 
     Read(ConsulAddress server, ConsulRequest request) {
       this.server = server;
@@ -82,27 +72,20 @@ public final class WatchScheduler {
     boolean isWaitOver() {
       return now() - waitEndsAt >= 0;
     }
-
-    boolean isDue() {
-      boolean inCatalog = !request.segments().get(0).equals("session");
-      return isWaitOver() || (inCatalog && activity.mayHaveChangedSince(sentAt));
-    }
   }
 
   WatchScheduler(ServerGroup servers) {
     this.servers = servers;
     this.tick = new Alarm(servers.driver(), this::onTick);
+    this.polls = new Alarm(servers.driver(), this::pollDue);
     this.budget = new WatchBudget(servers, this::applyBudget);
     this.activity = new CatalogActivity(servers, this::onActivity);
   }
 
-  /**
-   * Like {@link ServerGroup#sendTo}, for a read that may block. Sessions are not part of the
-   * catalog, so a parked query for them is polled only when its wait is over.
-   */
+  /** Like {@link ServerGroup#sendTo}, for a read of the catalog that may block. */
   public Pending<ConsulResponse> send(ConsulAddress server, ConsulRequest request) {
     Read read = new Read(server, request);
-    read.result.onCancel(() -> abort(read));
+    read.result.onCancel(() -> withdraw(read));
     if (request.index() == 0) {
       enqueue(read);
     } else if (held.size() < budget.watches()) {
@@ -117,23 +100,24 @@ public final class WatchScheduler {
   /**
    * Records a successful probe. The catalog's activity is watched at the probed server.
    *
-   * @param index the index of the probe's response
+   * @param index the catalog's index
    * @param interval the probe interval, within which all parked queries are polled
    */
   public void onProbe(ConsulAddress server, long index, Duration interval) {
-    if (!server.equals(probed) || activity.hasMissed(index)) {
+    if (!server.equals(probed)) {
       activity.reset();
     }
     probed = server;
     round = interval;
-    if (!held.isEmpty()) {
+    activity.onProbe(index);
+    if (!held.isEmpty() || !parked.isEmpty()) {
       budget.refresh(server);
     }
   }
 
   /** Returns whether this process could free several connections for other clients. */
   public boolean holdsMany() {
-    return servers.kind() == ServerKind.CONSUL && held.size() > WatchBudget.OTHER_CONNECTIONS;
+    return servers.kind() == ServerKind.CONSUL && held.size() > 3;
   }
 
   /** Has the query for this path held if possible, because its result is about to change. */
@@ -145,19 +129,9 @@ public final class WatchScheduler {
     }
   }
 
-  /**
-   * Yields to the registration after any request has been refused: the polls pause for a moment.
-   */
+  /** Records that any request of this process has failed. */
   void onFailure(ConsulException e) {
     budget.onFailure(e);
-    if (e.kind() == Kind.RATE_LIMITED && !parked.isEmpty() && !paused) {
-      pause();
-    }
-  }
-
-  private void pause() {
-    paused = true;
-    tick.set(servers.random().nextLong(TICK_NANOS, 4 * TICK_NANOS));
   }
 
   private void applyBudget() {
@@ -183,71 +157,47 @@ public final class WatchScheduler {
     withdraw(read);
     held.add(read);
     read.sentAt = now();
-    block(read);
-  }
-
-  private void block(Read read) {
-    long partEndsAt = now() + PROXIED_WAIT.toNanos();
-    long index = read.request.index();
-    boolean inParts =
-        budget.isProvisional() && read.request.blockingWait().compareTo(PROXIED_WAIT) > 0;
-    ConsulRequest request =
-        inParts ? withoutWait(read.request).blocking(index, PROXIED_WAIT) : read.request;
-    read.exchange = servers.sendTo(read.server, request);
-    read.exchange.onResult(
-        response -> {
-          boolean unchanged = response.headers().index().orElse(0) == index;
-          if (inParts && unchanged && now() - partEndsAt >= 0 && !read.isWaitOver()) {
-            block(read);
-          } else {
-            complete(read, response);
-          }
-        },
-        e -> fail(read, e));
+    read.exchange = servers.sendTo(read.server, read.request);
+    read.exchange.onResult(response -> complete(read, response), e -> fail(read, e));
   }
 
   private void park(Read read) {
     withdraw(read);
     parked.add(read);
-    read.sentAt = now() - INDEX_AGE_MAX_NANOS;
-    if (!tick.isSet()) {
-      activity.reset();
-      tick.set(TICK_NANOS);
-    }
-  }
-
-  /** Polls soon, unless the last poll was so recent that the next tick will do. */
-  private void onActivity() {
-    if (!paused && parked.stream().allMatch(read -> now() - read.sentAt >= TICK_NANOS / 2)) {
-      tick.set(REPLICATION_NANOS);
-    }
+    read.due = true; // callers pause between their queries
+    tick.setNoLaterThan(TICK_NANOS);
   }
 
   private void onTick() {
-    if (!paused && running.stream().anyMatch(this::isSlowPoll)) {
-      pause(); // more polls would only add to the server's load
-      return;
-    }
-    paused = false;
     if (parked.isEmpty()) {
       activity.reset();
       return;
     }
     tick.set(TICK_NANOS);
-    activity.watch(probed == null ? first(parked).server : probed);
+    polls.setNoLaterThan(REPLICATION_NANOS);
+    activity.poll(probed == null ? first(parked).server : probed);
+  }
+
+  private void onActivity() {
+    parked.forEach(read -> read.due = true);
+    polls.set(REPLICATION_NANOS);
+  }
+
+  private void pollDue() {
     List<Read> due =
         parked.stream()
-            .filter(Read::isDue)
+            .filter(read -> read.due || read.isWaitOver())
             .filter(read -> !queued.contains(read) && !running.contains(read))
             .limit(Math.max(POLLS_PER_TICK_MIN, parked.size() * TICK_NANOS / round.toNanos() + 1))
             .toList();
-    due.forEach(parked::remove);
-    parked.addAll(due);
-    due.forEach(this::enqueue);
-  }
-
-  private boolean isSlowPoll(Read read) {
-    return parked.contains(read) && now() - read.sentAt >= TICK_NANOS * 3 / 4;
+    for (Read read : due) {
+      read.due = false;
+      parked.remove(read);
+      if (!read.isWaitOver()) {
+        parked.add(read);
+      }
+      enqueue(read);
+    }
   }
 
   private void enqueue(Read read) {
@@ -259,7 +209,7 @@ public final class WatchScheduler {
   private void sendQueued() {
     while (!queued.isEmpty()) {
       Read read = first(queued);
-      ConsulRequest request = withoutWait(read.request);
+      ConsulRequest request = withoutWait(read);
       if (running.size()
           >= (request.reuse() == Reuse.PIPELINED ? PIPELINED_MAX : UNPIPELINED_MAX)) {
         return;
@@ -276,21 +226,25 @@ public final class WatchScheduler {
     }
   }
 
-  private ConsulRequest withoutWait(ConsulRequest request) {
-    ConsulRequest once = request.nonBlocking(servers.requestDeadline());
+  private ConsulRequest withoutWait(Read read) {
+    ConsulRequest once = read.request.nonBlocking(servers.requestDeadline());
     if (servers.kind() == ServerKind.AGENT) {
       // An agent may have to load the service first. Index 0 selects the pool for slow requests.
       return once.with("index", "0");
+    }
+    if (parked.contains(read)) {
+      return once.indexOnly();
     }
     return once.query().containsKey("stale") ? once.with(Reuse.PIPELINED) : once;
   }
 
   private void onResponse(Read read, ConsulResponse response) {
-    if (read.isWaitOver()) {
+    if (!parked.contains(read)) {
       complete(read, response);
     } else if (response.headers().index().orElse(0) != read.request.index()) {
       makeRoom(); // for the caller's next query, because what has changed may soon change again
-      complete(read, response);
+      withdraw(read);
+      enqueue(read);
     } else {
       running.remove(read);
       sendQueued();
@@ -303,23 +257,8 @@ public final class WatchScheduler {
   }
 
   private void fail(Read read, ConsulException e) {
-    if (e.kind() == Kind.RATE_LIMITED) {
-      withdraw(read);
-    } else {
-      abort(read);
-    }
-    read.result.fail(e);
-  }
-
-  private void abort(Read read) {
-    if (parked.contains(read)) { // the same fault may have silenced the query for the activity
-      activity.reset();
-    }
     withdraw(read);
-    if (parked.isEmpty()) {
-      activity.reset();
-      tick.cancel();
-    }
+    read.result.fail(e);
   }
 
   private void withdraw(Read read) {

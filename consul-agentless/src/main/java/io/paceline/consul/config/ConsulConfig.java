@@ -61,8 +61,8 @@ public abstract class ConsulConfig {
   /** Returns the TTL of the session that shows that this process is running, if it is set. */
   public abstract Optional<Duration> sessionTtl();
 
-  /** Returns the servers' limit on connections from one IP address, if it is set. */
-  public abstract Optional<Integer> maxConnsPerClient();
+  /** Returns the maximum number of blocking queries on the catalog, if it is set. */
+  public abstract Optional<Integer> maxWatches();
 
   @Override
   public final String toString() {
@@ -125,11 +125,11 @@ public abstract class ConsulConfig {
     public abstract Builder sessionTtl(Duration value);
 
     /**
-     * Tells the client the servers' {@code limits.http_max_conns_per_client}. Processes behind a
-     * load balancer share that limit, and poll the services that exceed their share. Default: 200,
-     * as in Consul.
+     * Sets how many blocking queries on the catalog this process may hold, from 0 to 64. Each takes
+     * a connection, and further services are polled. Default: 64, or 0 behind a proxy or a load
+     * balancer, whose clients share the servers' connection limit.
      */
-    public abstract Builder maxConnsPerClient(int value);
+    public abstract Builder maxWatches(int value);
 
     abstract ConsulConfig autoBuild();
 

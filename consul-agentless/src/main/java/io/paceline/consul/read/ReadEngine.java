@@ -12,6 +12,7 @@ import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.ServerKind;
 import io.paceline.consul.client.WatchScheduler;
 import io.paceline.consul.read.CatalogPart.Result;
+import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.settings.ConsulCatalogConfig;
 import java.time.Duration;
@@ -208,7 +209,7 @@ final class ReadEngine {
   }
 
   private Set<String> wanted() {
-    if (running.size() >= WatchScheduler.HELD_MAX) {
+    if (running.size() >= ClientConfig.WATCHES_MAX) {
       // Typing errors and search domains must not take the connections of services that exist.
       CatalogSnapshot shown = published.snapshot();
       interest.forget(name -> !name.equals(ALL) && shown.service(name).isAbsent(), ABSENT_IDLE);

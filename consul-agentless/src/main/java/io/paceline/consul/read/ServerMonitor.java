@@ -4,6 +4,7 @@ import io.paceline.catalog.Freshness;
 import io.paceline.common.ratelimit.Backoff;
 import io.paceline.common.validation.DisplayText;
 import io.paceline.consul.client.Alarm;
+import io.paceline.consul.client.CatalogActivity;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
@@ -252,18 +253,16 @@ public final class ServerMonitor {
             });
   }
 
-  /**
-   * Returns the probe: a read of something nonexistent, which needs no ACL rule. An agent is asked
-   * for a service, because a read of a node would make it load all of Consul's catalog.
-   */
+  /** Returns the probe: a read of something nonexistent, which needs no ACL rule. */
   private ConsulRequest probeRequest() {
     Duration timeout = Collections.min(List.of(interval, servers.requestDeadline()));
-    String what = servers.kind() == ServerKind.AGENT ? "service" : "node";
+    ConsulRequest read =
+        servers.kind() == ServerKind.AGENT
+            ? ConsulRequest.get(timeout, "health", "service", "_probe").with(ReadConsistency.STALE)
+            : CatalogActivity.indexRequest(timeout);
     // A server at its connection limit still serves the open ones, so only a new one reveals that.
     boolean testsLimit = ++probes % PROBES_PER_CONNECTION == 0 && servers.watches().holdsMany();
-    return ConsulRequest.get(timeout, "health", what, "_probe")
-        .with(ReadConsistency.STALE)
-        .with(testsLimit ? Reuse.NEVER : Reuse.PIPELINED);
+    return read.with(testsLimit ? Reuse.NEVER : Reuse.PIPELINED);
   }
 
   private Pending<Optional<LeaderContact>> probe(ConsulAddress server) {

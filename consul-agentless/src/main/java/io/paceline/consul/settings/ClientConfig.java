@@ -20,6 +20,9 @@ import javax.net.ssl.SSLContext;
  */
 @AutoValue
 public abstract class ClientConfig {
+  /** The largest number of blocking queries on the catalog that a process holds. */
+  public static final int WATCHES_MAX = 64;
+
   ClientConfig() {}
 
   /** Returns the default configuration for the given servers. */
@@ -35,7 +38,7 @@ public abstract class ClientConfig {
   public static ClientConfig load(ConsulConfig given) throws IOException {
     boolean hasFiles = given.caFile().isPresent() || given.certFile().isPresent();
     Builder config = builder(given.servers(), hasFiles || given.tlsServerName().isPresent());
-    given.maxConnsPerClient().ifPresent(config::maxConnsPerClient);
+    given.maxWatches().ifPresent(config::maxWatches);
     given.tlsServerName().ifPresent(config::tlsServerName);
     given.token().map(ConsulToken::of).ifPresent(config::token);
     if (given.tokenFile().isPresent()) {
@@ -75,7 +78,6 @@ public abstract class ClientConfig {
     return new AutoValue_ClientConfig.Builder()
         .servers(Stream.of(servers).map(ConsulAddress::parse).distinct().toList())
         .token(ConsulToken.NONE)
-        .maxConnsPerClient(200)
         .connectTimeout(Duration.ofSeconds(2))
         .requestTimeout(Duration.ofSeconds(10))
         .blockingQueryWait(Duration.ofMinutes(5))
@@ -100,8 +102,8 @@ public abstract class ClientConfig {
   /** See {@link Builder#tlsServerName}. */
   public abstract Optional<String> tlsServerName();
 
-  /** See {@link Builder#maxConnsPerClient}. */
-  public abstract int maxConnsPerClient();
+  /** See {@link Builder#maxWatches}. */
+  public abstract Optional<Integer> maxWatches();
 
   /** See {@link Builder#connectTimeout}. */
   public abstract Duration connectTimeout();
@@ -163,8 +165,8 @@ public abstract class ClientConfig {
      */
     public abstract Builder tlsServerName(String value);
 
-    /** Sets the servers' {@code limits.http_max_conns_per_client}. Default: 200, as in Consul. */
-    public abstract Builder maxConnsPerClient(int value);
+    /** See {@link ConsulConfig.Builder#maxWatches}. */
+    public abstract Builder maxWatches(int value);
 
     // Only tests change the following four.
 
@@ -203,8 +205,9 @@ public abstract class ClientConfig {
       if (config.servers().isEmpty()) {
         throw new IllegalArgumentException("at least one Consul server is needed");
       }
-      if (config.maxConnsPerClient() < 1) {
-        throw new IllegalArgumentException("the connection limit must be at least 1");
+      if (config.maxWatches().filter(count -> count < 0 || count > WATCHES_MAX).isPresent()) {
+        throw new IllegalArgumentException(
+            "the maximum number of watches must be 0 to " + WATCHES_MAX);
       }
       return config;
     }

@@ -509,6 +509,27 @@ final class HttpTransportTest {
   }
 
   @Test
+  void reads_take_turns_after_a_proxy_has_dropped_a_pipeline() throws ConsulException {
+    server.script(
+        (request, out) -> server.received().size() < 3 || !ScriptedServer.write(out, 200, ""));
+    await().until(pipeline(3).get(2)::isCompletedExceptionally);
+    CompletableFuture<Void> cancelled = new CompletableFuture<>();
+    server.script(
+        (request, out) -> {
+          cancelled.join();
+          return ScriptedServer.write(out, 200, request.path());
+        });
+
+    List<CompletableFuture<ConsulResponse>> responses = pipeline(3);
+    await().until(() -> server.received().size() == 4);
+    responses.get(1).cancel(false);
+    transport.onLoop(() -> cancelled.complete(null));
+
+    assertThat(responses.get(2).join().body()).isEqualTo("/v1/r2");
+    assertThat(server.received()).as("the cancelled read had not been sent").hasSize(5);
+  }
+
+  @Test
   void write_does_not_wait_behind_pipelined_reads() throws ConsulException {
     server.script(
         (request, out) -> request.line().startsWith("GET") || ScriptedServer.write(out, 200, ""));

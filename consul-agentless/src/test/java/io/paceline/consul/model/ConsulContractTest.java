@@ -59,7 +59,7 @@ final class ConsulContractTest {
           "health/service/web?stale&near=_none",
           "health/service/db?stale&near=_none",
           "health/node/one?stale",
-          "health/node/_probe?stale",
+          "health/checks/_probe?stale&node-meta=_none:_none",
           "health/state/any?stale&node-meta=kind:test",
           "catalog/service/web?stale",
           "catalog/node/one?consistent",

@@ -70,7 +70,9 @@ final class Reads {
               name, state.instancesOf(name).stream().map(this::rows).toList(), Reads::catalogEntry);
       case "health/node" -> checks(Stream.ofNullable(state.node(name)), check -> true);
       case "health/checks" ->
-          checks(nodes(), check -> text(check, "ServiceName").equalsIgnoreCase(name));
+          request.has("node-meta") && state.instancesOf(name).isEmpty()
+              ? new Result(state.catalogIndex(), List.of(), JsonArray::new)
+              : checks(nodes(), check -> text(check, "ServiceName").equalsIgnoreCase(name));
       case "health/state" ->
           checks(nodes(), check -> name.equals("any") || text(check, "Status").equals(name));
       case "catalog/node" -> node(name);

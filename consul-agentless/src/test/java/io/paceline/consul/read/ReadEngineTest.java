@@ -7,7 +7,6 @@ import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.Scope;
 import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.ForwardedLookups;
-import io.paceline.consul.client.WatchScheduler;
 import io.paceline.consul.client.WireRequest.Reuse;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.model.ConsulModel;
@@ -57,7 +56,7 @@ final class ReadEngineTest {
     List<String> names = IntStream.range(0, count).mapToObj(i -> "s" + i).toList();
     names.forEach(name -> put(consul, name, 80));
     names.forEach(name -> reader.catalog.retain(name, Scope.LOCAL));
-    reader.pass(30);
+    reader.pass(50);
     reader.driver.requests.clear();
     return names;
   }
@@ -93,7 +92,7 @@ final class ReadEngineTest {
         .allMatch(
             request ->
                 request.matches(
-                    "GET /v1/(health/service/web|health/node/_probe|status/peers)\\?.*"));
+                    "GET /v1/(health/service/web|health/checks/_probe|status/peers)\\?.*"));
     assertThat(reader.driver.openRequests()).isOne();
   }
 
@@ -166,12 +165,14 @@ final class ReadEngineTest {
   }
 
   @Test
-  void change_of_an_unused_service_costs_two_reads_for_each_polled_service() {
-    useServices(WatchScheduler.HELD_MAX + 6);
+  void change_of_an_unused_service_costs_one_empty_read_for_each_polled_service() {
+    useServices(ClientConfig.WATCHES_MAX + 6);
     put(consul, "db", 81);
     reader.pass(20);
 
-    assertThat(reader.requests("/health/service/")).hasSize(12);
+    assertThat(reader.requests("/health/service/"))
+        .hasSize(6)
+        .allMatch(poll -> poll.contains("node-meta"));
   }
 
   @Test
@@ -192,22 +193,20 @@ final class ReadEngineTest {
         .contains("wait=");
   }
 
-  private void startBehindBalancer(int processes, int limit) {
-    IntStream.range(0, processes).forEach(i -> ReadingProcess.putOfMember(consul, "p" + i, "app"));
-    ClientConfig config =
-        ClientConfig.builder(VirtualDriver.BALANCER).maxConnsPerClient(limit).build();
-    reader = new ReadingProcess(consul, config, ConsulCatalogConfig.DEFAULT);
+  private void startBehindBalancer() {
+    reader =
+        new ReadingProcess(
+            consul, ClientConfig.of(VirtualDriver.BALANCER), ConsulCatalogConfig.DEFAULT);
     useServices(10);
   }
 
-  @ParameterizedTest
-  @CsvSource({"1, 200, 10", "50, 200, 4", "100, 200, 1", "100, 2000, 10", "250, 200, 10"})
+  @Test
   @Promise("A3")
-  void processes_behind_a_balancer_share_the_connections(int processes, int limit, int held) {
-    startBehindBalancer(processes, limit);
-    reader.pass(25);
-    assertThat(reader.driver.openRequests()).isEqualTo(held);
-    assertThat(reader.requests("/health/service/")).allMatch(one -> one.contains("wait=20000ms"));
+  void process_behind_a_balancer_holds_one_query_and_sees_changes_within_two_seconds() {
+    startBehindBalancer();
+    reader.pass(65);
+    assertThat(reader.driver.openRequests()).isOne();
+    assertThat(reader.driver.requests).hasSizeLessThan(8).allMatch(one -> one.contains("_probe"));
 
     for (int i = 0; i < 40; i++) {
       String service = "s" + i % 10;
@@ -218,32 +217,34 @@ final class ReadEngineTest {
     }
   }
 
-  @Test
-  void share_shrinks_when_further_processes_start() {
-    startBehindBalancer(1, 200);
-    reader.within(25, () -> !reader.requests("wait=20000ms").isEmpty()); // so the proxy frees them
-    IntStream.range(0, 100).forEach(i -> ReadingProcess.putOfMember(consul, "p" + i, "app"));
+  @ParameterizedTest
+  @CsvSource({"4, 5", "64, 10"})
+  void configured_number_of_watches_applies_behind_a_balancer(int watches, int open) {
+    ClientConfig config = ClientConfig.builder(VirtualDriver.BALANCER).maxWatches(watches).build();
+    reader = new ReadingProcess(consul, config, ConsulCatalogConfig.DEFAULT);
+    useServices(10);
+    reader.pass(5);
 
-    reader.within(30, () -> reader.driver.openRequests() <= 1);
+    assertThat(reader.driver.openRequests()).isEqualTo(open);
   }
 
   @Test
-  void busy_catalog_is_rarely_scanned() {
-    startBehindBalancer(100, 200);
+  void busy_catalog_is_never_scanned() {
+    startBehindBalancer();
     for (int second = 0; second < 120; second++) {
       put(consul, "db", 81 + second);
       reader.pass(1);
     }
 
-    assertThat(reader.requests(EVERYTHING)).hasSizeLessThan(12);
+    assertThat(reader.requests(EVERYTHING)).isEmpty();
   }
 
   @Test
   void polled_service_follows_a_restored_backup() {
-    startBehindBalancer(100, 200);
+    startBehindBalancer();
     ConsulModel.Backup backup = consul.backup();
     put(consul, "s0", 81);
-    reader.pass(30);
+    reader.pass(40);
 
     consul.restore(backup);
 
@@ -252,7 +253,7 @@ final class ReadEngineTest {
 
   @Test
   void polling_works_although_a_proxy_forbids_the_internal_endpoint() {
-    startBehindBalancer(100, 200);
+    startBehindBalancer();
     reader.driver.refusal =
         request ->
             Optional.of(VirtualDriver.error(403, ""))
@@ -274,7 +275,7 @@ final class ReadEngineTest {
             Optional.of(VirtualDriver.error(429, "too many concurrent connections"))
                 .filter(error -> request.reuse() == Reuse.NEVER);
 
-    reader.pass(45);
+    reader.pass(75);
 
     assertThat(reader.driver.openRequests()).isOne();
     put(consul, "s0", 81);
