@@ -120,7 +120,7 @@ final class ProductionHostsIT {
         .containsExactly("paceline-web-1", "paceline-web-2", "paceline-web-3");
     verifyAlerts();
 
-    first.sh(commands("replace-consul-agents", "Roll a host back").get(0));
+    first.sh("systemctl disable --now paceline; systemctl enable --now consul");
     eventually(
         () ->
             assertThat(consul.nodesOf("db"))
