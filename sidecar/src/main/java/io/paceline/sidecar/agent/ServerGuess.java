@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,26 +25,36 @@ final class ServerGuess {
   private ServerGuess() {}
 
   /**
-   * Blocks for one request. If the seeds are down as well, it only logs the error, because a client
-   * may start before its servers.
+   * Blocks for at most two requests. If the seeds are down as well, it only logs the error, because
+   * a client may start before its servers.
    *
    * @throws BindException if a seed is up but no HTTP API responds
    */
   static void verify(MemberConfig member) throws BindException {
+    // On a busy host, the first TLS handshake of a JVM can exceed the 5 s that Consul allows.
+    Optional<ConsulException> failure = probe(member).flatMap(first -> probe(member));
+    if (failure.isEmpty()) {
+      return;
+    }
+    String problem =
+        "could not reach Consul's HTTP API at the hosts of retry_join; give its address with --consul http[s]://HOST:PORT: "
+            + failure.get().getMessage();
+    if (member.gossip().orElseThrow().join().stream().anyMatch(ServerGuess::isUp)) {
+      throw new BindException(problem);
+    }
+    log.error("{}; the agent keeps trying, because those hosts may be down", problem);
+  }
+
+  /** Returns the failure of one request, unless it shows that the address is right. */
+  private static Optional<ConsulException> probe(MemberConfig member) {
     try (ServerGroup servers = ServerGroup.of(member.consul().orElseThrow().servers())) {
       servers.call(ConsulRequest.get(servers.requestDeadline(), "catalog", "datacenters"));
+      return Optional.empty();
     } catch (ConsulException e) {
-      if (e.kind() == ConsulException.Kind.SERVER_ERROR
-          || e.kind() == ConsulException.Kind.RATE_LIMITED) {
-        return; // The address is right.
-      }
-      String problem =
-          "could not reach Consul's HTTP API at the hosts of retry_join; give its address with --consul http[s]://HOST:PORT: "
-              + e.getMessage();
-      if (member.gossip().orElseThrow().join().stream().anyMatch(ServerGuess::isUp)) {
-        throw new BindException(problem);
-      }
-      log.error("{}; the agent keeps trying, because those hosts may be down", problem);
+      return switch (e.kind()) {
+        case SERVER_ERROR, RATE_LIMITED, OVERLOADED -> Optional.empty();
+        default -> Optional.of(e);
+      };
     }
   }
 
