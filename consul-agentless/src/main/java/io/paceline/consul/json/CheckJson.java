@@ -205,7 +205,13 @@ public record CheckJson(
       if (check.isTtl() || check.type().equals("alias")) {
         return new Times("", "");
       }
-      boolean isDefault = check.timeout().equals(CheckTypeJson.TIMEOUT_DEFAULT);
+      boolean isDefault =
+          check
+              .timeout()
+              .equals(
+                  check.type().equals("script")
+                      ? CheckTypeJson.SCRIPT_TIMEOUT_DEFAULT
+                      : CheckTypeJson.TIMEOUT_DEFAULT);
       return new Times(
           GoDuration.text(check.interval()), isDefault ? "" : GoDuration.text(check.timeout()));
     }

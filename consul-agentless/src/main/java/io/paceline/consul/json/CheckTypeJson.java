@@ -56,4 +56,7 @@ public record CheckTypeJson(
 
   /** The timeout of a check that sets none, as in Consul. */
   public static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(10);
+
+  /** The timeout of a script check that sets none, as in Consul. */
+  public static final Duration SCRIPT_TIMEOUT_DEFAULT = Duration.ofSeconds(30);
 }

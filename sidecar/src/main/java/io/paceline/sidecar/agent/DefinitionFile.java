@@ -8,6 +8,7 @@ import com.google.gson.JsonPrimitive;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.local.RegisteredCheck;
+import io.paceline.consul.json.AddressFamily;
 import io.paceline.consul.json.CheckTypeJson;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.ServiceDefinitionJson;
@@ -138,6 +139,11 @@ final class DefinitionFile {
   }
 
   private Registration service(MappingNode node) {
+    if (strings(node, "address").stream().anyMatch(AddressFamily::isUnspecified)) {
+      // A Consul agent starts with such a file, but its servers never accept the service.
+      throw file.invalid(
+          node, "a service cannot have a wildcard address; remove the address to use the node's");
+    }
     ServiceInstance instance =
         decode(node, "checks?", ServiceDefinitionJson.class, ServiceDefinitionJson::toInstance);
     List<MappingNode> blocks = blocks(node, "check");
@@ -166,8 +172,16 @@ final class DefinitionFile {
           "{}: ignoring the check's token and output_max_size; a check has the token of its service or node, and 512 bytes of output",
           file.location(node.getStartMark()));
     }
+    String omitted = "(script)?args";
+    if (!String.join("", strings(node, "status")).matches("(passing|warning|critical)?")) {
+      // Consul validates the status only in its API, and GitLab's files have "failing".
+      log.warn(
+          "{}: the status is not passing, warning or critical; the check starts as critical",
+          file.location(node.getStartMark()));
+      omitted += "|status";
+    }
     ScriptCheck script = command.isEmpty() ? null : new ScriptCheck(command);
-    return decode(node, "(script)?args", CheckTypeJson.class, json -> factory.apply(json, script));
+    return decode(node, omitted, CheckTypeJson.class, json -> factory.apply(json, script));
   }
 
   /** Binds a block to a record, without the fields that match a regular expression. */

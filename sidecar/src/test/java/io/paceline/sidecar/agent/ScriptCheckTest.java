@@ -57,7 +57,7 @@ class ScriptCheckTest {
     Files.writeString(
         files.resolve("a.hcl"),
         """
-        check { id = "disk" args = ["echo", "${fine}"] interval = "100ms" }
+        check { id = "disk" args = ["echo", "${fine}"] interval = "100ms" status = "failing" }
         check { id = "slow" args = ["sleep", "600"] interval = "100ms" timeout = "10ms" }
         """);
     String flags = "--enable-local-script-checks --data-dir " + data;
@@ -66,7 +66,8 @@ class ScriptCheckTest {
           .untilAsserted(
               () ->
                   assertThat(checks(agent))
-                      .contains("${fine}", "\"Type\":\"script\"", "no response within"));
+                      .contains("${fine}", "\"Type\":\"script\"", "no response within")
+                      .doesNotContain("30s"));
       assertThatThrownBy(
               () ->
                   Agents.put(

@@ -32,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 public final class CheckDefinitions {
   private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
   private static final Duration REAP_MIN = Duration.ofMinutes(1); // as in Consul
-  private static final Duration SCRIPT_TIMEOUT = Duration.ofSeconds(30); // as in Consul
 
   private final CheckTypeJson json;
   private final String url;
@@ -124,7 +123,8 @@ public final class CheckDefinitions {
           json.interval().compareTo(Duration.ZERO) > 0,
           "Interval must be > 0 for Script, HTTP, H2PING, TCP, UDP or OSService checks");
       require(!alias, "Interval cannot be set for Alias checks");
-      Duration timeout = script == null ? CheckTypeJson.TIMEOUT_DEFAULT : SCRIPT_TIMEOUT;
+      Duration timeout =
+          script == null ? CheckTypeJson.TIMEOUT_DEFAULT : CheckTypeJson.SCRIPT_TIMEOUT_DEFAULT;
       return probing
           .get()
           .interval(atLeast(INTERVAL_MIN, json.interval()))
