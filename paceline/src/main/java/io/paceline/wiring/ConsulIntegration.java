@@ -55,7 +55,7 @@ public final class ConsulIntegration {
   private final Parts parts;
 
   private final ConsulConnection servers;
-  private final RegistrationConfig ownNode;
+  private volatile RegistrationConfig ownNode;
   private final Optional<CatalogFront> catalog;
   private final Optional<CatalogSource> merged;
   private final boolean exported;
@@ -220,6 +220,12 @@ public final class ConsulIntegration {
     return sync.orElseThrow(
             () -> new IllegalStateException("this member does not register in Consul"))
         .accepted(id);
+  }
+
+  /** Replaces the metadata of this member's node in Consul, in the background. */
+  public synchronized void setNodeMeta(Map<String, String> meta) {
+    ownNode = ownNode.toBuilder().meta(meta).build();
+    registration.ifPresent(own -> own.setMeta(meta));
   }
 
   /** Waits until the servers have the local services, if this member writes them. */

@@ -208,6 +208,16 @@ public final class NodeRegistration implements AutoCloseable {
     }
   }
 
+  /**
+   * Replaces the metadata of the node in the background. It keeps its services and its sessions.
+   *
+   * @throws IllegalArgumentException if Consul's rules forbid the metadata
+   */
+  public void setMeta(Map<String, String> meta) {
+    Map<String, String> valid = config.toBuilder().meta(meta).build().meta();
+    servers.driver().execute(() -> engine.wantMeta(valid));
+  }
+
   /** Returns the locally registered instances, including those not yet written to Consul. */
   public synchronized List<ServiceInstance> registrations() {
     return List.copyOf(wanted.values());

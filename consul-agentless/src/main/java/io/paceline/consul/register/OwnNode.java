@@ -37,6 +37,7 @@ public final class OwnNode {
   private final NodeIdentity identity;
   private final Predicate<String> knowsField;
   private String address;
+  private Map<String, String> userMeta;
   private boolean passing;
   private boolean described;
 
@@ -46,6 +47,7 @@ public final class OwnNode {
   public OwnNode(RegistrationConfig config, Predicate<String> knowsField) {
     this.config = config;
     this.address = config.address();
+    this.userMeta = config.meta();
     this.identity = new NodeIdentity(config.node(), config.nodeId());
     this.knowsField = knowsField;
   }
@@ -68,6 +70,14 @@ public final class OwnNode {
 
   String address() {
     return address;
+  }
+
+  Map<String, String> userMeta() {
+    return userMeta;
+  }
+
+  void setUserMeta(Map<String, String> value) {
+    userMeta = value;
   }
 
   void moveTo(String value) {
@@ -150,7 +160,7 @@ public final class OwnNode {
   }
 
   private Map<String, String> meta(long incarnation) {
-    Map<String, String> meta = new TreeMap<>(config.meta());
+    Map<String, String> meta = new TreeMap<>(userMeta);
     if (isManagedByServers()) {
       meta.put("consul-network-segment", ""); // every Consul agent adds it
       return meta;

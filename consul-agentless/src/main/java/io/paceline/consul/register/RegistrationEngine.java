@@ -63,6 +63,9 @@ public final class RegistrationEngine implements AutoCloseable {
   private static final long VERIFY_NANOS = 30 * SECOND;
   private static final long LEFTOVER_NANOS = 10 * SECOND;
 
+  /** For this long after its start, it is normal that a member is not in the LAN pool yet. */
+  private static final long JOIN_NANOS = 10 * SECOND;
+
   /** The interval of comparisons while the watches are reliable, and report no change. */
   private static final Duration VERIFY_WATCHED = Duration.ofMinutes(5);
 
@@ -148,12 +151,14 @@ public final class RegistrationEngine implements AutoCloseable {
   private Map<String, ServiceInstance> wanted = Map.of();
   private Map<String, ConsulToken> tokens = Map.of();
   private String address;
+  private Map<String, String> meta;
   private boolean nodeWanted;
   private boolean sessionEnded;
   private boolean hasUpdates;
 
   private Stage stage = Stage.UNWANTED;
   private long startedAt;
+  private boolean hasWarned; // of the current series of failures
   private long incarnation;
   private Pending<Done> round = Pending.done();
   private Runnable afterRound = () -> {};
@@ -172,6 +177,7 @@ public final class RegistrationEngine implements AutoCloseable {
     this.config = config;
     this.onRound = onRound;
     this.address = config.address();
+    this.meta = config.meta();
     this.node = new OwnNode(config, servers::knowsField);
     this.pool = config.lanPoolNode().map(member -> new PoolClaim(node, member.port()));
     this.nodeWanted = node.isManagedByServers();
@@ -225,6 +231,12 @@ public final class RegistrationEngine implements AutoCloseable {
    */
   public void wantAddress(String value) {
     address = value;
+    onUpdate();
+  }
+
+  /** Sets the node's desired metadata, which is written in the same way as a new address. */
+  public void wantMeta(Map<String, String> value) {
+    meta = value;
     onUpdate();
   }
 
@@ -300,8 +312,9 @@ public final class RegistrationEngine implements AutoCloseable {
       stage = Stage.UNCLAIMED;
       write.problem = null;
     }
-    if (!address.equals(node.address())) {
+    if (!address.equals(node.address()) || !meta.equals(node.userMeta())) {
       node.moveTo(address);
+      node.setUserMeta(meta);
       stage = isWritten() ? Stage.UNCLAIMED : stage;
     }
     if (sessionEnded) {
@@ -337,7 +350,13 @@ public final class RegistrationEngine implements AutoCloseable {
    * acts.
    */
   private void onFailure(Task task, ConsulException e) {
-    if (stage != Stage.UNWANTED && tasks.stream().allMatch(one -> one.problem == null)) {
+    boolean mayBeJoining =
+        pool.isPresent()
+            && e.kind() == ConsulException.Kind.NOT_FOUND
+            && servers.nanoTime() - startedAt < JOIN_NANOS;
+    hasWarned &= tasks.stream().anyMatch(one -> one.problem != null);
+    if (stage != Stage.UNWANTED && !hasWarned && !mayBeJoining) {
+      hasWarned = true;
       log.warn("could not register node {}; retrying: {}", node.name(), e.getMessage());
     }
     task.problem = e;
