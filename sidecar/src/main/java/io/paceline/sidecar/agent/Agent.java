@@ -127,7 +127,7 @@ public final class Agent implements AutoCloseable {
       if (defined.isEmpty()) {
         DefinedServices.removeRestored(paceline.registry(), data);
       }
-      files = parts.add(new AgentFiles(options, defined));
+      files = parts.add(new AgentFiles(options, defined, paceline.consul()));
       metricsApi =
           new MetricsApi(
               paceline.gossipNode(),

@@ -2,10 +2,12 @@ package io.paceline.sidecar.agent;
 
 import io.paceline.common.concurrent.LoggingScheduler;
 import io.paceline.common.concurrent.OwnedThreads;
+import io.paceline.settings.AgentlessConfig;
 import io.paceline.settings.Settings;
 import io.paceline.sidecar.api.ReloadReport;
 import io.paceline.sidecar.options.AgentOptions;
 import io.paceline.sidecar.options.AgentSettings;
+import io.paceline.wiring.ConsulIntegration;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,6 +35,7 @@ final class AgentFiles implements AutoCloseable {
 
   private final AgentOptions options;
   private final Optional<DefinedServices> services;
+  private final Optional<ConsulIntegration> consul;
   private final LoggingScheduler thread = new LoggingScheduler(new OwnedThreads("paceline-reload"));
 
   // Written only on that thread.
@@ -40,9 +43,13 @@ final class AgentFiles implements AutoCloseable {
   private volatile List<String> configErrors = List.of();
   private volatile Optional<String> diskProblem = Optional.empty();
 
-  AgentFiles(AgentOptions options, Optional<DefinedServices> services) {
+  AgentFiles(
+      AgentOptions options,
+      Optional<DefinedServices> services,
+      Optional<ConsulIntegration> consul) {
     this.options = options;
     this.services = services;
+    this.consul = consul;
     if (options.files().hasSecrets()) {
       thread.scheduleWithFixedDelay(this::readSecrets, 0, CHECK_SECONDS, TimeUnit.SECONDS);
     }
@@ -116,8 +123,11 @@ final class AgentFiles implements AutoCloseable {
   private void readConfig(List<String> outcome) {
     try {
       AgentOptions next = options.reread();
-      CheckedOptions.of(next);
+      Optional<AgentlessConfig> wanted = CheckedOptions.of(next).member().consul();
       AgentOptions.Changes changes = options.apply(next);
+      if (wanted.isPresent() && changes.applied().contains(Settings.CONSUL_NODE_META.name())) {
+        consul.ifPresent(running -> running.setNodeMeta(wanted.get().nodeMeta()));
+      }
       configErrors = List.of();
       outcome.add("read the configuration file");
       outcome.addAll(next.consulWarnings());

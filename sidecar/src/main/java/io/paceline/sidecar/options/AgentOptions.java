@@ -79,6 +79,7 @@ public final class AgentOptions {
       Set.of(
           AgentSettings.LOG_LEVEL,
           AgentSettings.LOG_FORMAT,
+          Settings.CONSUL_NODE_META,
           Settings.CONSUL_TOKEN,
           AgentSettings.DEFAULT_TOKEN,
           AgentSettings.DNS_TOKEN,
@@ -99,6 +100,7 @@ public final class AgentOptions {
   private Map<String, String> environment = Map.of();
   private final Map<Setting<?>, List<String>> inEffect = new ConcurrentHashMap<>();
   private Optional<ConsulSettings> consul = Optional.empty();
+  private List<String> sourceWarnings = List.of();
 
   /** Called by picocli with the command that has these options. */
   @Spec(Spec.Target.MIXEE)
@@ -119,6 +121,7 @@ public final class AgentOptions {
     sources.parseInto(values);
     inEffect.putAll(sources.texts());
     consul = Optional.of(sources.consul());
+    sourceWarnings = sources.warnings();
     Variables.readConsul(variables::get, values);
     if (values.has(Settings.CONSUL) && !values.has(Settings.CONSUL_TOKEN_FILE)) {
       values.set(Settings.CONSUL_TOKEN, reloaded(Settings.CONSUL_TOKEN));
@@ -193,7 +196,10 @@ public final class AgentOptions {
     return next;
   }
 
-  /** Takes the log settings and Consul's tokens from the options of the next start. */
+  /**
+   * Takes the log settings and Consul's tokens from the options of the next start. The caller
+   * applies the node's metadata.
+   */
   public Changes apply(AgentOptions next) {
     List<String> applied = new ArrayList<>();
     List<String> needRestart = new ArrayList<>();
@@ -278,6 +284,7 @@ public final class AgentOptions {
   /** Sets the level and the format of the process's log, and warns of mistyped variables there. */
   public void configureLog() {
     setStderr(values);
+    sourceWarnings.forEach(LoggerFactory.getLogger(AgentOptions.class)::warn);
     List<String> ignored = new ArrayList<>(Variables.unknown(environment, AgentSettings.all()));
     if (values.has(Settings.CONSUL)) {
       environment.keySet().stream()

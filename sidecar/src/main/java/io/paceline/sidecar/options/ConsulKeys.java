@@ -158,7 +158,7 @@ public final class ConsulKeys {
               "auto_config.enabled",
               OFF,
               null,
-              "put the gossip key, the tokens and the certificates into the files"),
+              "set retry_join, encrypt, the tokens and the certificates, which the servers have supplied so far"),
           refused("segment partition", "default", null, "keep Consul Enterprise on this host"),
           refused("audit.enabled", OFF, null, "audit the requests at the servers"),
           refused(

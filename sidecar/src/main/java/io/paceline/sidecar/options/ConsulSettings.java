@@ -297,13 +297,15 @@ final class ConsulSettings {
    */
   private List<String> servers() {
     int https = port("https", -1) > 0 ? port("https", -1) : ConsulAddress.HTTPS_PORT;
-    int port = verifiesServers() ? https : ConsulAddress.HTTP_PORT;
+    int port = consul.requiresTls() ? https : ConsulAddress.HTTP_PORT;
     List<String> servers =
         parsed(Settings.JOIN).stream()
             .filter(seed -> !seed.matches("mdns|(exec|srv):.*\\D.*"))
             .map(seed -> HostAndPort.parse(seed, SERF_PORT))
             .filter(seed -> !isOwnGossip(seed))
-            .map(seed -> (verifiesServers() ? "https://" : "http://") + withPort(seed.host(), port))
+            .map(
+                seed ->
+                    (consul.requiresTls() ? "https://" : "http://") + withPort(seed.host(), port))
             .distinct()
             .toList();
     if (servers.isEmpty()) {
@@ -319,20 +321,16 @@ final class ConsulSettings {
         .anyMatch(bind -> HostAgent.reaches(seed, bind, SERF_PORT));
   }
 
-  private boolean verifiesServers() {
-    return Stream.of("verify_outgoing", "verify_server_hostname")
-        .anyMatch(key -> consul.flag(false, "tls.internal_rpc." + key, "tls.defaults." + key, key));
-  }
-
   private void serverTls() {
     if (parsed(Settings.CONSUL).stream()
-        .noneMatch(url -> url.contains("://") ? url.matches("(?i)https:.*") : verifiesServers())) {
+        .noneMatch(
+            url -> url.contains("://") ? url.matches("(?i)https:.*") : consul.requiresTls())) {
       return;
     }
     put(Settings.CONSUL_CA_FILE, authority("internal_rpc"));
     put(Settings.CONSUL_CERT_FILE, tls("internal_rpc", "cert_file"));
     put(Settings.CONSUL_KEY_FILE, tls("internal_rpc", "key_file"));
-    if (verifiesServers()) {
+    if (consul.requiresTls()) {
       String dc = effective(Settings.DC).stream().findFirst().orElse(Settings.DEFAULT_DATACENTER);
       put(Settings.CONSUL_TLS_SERVER_NAME, "server." + dc + "." + domain());
     }

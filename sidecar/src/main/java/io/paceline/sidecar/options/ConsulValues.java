@@ -114,6 +114,13 @@ final class ConsulValues {
     return text.equals("true");
   }
 
+  /** Returns whether a Consul client with these values calls its servers only over TLS. */
+  boolean requiresTls() {
+    return flag(false, "auto_encrypt.tls")
+        || Stream.of("verify_outgoing", "verify_server_hostname")
+            .anyMatch(key -> flag(false, "tls.internal_rpc." + key, "tls.defaults." + key, key));
+  }
+
   /** Returns a modifiable copy of a map. */
   Map<String, String> map(String key) {
     Map<String, String> entries = new TreeMap<>();

@@ -8,6 +8,7 @@ import io.paceline.settings.Settings;
 import io.paceline.settings.ValueType;
 import io.paceline.settings.ValueType.Shape;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -34,6 +35,7 @@ public final class OptionSources {
 
   private final Map<Setting<?>, Given> given = new LinkedHashMap<>();
   private final ConsulSettings consul;
+  private final List<String> warnings = new ArrayList<>();
 
   /**
    * Finds the options of a command that has parsed its flags.
@@ -53,16 +55,38 @@ public final class OptionSources {
     if (directory != null) {
       keys.inherit(ConsulValues.read(ValueType.DIRECTORY.parse(directory.texts())));
     }
-    HostAgent.consulAddress(environment)
-        .filter(url -> !namesLocalAgent(url, keys))
-        .ifPresent(
-            url ->
-                given.putIfAbsent(
-                    Settings.CONSUL, new Given(Settings.CONSUL, List.of(url), Source.ENVIRONMENT)));
+    if (!given.containsKey(Settings.CONSUL)) {
+      inheritServers(environment, keys);
+    }
     consul = new ConsulSettings(keys, texts());
     consul
         .texts()
         .forEach((setting, texts) -> given.put(setting, new Given(setting, texts, Source.CONSUL)));
+  }
+
+  /**
+   * Takes the servers from {@code CONSUL_HTTP_ADDR}. A shell often has that variable for other
+   * programs, so it never applies silently, and never turns TLS off.
+   */
+  private void inheritServers(Map<String, String> environment, ConsulValues keys) {
+    Optional<String> url = HostAgent.consulAddress(environment);
+    if (url.isEmpty() || namesLocalAgent(url.get(), keys)) {
+      return;
+    }
+    if (keys.requiresTls() && url.get().matches("(?i)http://.*")) {
+      warnings.add(
+          "ignoring the http:// URL in CONSUL_HTTP_ADDR, because Consul's configuration requires TLS");
+      return;
+    }
+    given.put(Settings.CONSUL, new Given(Settings.CONSUL, List.of(url.get()), Source.ENVIRONMENT));
+    warnings.add(
+        "reading and registering services in the Consul cluster that CONSUL_HTTP_ADDR names;"
+            + " give --consul if that is intended, and otherwise unset the variable");
+  }
+
+  /** Returns warnings about variables that the user may not have meant for the agent. */
+  List<String> warnings() {
+    return warnings;
   }
 
   /**

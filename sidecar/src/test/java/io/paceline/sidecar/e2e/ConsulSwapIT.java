@@ -88,6 +88,11 @@ class ConsulSwapIT {
     await().until(() -> !answer(host.dnsPort, "consul.service.consul", "A").isEmpty());
     assertThat(host.view()).isEqualTo(original);
 
+    Path moved = Files.writeString(host.config.resolve("moved.hcl"), "node_meta { rack = \"r2\" }");
+    host.put("reload?token=root");
+    host.awaitView(original.replace("\"r1\"", "\"r2\"").replace("rack=r1", "rack=r2"));
+    Files.delete(moved);
+
     // No other Paceline process runs.
     paceline.kill();
     await().until(() -> answer(server.dnsPort(), "web.service.consul", "SRV").isEmpty());

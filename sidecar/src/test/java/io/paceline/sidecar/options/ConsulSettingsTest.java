@@ -89,6 +89,8 @@ class ConsulSettingsTest {
       addresses { http = 'unix:///run/consul' }      | give --http
       advertise_addr = '{{ printf }}'                | give --advertise
       dns_config { alow_stale = true }               | b.hcl:1:14: unknown key
+      auto_config { enabled = true }                 | set retry_join
+      service { name = 'a' address = '0.0.0.0' }     | remove the address
       node_meta = 'a'                                | takes a mapping
       service { name = 'a' connect { sidecar_service {} } } | no service mesh
       check { id = 'a' args = ['true'] interval = '1s' }    | --enable-local-script-checks
@@ -123,6 +125,26 @@ class ConsulSettingsTest {
         .containsEntry(Settings.CONSUL_TLS_SERVER_NAME, List.of("server.dc1.consul"));
     assertThat(read("--consul", "http://a:8500").texts())
         .doesNotContainKey(Settings.CONSUL_CA_FILE);
+  }
+
+  @Test
+  void a_certificate_that_replaces_auto_encrypt_is_used_for_https() throws IOException {
+    write("b.hcl", "auto_encrypt { tls = true } ca_file = 'ca'");
+    assertThat(read("--consul-cert-file", "own").texts())
+        .containsEntry(Settings.CONSUL, List.of("https://192.0.2.1:8501"));
+  }
+
+  @Test
+  void consuls_address_variable_is_never_silent_and_never_turns_tls_off() throws IOException {
+    Map<String, String> shell = Map.of("CONSUL_HTTP_ADDR", "http://192.0.2.9:8500");
+    assertThat(Agents.flags().read(shell).warnings()).singleElement().asString().contains("unset");
+    assertThat(
+            Agents.flags("--consul", "a").read(Map.of("CONSUL_HTTP_ADDR", "tcp://:x")).warnings())
+        .isEmpty();
+
+    write("b.hcl", "verify_outgoing = true");
+    assertThat(Agents.flags("--consul-config-dir", directory.toString()).read(shell).texts())
+        .containsEntry(Settings.CONSUL, List.of("https://192.0.2.1:8501"));
   }
 
   @Test
