@@ -98,7 +98,8 @@ class ConsulSwapIT {
     await().until(() -> answer(server.dnsPort(), "web.service.consul", "SRV").isEmpty());
     assertThat(server.get("/v1/health/state/critical")).contains("serfHealth");
 
-    host.startConsul().awaitOutput("Synced");
+    host.startConsul().awaitOutput("Synced service");
+    host.put("check/pass/heartbeat");
     host.awaitView(original);
   }
 
