@@ -32,8 +32,8 @@ final class InstanceLoad {
    * - A call that is overdue may be long, or the instance may hang. One trial tells them apart. If
    *   it succeeds, the long call no longer counts as load. If it is overdue too, the instance is
    *   hung, and gets no calls until it responds.
-   * - Any instance gets a trial after 10 s without a call. A good response clears the evidence
-   *   against it, if that has not been confirmed for as long.
+   * - Any instance gets a trial 25 s after its last error, its last slow call, or its last call of
+   *   any kind. A good response then clears the evidence against it.
    *
    * In an overload all instances have the same cost, and so take turns. The calls of a faulty one
    * would only make the queues of the working ones grow, until their calls time out too.
@@ -71,8 +71,11 @@ final class InstanceLoad {
    */
   private static final double ERROR_HOLD = 2;
 
-  /** The longest time for which an instance is avoided without a trial. */
-  private static final long TRIAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+  /**
+   * The longest time for which an instance is avoided without a trial. A trial may cost a request,
+   * so this is as long as the goal allows: even load within 30 s of a fault's end.
+   */
+  private static final long TRIAL_NANOS = TimeUnit.SECONDS.toNanos(25);
 
   /** No call is overdue sooner, so that a pause for garbage collection changes nothing. */
   private static final double OVERDUE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
@@ -117,6 +120,8 @@ final class InstanceLoad {
   private volatile boolean isUnreachable;
   private volatile @Nullable Call trial; // the first call since the silence became overdue
   private volatile long lastBegunNanos;
+  private volatile long lastErrorNanos;
+  private volatile long lastSlowNanos;
   private volatile long silentSinceNanos;
   private volatile double heldErrors;
   private volatile long heldSinceNanos;
@@ -128,8 +133,6 @@ final class InstanceLoad {
   private long lastAnswered;
   private long lastBegunBeforeResponse;
   private long lastBegunBeforeEjection;
-  private long lastErrorNanos;
-  private long lastSlowNanos;
   private boolean isHung;
   private long hungUntilNanos;
 
@@ -146,12 +149,19 @@ final class InstanceLoad {
     if (baseline.isOverloaded() || unusedNanos >= TRIAL_NANOS) {
       return Loads.IDLE;
     }
-    double quality = errorFactor() * durationFactor();
+    double quality =
+        (isTrialDue(lastErrorNanos, nowNanos) ? 1 : errorFactor())
+            * (isTrialDue(lastSlowNanos, nowNanos) ? 1 : durationFactor());
     if (trial == null && unusedNanos >= overdueNanos()) {
       return quality;
     }
     double calls = 1 + outstanding + Math.rint(heldErrors(nowNanos));
     return calls * quality * silenceFactor(nowNanos);
+  }
+
+  /** A good call that came too early to clear the evidence must not postpone the trial. */
+  private boolean isTrialDue(long evidenceNanos, long nowNanos) {
+    return outstanding == 0 && nowNanos - evidenceNanos >= TRIAL_NANOS;
   }
 
   private double overdueNanos() {
