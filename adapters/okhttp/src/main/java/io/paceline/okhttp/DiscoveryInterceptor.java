@@ -93,7 +93,6 @@ public final class DiscoveryInterceptor {
    */
   public static OkHttpClient.Builder install(
       OkHttpClient.Builder client, Function<String, ServiceChooser> choosers, ServiceHosts hosts) {
-
     requireSupportedVersion();
     DiscoveryInterceptor discovery =
         new DiscoveryInterceptor(

@@ -33,7 +33,6 @@ final class ChosenInstance implements ServiceInstance {
   private volatile @Nullable CallAttempt lastAttempt;
 
   ChosenInstance(Chosen chosen, CatalogFront catalog, CalledService service) {
-
     this.chosen = chosen;
     this.catalog = catalog;
     this.service = service;

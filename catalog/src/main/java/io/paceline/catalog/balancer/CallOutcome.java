@@ -68,14 +68,14 @@ public enum CallOutcome {
    * sent, and it is {@link #NO_RESPONSE}. The exception's causes are ignored.
    */
   public static CallOutcome ofFailure(IOException failure) {
-    boolean isUnsent =
+    boolean couldNotConnect =
         failure instanceof ConnectException
             || failure instanceof NoRouteToHostException
             || failure instanceof UnknownHostException
             || failure instanceof SSLHandshakeException
             || failure instanceof SSLPeerUnverifiedException
             || isConnectTimeout(failure);
-    return isUnsent ? CONNECT_FAILURE : NO_RESPONSE;
+    return couldNotConnect ? CONNECT_FAILURE : NO_RESPONSE;
   }
 
   private static boolean isConnectTimeout(IOException failure) {

@@ -9,6 +9,7 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.balancer.eligibility.SelectionPolicy;
 import io.paceline.catalog.balancer.eligibility.SelectionPolicy.Locality;
 import io.paceline.catalog.balancer.engine.Balancer;
+import io.paceline.catalog.balancer.engine.CallAttempt.Delivery;
 import io.paceline.catalog.balancer.engine.Chosen;
 import io.paceline.catalog.balancer.engine.Selection;
 import io.paceline.catalog.front.CatalogFront;
@@ -35,11 +36,11 @@ import org.jspecify.annotations.Nullable;
  * choice, so it needs no subscription and no closing. Thread-safe.
  *
  * <pre>{@code
- * String greeting = chooser.call(instance -> fetch(instance.uri("http")));
+ * String greeting = chooser.idempotent().call(instance -> fetch(instance.uri("http")));
  * }</pre>
  *
- * <p>{@link #call} chooses an instance, reports the outcome and retries. An asynchronous client
- * uses {@link #callAsync}.
+ * <p>{@link #call} chooses an instance and reports the outcome. It retries only {@linkplain
+ * #idempotent idempotent} requests. An asynchronous client uses {@link #callAsync}.
  *
  * <p>Reuse one chooser per service: it holds what the calls have shown about each instance, the
  * ejections and the retry budget.
@@ -73,20 +74,18 @@ public final class ServiceChooser {
   @FunctionalInterface
   public interface Call<T extends @Nullable Object> {
     /**
-     * Sends the request. It is sent to another instance if the exception {@linkplain
-     * CallOutcome#ofFailure shows that no connection was made}. By throwing such an exception, the
-     * function states that it has sent nothing. If the request must not run twice, turn off the
-     * client's redirects and retries, and wrap the failure of any later connection in a plain
-     * {@link IOException}. The failure of a nested call through Paceline is recognized, and causes
-     * no retry.
+     * Sends the request. An {@link IOException} counts against the instance, unless it is the
+     * connect failure of a nested call through Paceline.
      */
     T send(ServiceEntry instance) throws IOException, InterruptedException;
   }
 
   private final Balancer balancer;
+  private final Delivery delivery;
 
-  private ServiceChooser(Balancer balancer) {
+  private ServiceChooser(Balancer balancer, Delivery delivery) {
     this.balancer = balancer;
+    this.delivery = delivery;
   }
 
   /** Returns a builder for a chooser among the instances that a catalog has of a service. */
@@ -95,13 +94,25 @@ public final class ServiceChooser {
   }
 
   /**
+   * Returns a view of this chooser for requests that are safe to repeat. Its {@link #call} and
+   * {@link #callAsync} retry a {@linkplain CallOutcome#ofFailure connect failure} at up to three
+   * other instances. Such a failure does not prove that nothing was sent, because the client may
+   * have followed a redirect or reconnected.
+   *
+   * <p>The view shares all state with this chooser. It makes no difference to an adapter, which
+   * sees each request's method and whether it was sent.
+   */
+  public ServiceChooser idempotent() {
+    return new ServiceChooser(balancer, Delivery.REPEATABLE);
+  }
+
+  /**
    * Makes a call to a chosen instance on this thread, and returns its response. If the call fails
-   * with an {@link IOException}, the instance is ejected. If it could not connect, it is retried at
-   * another instance. A request that may have arrived is never sent again. An interrupt or an
-   * unchecked exception ejects nothing.
+   * with an {@link IOException}, the instance is ejected. The function runs at most once, unless
+   * this is an {@link #idempotent} view. An interrupt or an unchecked exception ejects nothing.
    *
    * <p>The client owns its connections and timeouts. Give it a connect timeout: a request to an
-   * unreachable host waits that long before it is retried.
+   * unreachable host waits that long.
    *
    * <p>Without an instance, it first {@linkplain ServiceCatalog#load waits for the catalog} for up
    * to 15 s. It sets no other time limit, so give the call a timeout.
@@ -130,7 +141,7 @@ public final class ServiceChooser {
   public <T extends @Nullable Object> T call(
       Routing routing, Call<T> call, Function<? super T, CallOutcome> outcome)
       throws IOException, InterruptedException {
-    return balancer.call(routing, call, outcome);
+    return balancer.call(routing, delivery, call, outcome);
   }
 
   /**
@@ -146,7 +157,7 @@ public final class ServiceChooser {
       Routing routing,
       Function<ServiceEntry, ? extends CompletionStage<T>> call,
       Function<? super T, CallOutcome> outcome) {
-    return balancer.callAsync(routing, call, outcome);
+    return balancer.callAsync(routing, delivery, call, outcome);
   }
 
   /**
@@ -340,7 +351,7 @@ public final class ServiceChooser {
               zone,
               clock,
               nanoTime);
-      return new ServiceChooser(new Balancer(catalog, service, settings));
+      return new ServiceChooser(new Balancer(catalog, service, settings), Delivery.MAYBE_SENT);
     }
   }
 }

@@ -3,6 +3,7 @@ package io.paceline.catalog.balancer.engine;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.balancer.CallOutcome;
 import io.paceline.catalog.balancer.Routing;
+import io.paceline.catalog.balancer.engine.CallAttempt.Delivery;
 import io.paceline.common.concurrent.Futures;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -13,13 +14,16 @@ import org.jspecify.annotations.Nullable;
 
 /** One call of {@link Balancer#callAsync}, with its retries. */
 final class AsyncCall<T extends @Nullable Object> {
+  private final Delivery delivery;
   private final Function<ServiceEntry, ? extends CompletionStage<T>> call;
   private final Function<? super T, CallOutcome> outcome;
   private final CompletableFuture<T> result = new CompletableFuture<>();
 
   AsyncCall(
+      Delivery delivery,
       Function<ServiceEntry, ? extends CompletionStage<T>> call,
       Function<? super T, CallOutcome> outcome) {
+    this.delivery = delivery;
     this.call = call;
     this.outcome = outcome;
   }
@@ -53,7 +57,7 @@ final class AsyncCall<T extends @Nullable Object> {
 
   private @Nullable Void retry(CallAttempt attempt, Throwable failure) {
     if (failure instanceof IOException e) {
-      attempt.retryAfterFunction(e).ifPresentOrElse(this::send, () -> fail(e));
+      attempt.retryAfterFunction(e, delivery).ifPresentOrElse(this::send, () -> fail(e));
       return null;
     }
     attempt.end(

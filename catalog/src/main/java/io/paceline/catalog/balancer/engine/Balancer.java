@@ -16,6 +16,7 @@ import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.balancer.Strategy;
 import io.paceline.catalog.balancer.eligibility.SelectionContext;
 import io.paceline.catalog.balancer.eligibility.SelectionPolicy;
+import io.paceline.catalog.balancer.engine.CallAttempt.Delivery;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.source.RoundTrips;
 import io.paceline.common.concurrent.Futures;
@@ -149,7 +150,10 @@ public final class Balancer {
 
   /** Makes a blocking call; see {@link ServiceChooser#call(ServiceChooser.Call)}. */
   public <T extends @Nullable Object> T call(
-      Routing routing, ServiceChooser.Call<T> call, Function<? super T, CallOutcome> outcome)
+      Routing routing,
+      Delivery delivery,
+      ServiceChooser.Call<T> call,
+      Function<? super T, CallOutcome> outcome)
       throws IOException, InterruptedException {
     requireNonNull(call, "call");
     requireNonNull(outcome, "outcome");
@@ -157,7 +161,6 @@ public final class Balancer {
     while (true) {
       try (CallAttempt attempt = next) {
         try {
-
           T response = call.send(attempt.entry());
           attempt.end(outcome.apply(response));
           return response;
@@ -165,7 +168,7 @@ public final class Balancer {
           if (Thread.currentThread().isInterrupted()) {
             throw e;
           }
-          next = attempt.retryAfterFunction(e).orElseThrow(() -> e);
+          next = attempt.retryAfterFunction(e, delivery).orElseThrow(() -> e);
         }
       }
     }
@@ -174,9 +177,11 @@ public final class Balancer {
   /** See {@link ServiceChooser#callAsync}. */
   public <T extends @Nullable Object> CompletableFuture<T> callAsync(
       Routing routing,
+      Delivery delivery,
       Function<ServiceEntry, ? extends CompletionStage<T>> call,
       Function<? super T, CallOutcome> outcome) {
-    return new AsyncCall<T>(requireNonNull(call, "call"), requireNonNull(outcome, "outcome"))
+    return new AsyncCall<T>(
+            delivery, requireNonNull(call, "call"), requireNonNull(outcome, "outcome"))
         .start(this, requireNonNull(routing, "routing"));
   }
 

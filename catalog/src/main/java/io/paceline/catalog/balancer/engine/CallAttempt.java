@@ -104,24 +104,21 @@ public final class CallAttempt implements AutoCloseable {
         delivery == Delivery.UNSENT
             || (delivery == Delivery.REPEATABLE && retries < UNPROVEN_RETRIES_MAX);
     Optional<CallAttempt> next = isSafe ? retry() : Optional.empty();
-    if (next.isEmpty() && isConnectFailure(failure) && !hasHistory(failure)) {
-      // This also keeps an enclosing call from taking the failure for its own.
-      failure.addSuppressed(new IOException("the last attempt went to " + this));
+    if (next.isEmpty() && isConnectFailure(failure) && !LastAttempt.marks(failure)) {
+      failure.addSuppressed(new LastAttempt(this));
     }
     return next;
   }
 
   /**
-   * Like {@link #retryAfter}, for an application's function. Its exception is the only evidence, so
-   * that must be a connect failure itself, and must not come from a nested call or a reconnect.
+   * Like {@link #retryAfter}, for an application's function. The connect failure of a nested call
+   * says nothing about this instance.
    */
-  Optional<CallAttempt> retryAfterFunction(IOException failure) {
-    if (CallOutcome.ofFailure(failure) != CallOutcome.CONNECT_FAILURE) {
-      end(CallOutcome.NO_RESPONSE);
-    } else if (failure instanceof NoInstanceException || hasHistory(failure)) {
+  Optional<CallAttempt> retryAfterFunction(IOException failure, Delivery delivery) {
+    if (failure instanceof NoInstanceException || LastAttempt.marks(failure)) {
       close();
     }
-    return retryAfter(failure, Delivery.UNSENT);
+    return retryAfter(failure, delivery);
   }
 
   /**
@@ -158,10 +155,17 @@ public final class CallAttempt implements AutoCloseable {
                     && CallOutcome.ofFailure(e) == CallOutcome.CONNECT_FAILURE);
   }
 
-  /** OkHttp, for example, attaches the failure that made it reconnect as a suppressed exception. */
-  private static boolean hasHistory(Throwable failure) {
-    return Stream.of(failure.getSuppressed())
-        .anyMatch(it -> it instanceof IOException && !isConnectFailure(it));
+  /** Marks a connect failure that has ended a call, and says which instance it came from. */
+  private static final class LastAttempt extends IOException {
+    private static final long serialVersionUID = 1;
+
+    LastAttempt(CallAttempt attempt) {
+      super("the last attempt went to " + attempt);
+    }
+
+    static boolean marks(Throwable failure) {
+      return Stream.of(failure.getSuppressed()).anyMatch(LastAttempt.class::isInstance);
+    }
   }
 
   @Override

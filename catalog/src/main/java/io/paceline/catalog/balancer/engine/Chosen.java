@@ -16,7 +16,6 @@ public final class Chosen {
   private final Balancer chooser;
   private final ServiceEntry entry;
   private final InstanceLoad load;
-
   private final Routing routing;
 
   Chosen(Balancer chooser, ServiceEntry entry, InstanceLoad load) {
@@ -27,7 +26,6 @@ public final class Chosen {
     this.chooser = chooser;
     this.entry = entry;
     this.load = load;
-
     this.routing = routing;
   }
 

@@ -403,6 +403,29 @@ class ServiceChooserTest {
     }
   }
 
+  @ParameterizedTest
+  @Promise("B5")
+  @CsvSource({"CLIENT_ERROR, 5", "SUCCESS, 500"})
+  void a_call_just_before_the_trial_does_not_postpone_it(CallOutcome fault, int millis) {
+    ServiceChooser chooser = chooserOf("a", "b", "c");
+    succeedAtA(chooser, 100, 5);
+    for (int i = 0; i < 10; i++) {
+      call(chooser, "b", Duration.ofMillis(millis), fault);
+    }
+    shareOfB(chooser, 2, 20, SUCCESS, 5);
+    call(chooser, "b", Duration.ofMillis(5), SUCCESS); // as in a burst, or with a key
+    shareOfB(chooser, 2, 10, SUCCESS, 5);
+
+    assertThat(shareOfB(chooser, 2, 9, SUCCESS, 5)).isBetween(0.3, 0.37);
+  }
+
+  @Test
+  @Promise("B2")
+  void a_caller_with_few_calls_avoids_a_slow_instance_too() {
+    ServiceChooser chooser = chooserOf("a", "b", "c", "d");
+    assertThat(shareOfB(chooser, 2, 600, SUCCESS, 500)).isLessThan(0.03);
+  }
+
   /** Makes calls one after the other. Those to the other instances succeed in 5 ms. */
   private double shareOfB(
       ServiceChooser chooser, int rate, int seconds, CallOutcome atB, int millisAtB) {
@@ -719,14 +742,16 @@ class ServiceChooserTest {
     ServiceChooser chooser = chooserOf("a", "b");
     List<ServiceEntry> tried = new ArrayList<>();
     ServiceEntry responder =
-        chooser.call(
-            instance -> {
-              tried.add(instance);
-              if (tried.size() == 1) {
-                throw failure;
-              }
-              return instance;
-            });
+        chooser
+            .idempotent()
+            .call(
+                instance -> {
+                  tried.add(instance);
+                  if (tried.size() == 1) {
+                    throw failure;
+                  }
+                  return instance;
+                });
     assertThat(tried).hasSize(2).doesNotHaveDuplicates().endsWith(responder);
     assertThat(Balancer.of(chooser).selection().entries()).containsExactly(responder);
   }
@@ -770,7 +795,7 @@ class ServiceChooserTest {
           tried.add(instance);
           throw failure;
         };
-    assertThatThrownBy(() -> chooser.call(failing)).isSameAs(failure);
+    assertThatThrownBy(() -> chooser.idempotent().call(failing)).isSameAs(failure);
     return tried;
   }
 

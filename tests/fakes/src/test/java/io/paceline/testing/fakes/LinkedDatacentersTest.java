@@ -201,14 +201,16 @@ class LinkedDatacentersTest {
     world.put("dc1", web(PASSING)).put("dc2", web(PASSING)).put("dc3", web(PASSING));
     List<ServiceEntry> tried = new ArrayList<>();
 
-    chooser.call(
-        instance -> {
-          tried.add(instance);
-          if (tried.size() < 3) {
-            throw new ConnectException();
-          }
-          return instance;
-        });
+    chooser
+        .idempotent()
+        .call(
+            instance -> {
+              tried.add(instance);
+              if (tried.size() < 3) {
+                throw new ConnectException();
+              }
+              return instance;
+            });
 
     assertThat(places(tried)).containsExactly("dc1", "dc2", "dc3");
     now.updateAndGet(time -> time.plusSeconds(5));

@@ -78,19 +78,45 @@ class UnsentCallTest {
           return inner.call(refused);
         };
 
-    assertThatThrownBy(() -> chooser.call(outer)).isInstanceOf(ConnectException.class);
+    assertThatThrownBy(() -> chooser.idempotent().call(outer)).isInstanceOf(ConnectException.class);
     assertThat(tried).hasSize(1).noneMatch(Balancer.of(chooser)::isEjected);
   }
 
   @Test
   @Promise("B4")
-  void a_failure_to_reconnect_is_not_retried() {
+  void a_function_runs_once_because_its_connect_failure_may_follow_a_redirect() {
+    List.of("a", "b", "c").forEach(this::register);
+    List<ServiceEntry> tried = new ArrayList<>();
+    ServiceChooser.Call<String> blocking =
+        instance -> {
+          tried.add(instance);
+          throw new ConnectException();
+        };
+
+    assertThatThrownBy(() -> chooser.call(blocking)).isInstanceOf(ConnectException.class);
+    assertThat(tried).hasSize(1);
+
+    CompletableFuture<String> result =
+        chooser.callAsync(
+            Routing.DEFAULT,
+            instance -> {
+              tried.add(instance);
+              return CompletableFuture.failedFuture(new ConnectException());
+            },
+            response -> CallOutcome.SUCCESS);
+
+    assertThatThrownBy(result::get).hasCauseInstanceOf(ConnectException.class);
+    assertThat(tried).hasSize(2).allMatch(Balancer.of(chooser)::isEjected);
+  }
+
+  @Test
+  void an_idempotent_call_that_cannot_reconnect_is_retried() throws Exception {
     register("a");
     register("b");
-    var reconnect = new ConnectException();
+    var reconnect = new ConnectException(); // as OkHttp reports a killed instance
     reconnect.addSuppressed(new IOException("unexpected end of stream"));
 
-    assertThatThrownBy(failingAtA(reconnect)::get).hasCause(reconnect);
+    assertThat(failingAtA(reconnect).get()).isEqualTo("b");
   }
 
   @Test
@@ -120,13 +146,15 @@ class UnsentCallTest {
   }
 
   private CompletableFuture<String> failingAtA(Exception failure) {
-    return chooser.callAsync(
-        Routing.DEFAULT,
-        instance ->
-            instance.node().name().equals("a")
-                ? CompletableFuture.<String>failedFuture(failure)
-                : CompletableFuture.completedFuture(instance.node().name()),
-        response -> CallOutcome.SUCCESS);
+    return chooser
+        .idempotent()
+        .callAsync(
+            Routing.DEFAULT,
+            instance ->
+                instance.node().name().equals("a")
+                    ? CompletableFuture.<String>failedFuture(failure)
+                    : CompletableFuture.completedFuture(instance.node().name()),
+            response -> CallOutcome.SUCCESS);
   }
 
   private CallAttempt begin() {
