@@ -22,7 +22,7 @@ module io.paceline.dns {
 
   exports io.paceline.dns;
 
-  // Not API.
+  // Not public API.
   exports io.paceline.dns.config to
       io.paceline,
       io.paceline.sidecar;

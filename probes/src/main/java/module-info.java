@@ -1,4 +1,4 @@
-/** Runs the network probes of health checks, for Paceline's other modules. It has no API. */
+/** Runs network health checks for Paceline's other modules. This module has no public API. */
 @SuppressWarnings("module") // Our other modules are compiled later.
 module io.paceline.probes {
   requires io.paceline.common;

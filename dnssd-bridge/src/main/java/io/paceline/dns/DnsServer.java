@@ -16,12 +16,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A DNS server that answers queries from a {@link ServiceCatalog}. It serves Consul's names, DNS
- * service discovery and reverse names, and holds no records of its own. It listens for UDP and TCP
- * on one port.
+ * A DNS server that answers queries from a {@link ServiceCatalog}. It serves Consul-style names,
+ * DNS service discovery and reverse names, and holds no records of its own. It listens for UDP and
+ * TCP on one port.
  *
- * <p>The server resolves the host names that services are registered at. Servers share no state,
- * except that those of one catalog share the memory for their caches.
+ * <p>If a service is registered with a host name, the server resolves it. Servers for the same
+ * catalog share a cache memory budget, but no other state.
  *
  * <p>Thread-safe. The server uses daemon threads.
  */
@@ -45,7 +45,7 @@ public final class DnsServer implements AutoCloseable {
   }
 
   /**
-   * Stops the server immediately. When this method returns, all its threads have ended and all its
+   * Stops the server immediately. When this method returns, all its threads have exited and all its
    * sockets are closed. The catalog stays open. Idempotent.
    */
   @Override
@@ -59,8 +59,8 @@ public final class DnsServer implements AutoCloseable {
   }
 
   /**
-   * A builder for {@link DnsServer}. A setting is named like the agent's option, without the prefix
-   * {@code dns}. Values are validated by {@link #start}. Not thread-safe.
+   * A builder for {@link DnsServer}. Settings are named after the agent's options, without the
+   * {@code dns} prefix. Values are validated by {@link #start}. Not thread-safe.
    *
    * <p>TTLs are whole seconds. They default to zero, as in Consul, so clients see changes
    * immediately.
@@ -107,8 +107,8 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /**
-     * Sets one or more domains with Consul's names. Further domains get the same answers as the
-     * first (Consul: {@code alt_domain}). Default: {@code consul}.
+     * Sets one or more domains for Consul-style names. Additional domains get the same answers as
+     * the first (Consul: {@code alt_domain}). Default: {@code consul}.
      */
     public Builder domain(String... domains) {
       config.domains(List.of(domains));
@@ -117,7 +117,7 @@ public final class DnsServer implements AutoCloseable {
 
     /**
      * Sets the domains that are dedicated to DNS service discovery (RFC 6763). Default: {@code
-     * dnssd} below the first domain, so that one forwarding rule covers both.
+     * dnssd} under the first domain, so that one forwarding rule covers both.
      */
     public Builder browsingDomain(String... domains) {
       config.browsingDomains(List.of(domains));
@@ -139,7 +139,7 @@ public final class DnsServer implements AutoCloseable {
       return this;
     }
 
-    /** Sets the TTL of the addresses and TXT records of nodes. */
+    /** Sets the TTL for node address and TXT records. */
     public Builder nodeTtl(Duration ttl) {
       config.nodeTtl(ttl);
       return this;
@@ -199,7 +199,7 @@ public final class DnsServer implements AutoCloseable {
 
     /**
      * Sets whether the TXT records at a service's name include the tags and meta of its instances.
-     * Every client that reaches the server can then read them. Default: false.
+     * Any client that can reach the server can then read them. Default: false.
      */
     public Builder txtTagsAndMeta(boolean on) {
       config.txtTagsAndMeta(on);
@@ -207,9 +207,9 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /**
-     * Limits the UDP responses per second and event loop to one /24 of IPv4 or /56 of IPv6; 0 means
-     * no limit. Further responses tell the client to use TCP. Clients with a private address or a
-     * valid cookie are exempt. Default: 1,000.
+     * Limits the UDP responses per second that each event loop sends to one IPv4 /24 or IPv6 /56; 0
+     * means no limit. Further responses tell the client to use TCP. Clients with a private address
+     * or a valid cookie are exempt. Default: 1,000.
      */
     public Builder rateLimit(int count) {
       config.rateLimit(count);

@@ -12,7 +12,7 @@ import java.net.InetAddress;
 import java.util.List;
 
 /**
- * Publishes selected services of the local node by multicast DNS (RFC 6762), and imports selected
+ * Publishes selected services of the local node over multicast DNS (RFC 6762), and imports selected
  * service types from the link into the catalog. Instances that a member of the cluster has
  * published are not imported.
  *
@@ -29,23 +29,24 @@ public final class MdnsBridge implements AutoCloseable {
    * Returns a builder for the bridge of one node.
    *
    * @param node the name of the local node in the catalog
-   * @param catalog the catalog with the instances to publish. It must show the registry's services
+   * @param catalog the catalog with the instances to publish. It must include the registry's
+   *     services
    * @param registry the local node's registry, which receives the imported instances
-   * @throws IllegalArgumentException if Paceline has not created the registry. Another one could
-   *     not tell the imports from the application's own instances
+   * @throws IllegalArgumentException if the registry was not created by Paceline. Other registries
+   *     cannot distinguish imports from the application's own instances
    */
   public static Builder builder(String node, ServiceCatalog catalog, ServiceRegistry registry) {
     return new Builder(node, catalog, registry);
   }
 
-  /** Returns the published instance names, as they are after conflict resolution. */
+  /** Returns the published instance names, after conflict resolution. */
   public List<String> published() {
     return driver.published();
   }
 
   /**
    * Sends goodbye packets for published instances and deregisters imported ones. Blocks until the
-   * bridge's thread has ended. Idempotent.
+   * bridge's thread has exited. Idempotent.
    */
   @Override
   public void close() {

@@ -35,14 +35,14 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The requests that the agent makes to Kubernetes. Each blocks, has a time limit and is not
- * retried. The first one creates the client. Thread-safe.
+ * The agent's Kubernetes API client. Requests are blocking, have a timeout and are not retried. The
+ * underlying client is created on first use. Thread-safe.
  */
 final class ApiServer implements AutoCloseable {
-  /** Bounds the memory of a list: a pod may have a megabyte. */
+  /** The page size for pod lists. It bounds memory use, since a pod can be a megabyte in size. */
   private static final long PAGE_PODS = 25;
 
-  /** Takes the path of a real event once, so that the first real one finds the code loaded. */
+  /** A warm-up event, which loads the parsing code before the first real event arrives. */
   private static final String SAMPLE_EVENT =
       """
       {"type": "MODIFIED", "object": {"apiVersion": "v1", "kind": "Pod",
@@ -62,7 +62,7 @@ final class ApiServer implements AutoCloseable {
     this.times = times;
   }
 
-  /** Knows only the kinds that the agent reads, and does not search the class path for others. */
+  /** Creates a serializer for just the kinds that the agent reads, without a class path scan. */
   static KubernetesSerialization serialization() {
     KubernetesSerialization json = new KubernetesSerialization(new JsonMapper(), false);
     json.registerKubernetesResource("v1", "Pod", PodResource.class);
@@ -71,8 +71,8 @@ final class ApiServer implements AutoCloseable {
   }
 
   /**
-   * Lists a node's pods. It names no resource version, because another API server's cache could
-   * then bring back a deleted pod.
+   * Lists a node's pods. The request omits the resource version, because a stale cache on another
+   * API server could otherwise resurrect a deleted pod.
    *
    * @return the resource version of the list
    */
@@ -92,7 +92,7 @@ final class ApiServer implements AutoCloseable {
     }
   }
 
-  /** Returns when the server has accepted the watch. The server ends it after its time. */
+  /** Starts a watch and returns once it is accepted. The server closes it when it times out. */
   Watch watch(String node, String version, Watcher<PodResource> watcher)
       throws IOException, InterruptedException {
     ListOptions options = ofNode(node);
@@ -104,7 +104,7 @@ final class ApiServer implements AutoCloseable {
         api -> api.resources(PodResource.class).inAnyNamespace().watch(options, watcher));
   }
 
-  /** Creates the event for a problem, unless an earlier run has. */
+  /** Creates a Kubernetes event for a problem, unless that event already exists. */
   void report(PodProblem problem) throws IOException, InterruptedException {
     EventResource event = EventResource.of(problem, config.node(), Instant.now());
     try {
@@ -117,9 +117,9 @@ final class ApiServer implements AutoCloseable {
     }
   }
 
-  /** Sets the condition for which the pod's readiness gate waits. */
+  /** Sets the pod condition that satisfies the readiness gate. */
   void openGate(Pod pod) throws IOException, InterruptedException {
-    // The uid keeps the patch from a later pod of the same name.
+    // The UID prevents the patch from applying to a newer pod with the same name.
     String patch =
         """
         {"metadata": {"uid": "%s"}, "status": {"conditions": [{"type": "%s", "status": "True"}]}}
@@ -160,7 +160,7 @@ final class ApiServer implements AutoCloseable {
     return options;
   }
 
-  /** On another thread, because the JDK's time limit ends with the head of a response. */
+  /** Runs a request on another thread, because the JDK's timeout doesn't cover the body. */
   private <T> T call(Duration limit, Function<KubernetesClient, T> request)
       throws IOException, InterruptedException {
     KubernetesClient api = client();
@@ -176,7 +176,7 @@ final class ApiServer implements AutoCloseable {
     }
   }
 
-  /** The client wraps a failed connection in messages that do not name it. */
+  /** Describes the root cause, because the client wraps connection errors in generic messages. */
   private static String describe(Throwable failure) {
     while (failure.getCause() != null) {
       failure = failure.getCause();
@@ -223,7 +223,7 @@ final class ApiServer implements AutoCloseable {
     return settings;
   }
 
-  /** Read for each request: the kubelet replaces the file before the token expires. */
+  /** Reads the token. It is not cached, because the kubelet rotates the file before it expires. */
   private String token() {
     try {
       return Files.readString(config.account().resolve("token")).strip();

@@ -15,7 +15,7 @@ import java.util.Map;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.annotation.JsonDeserialize;
 
-/** A {@code v1.Event} that warns about a pod. It is only written. */
+/** A {@code v1.Event} that warns about a pod. The agent writes these but never reads them. */
 @Group("")
 @Version("v1")
 @Kind("Event")
@@ -26,7 +26,7 @@ final class EventResource implements HasMetadata, Namespaced {
   private ObjectMeta metadata = new ObjectMeta();
   private final Map<String, Object> fields = new HashMap<>();
 
-  /** Its name depends only on the problem, so the API server rejects a repetition. */
+  /** Creates an event with a deterministic name, so that the API server rejects duplicates. */
   static EventResource of(PodProblem problem, String node, Instant time) {
     String timestamp = time.truncatedTo(ChronoUnit.SECONDS).toString();
     EventResource event = new EventResource();

@@ -5,7 +5,7 @@ import io.paceline.kubernetes.PodFacts.Listing;
 import java.util.List;
 import java.util.Optional;
 
-/** A node whose pods this agent follows: its own, or one for which it stands in. Thread-safe. */
+/** A node whose pods this agent watches, as either its own agent or a stand-in. Thread-safe. */
 final class FollowedNode implements AutoCloseable {
   final String name;
   final PodWatch watch;
@@ -13,7 +13,7 @@ final class FollowedNode implements AutoCloseable {
   private final Thread thread;
   private volatile List<PodService> assumed = List.of();
 
-  /** Calls {@code onChange}, which must not block, after each change of the pods. */
+  /** Creates a watcher that calls {@code onChange} on every pod change. It must not block. */
   FollowedNode(String name, ApiServer server, PodTimes times, Runnable onChange) {
     this.name = name;
     this.times = times;
@@ -37,12 +37,12 @@ final class FollowedNode implements AutoCloseable {
     return watch.hasList() ? watch.services() : assumed;
   }
 
-  /** Sets the services that count as the last known ones until the first list. */
+  /** Sets the services to assume until the first pod list arrives. */
   void assume(List<PodService> services) {
     assumed = services;
   }
 
-  /** Returns the IP address of the node, if one of its pods shows it. */
+  /** Returns the IP address of the node, if one of its pods reports it. */
   Optional<String> address() {
     return services().stream().flatMap(service -> service.nodeAddress().stream()).findAny();
   }

@@ -7,13 +7,13 @@ import java.net.Socket;
 import java.time.Duration;
 
 /**
- * Tests whether the kubelet of a node runs. The API server calls a node's pods ready for almost a
- * minute after the node has died, so its word counts only while that kubelet runs.
+ * Checks whether a node's kubelet is running. The API server reports pods as ready for almost a
+ * minute after their node dies, so pod readiness is only trusted while the kubelet is running.
  */
 record Kubelet(int port) {
   static final Kubelet DEFAULT = new Kubelet(10250);
 
-  /** Long enough for TCP to repeat a lost packet once. */
+  /** The connect timeout, which is long enough for one TCP retransmission. */
   private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(1500);
 
   /** Returns whether the kubelet at this IP address accepts a connection. It blocks. */

@@ -38,33 +38,33 @@ import org.slf4j.LoggerFactory;
  * Keeps the annotated pods of a Kubernetes node in a member's registry (ADR 108).
  *
  * <p>Each agent registers the pods of its own node, so gossip hides them when the node fails. But
- * pods outlive their agent: it is replaced, is killed, cannot start or loses the API server. One
- * rule covers all of these (ADR 131). An agent says in a tag which nodes it serves. While no agent
- * serves a node, another one {@linkplain NodeAgents stands in}, and offers the node's pods for as
- * long as {@linkplain Kubelet its kubelet runs}. An agent keeps the instances that it has until the
- * responsible agent serves their node, and marks their services as incomplete while it cannot keep
- * them current. Each pass collects the {@link PodFacts}, and applies the plan that {@link
- * PodPlanner} derives from them.
+ * pods keep running when their agent is replaced, is killed, fails to start or cannot reach the API
+ * server. One rule covers all of these cases (ADR 131). An agent advertises in a tag which nodes it
+ * serves. While no agent serves a node, another one {@linkplain NodeAgents stands in}, and
+ * registers the node's pods for as long as {@linkplain Kubelet its kubelet is running}. An agent
+ * keeps its instances until the responsible agent serves their node, and marks their services as
+ * incomplete while it cannot keep them current. Each pass collects the {@link PodFacts}, and
+ * applies the plan that {@link PodPlanner} derives from them.
  *
- * <p>It starts in two steps, so that a member never shows stored instances that may be wrong: call
- * {@link #connect} before the member binds its ports, and {@link #registerIn} before it joins its
- * peers. Thread-safe.
+ * <p>Startup has two steps, so that a member never publishes persisted instances that may be stale:
+ * call {@link #connect} before the member binds its ports, and {@link #registerIn} before it joins
+ * its peers. Thread-safe.
  */
 public final class KubernetesPods implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(KubernetesPods.class);
 
-  /** A pass follows each change of a pod or a member at once. This one notices everything else. */
+  /** The periodic reconciliation interval. Pod and member changes trigger a pass immediately. */
   private static final long PASS_MILLIS = 1000;
 
   /**
    * The current state, for metrics.
    *
-   * @param registered instances of pods
-   * @param invalid pods with an invalid annotation
-   * @param refused pods that a rule or a limit keeps out of the registry
-   * @param ignored changes of pods beyond the limit of annotated pods, since the start
-   * @param failures failed requests for pods and broken watches, since the start
-   * @param outOfContact zero while the pods are being followed
+   * @param registered the number of registered pod instances
+   * @param invalid the number of pods with an invalid annotation
+   * @param refused the number of pods rejected by a rule or limit
+   * @param ignored pod updates ignored since startup because of the annotated pod limit
+   * @param failures failed pod requests and broken watches since startup
+   * @param outOfContact how long the API server has been unreachable; zero while the watch is up
    */
   public record Status(
       int registered,
@@ -117,8 +117,8 @@ public final class KubernetesPods implements AutoCloseable {
   }
 
   /**
-   * Begins to follow the pods. It waits for their first list, for at most 10 s, unless the previous
-   * run has just been stopped: in a rolling update, the peers would declare a slow member dead.
+   * Starts watching pods, and waits up to 10 s for the first pod list. The wait is skipped right
+   * after a graceful shutdown, because in a rolling update peers would declare a slow member dead.
    */
   public static KubernetesPods connect(PodsConfig config) throws IOException {
     return connect(config, PodTimes.DEFAULT, Kubelet.DEFAULT, RunRecord.bootId());
@@ -141,8 +141,8 @@ public final class KubernetesPods implements AutoCloseable {
   }
 
   /**
-   * Begins to reconcile the member's registry. Its readers see the first pass when this returns.
-   * Call it once.
+   * Starts reconciling the member's registry, and returns once the result of the first pass is
+   * visible to readers. Must be called only once.
    */
   public void registerIn(DefaultGossipNode member) {
     PodReconciler reconciler =
@@ -163,7 +163,7 @@ public final class KubernetesPods implements AutoCloseable {
     thread.scheduleWithFixedDelay(passes::wake, PASS_MILLIS, PASS_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /** A pod that began to terminate while no agent ran may have ended long ago. */
+  /** Removes restored instances whose pods may have exited while the agent was down. */
   private void removeUntrusted(PodReconciler reconciler) {
     if (previous == Previous.NONE) {
       reconciler.remove(instance -> true);
@@ -212,7 +212,7 @@ public final class KubernetesPods implements AutoCloseable {
 
   private Node observe(
       FollowedNode node, boolean running, boolean deleted, NodeAgents agents, Target to) {
-    // Freshness is read before the pods, so that no service is called complete with an older list.
+    // Read freshness before the pods, so that a stale list never marks a service as complete.
     Listing listing = node.listing();
     List<PodService> services = node.services();
     Takeover takeover = Takeover.NONE;
@@ -284,17 +284,17 @@ public final class KubernetesPods implements AutoCloseable {
     return instances.stream().map(ServiceInstance::service).collect(Collectors.toSet());
   }
 
-  /** Returns whether the agent has listed and registered the pods of its node since its start. */
+  /** Returns whether the agent has listed and registered its node's pods since startup. */
   public boolean hasServed() {
     return state.hasServed();
   }
 
   /**
-   * Hands the pods over to other agents, before this one stops. It blocks until they have taken
-   * over, for a few seconds at most. What remains is marked as incomplete, for the next run.
+   * Hands the pods over to other agents before shutdown, blocking for a few seconds at most.
+   * Services that are not taken over are marked as incomplete until the agent restarts.
    *
-   * @return false if the kubelet has ended. The node is then shutting down, and its pods are
-   *     deregistered
+   * @return false if the kubelet has stopped, which means that the node is shutting down and its
+   *     pods are deregistered
    */
   public boolean handOver() {
     stopping = true;
@@ -326,7 +326,7 @@ public final class KubernetesPods implements AutoCloseable {
         own.watch.outOfContact());
   }
 
-  /** Stops following the pods. Their instances stay in the registry, for the next run. */
+  /** Stops watching pods. Their instances stay in the registry, so that they survive a restart. */
   @Override
   public synchronized void close() {
     if (thread.isShutdown()) {

@@ -16,14 +16,14 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * The agents of one Kubernetes cluster, as gossip shows them, and which of them is responsible for
- * each node. That is the node's own agent while it serves the node. Otherwise it is a
- * <i>stand-in</i>, chosen among the serving agents by rendezvous hashing (Thaler and Ravishankar,
- * 1998), so all members choose the same one without a message. If no agent serves, the API server
- * is away. Then only the agents that do not respond get a stand-in, which is one of the others.
+ * Determines from the member list which agent is responsible for each Kubernetes node. Normally
+ * that is the node's own agent. If that agent is not serving the node, a <i>stand-in</i> is chosen
+ * from the serving agents by rendezvous hashing (Thaler and Ravishankar, 1998), so all members
+ * agree without coordination. If no agent is serving, the API server is unavailable. In that case,
+ * responsive agents stand in only for unresponsive ones.
  *
  * <p>Each agent has the tag {@code pl_pods=CLUSTER:NODE:SERVED}. {@code SERVED} lists the nodes
- * whose pods it has registered and keeps current. Tags are small, so it has digests of their names.
+ * whose pods it has registered and keeps current. Tag space is limited, so the names are hashed.
  */
 final class NodeAgents {
   static final String TAG = "pl_pods";
@@ -72,7 +72,7 @@ final class NodeAgents {
     return cluster + ":" + node + ":" + digests;
   }
 
-  /** Returns eight hexadecimal digits that depend only on the text. */
+  /** Returns a stable hash of the text as eight hexadecimal digits. */
   static String digest(String text) {
     return UUID.nameUUIDFromBytes(text.getBytes(UTF_8)).toString().substring(0, 8);
   }
@@ -87,8 +87,8 @@ final class NodeAgents {
   }
 
   /**
-   * Returns the node that a stand-in at its limit gives up for a waiting one. Only a dead node
-   * makes room, and only for one whose agent has not failed, so two nodes never take turns.
+   * Returns the node that a stand-in at its limit should drop in favor of a waiting node. To
+   * prevent flapping, only a dead node is dropped, and only for a node whose agent has not failed.
    *
    * @param silent the stand-in's nodes whose kubelets do not respond
    */
@@ -98,7 +98,7 @@ final class NodeAgents {
         : Optional.empty();
   }
 
-  /** Returns whether the agent that is responsible for a node serves it, and is not this one. */
+  /** Returns whether another agent is responsible for a node and is already serving it. */
   boolean isHandedOver(String node, String thisNode) {
     return responsibleFor(node).filter(a -> !a.node.equals(thisNode) && a.serves(node)).isPresent();
   }

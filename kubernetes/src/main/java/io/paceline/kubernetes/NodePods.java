@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The annotated pods of one node. Their number is limited, and a namespace may have no more pods
- * than it leaves room for, so that it cannot keep those of the others out. Not thread-safe.
+ * The annotated pods on one node, up to a limit. A namespace may use only as many slots as it
+ * leaves free, so that it cannot starve other namespaces. Not thread-safe.
  */
 final class NodePods {
-  /** Nine times the kubelet's default limit of all pods. */
+  /** The limit on annotated pods, which is nine times the kubelet's default pod limit. */
   static final int PODS_MAX = 1000;
 
   private record Key(String namespace, String name) {}
@@ -19,7 +19,7 @@ final class NodePods {
   /**
    * Replaces the services of a pod. A pod without services is removed.
    *
-   * @return false if the pod is new, and its namespace has no room for it
+   * @return false if the pod is new and its namespace has reached its limit
    */
   boolean put(String namespace, String name, List<PodService> services) {
     Key key = new Key(namespace, name);

@@ -8,9 +8,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The kubelet of this agent's node. If it has ended when the agent stops, the whole node is
- * shutting down. A kubelet that has never responded may use another port, so its silence proves
- * nothing. Thread-safe.
+ * The kubelet on this agent's node. If it is already down when the agent stops, the whole node is
+ * shutting down. A kubelet that has never responded is not considered down, because it may be
+ * listening on another port. Thread-safe.
  */
 final class OwnKubelet {
   private final Supplier<Optional<String>> address;
@@ -38,7 +38,7 @@ final class OwnKubelet {
     }
   }
 
-  /** Returns whether the kubelet responded before and does not respond now. It blocks. */
+  /** Returns whether the kubelet has stopped responding. This call blocks. */
   boolean hasEnded() {
     return hasResponded && address.get().filter(runsAt.negate()).isPresent();
   }

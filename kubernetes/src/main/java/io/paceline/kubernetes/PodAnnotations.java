@@ -33,7 +33,7 @@ final class PodAnnotations {
   private static final String ATTRIBUTE = PREFIX + "attribute-";
   private static final List<String> FIXED_KEYS = List.of(SERVICE, PORT, SHARED, ADDRESS, TAGS);
 
-  /** Kubernetes allows 256 KiB, with which one pod could use up the room of its node. */
+  /** The annotation size limit. At Kubernetes' 256 KiB, one pod could exhaust its node's quota. */
   private static final int CHARS_MAX = 4096;
 
   private static final int SERVICES_MAX = 8;
@@ -92,12 +92,12 @@ final class PodAnnotations {
     return instance;
   }
 
-  /** Returns whether callers are to use the address of the node instead of the pod's. */
+  /** Returns whether clients should use the node's address instead of the pod's. */
   boolean usesNodeAddress() {
     return "node".equals(values.get(ADDRESS));
   }
 
-  /** Returns what was ignored or assumed in the earlier calls. */
+  /** Returns the warnings collected so far about ignored annotations and assumed values. */
   List<String> warnings() {
     return List.copyOf(warnings);
   }
@@ -113,8 +113,8 @@ final class PodAnnotations {
   }
 
   /**
-   * Returns the name of one of the {@link #services}. It includes the namespace, so that one
-   * manifest in two namespaces makes two services.
+   * Returns the name of one of the {@link #services}. It includes the namespace, so that deploying
+   * the same manifest to two namespaces creates two services.
    *
    * @throws IllegalArgumentException if the name is missing or invalid
    */
@@ -180,7 +180,7 @@ final class PodAnnotations {
         .orElseThrow(() -> invalid(key, text, "1 to 65535, or the name of a container's port"));
   }
 
-  /** On the node, a pod can offer only a port that Kubernetes forwards to it. */
+  /** Returns the port to register. A pod that uses the node's address must have a host port. */
   private int number(Port port) {
     if (oneOf(ADDRESS, "pod", "node").equals("pod")) {
       return port.containerPort();

@@ -9,7 +9,7 @@ import java.util.Set;
  * @param nowNanos a reading of {@link System#nanoTime}
  * @param joined whether the member has received the catalog from its peers
  * @param own the agent's own node
- * @param standIns the other nodes that the agent follows
+ * @param standIns the other nodes that the agent watches
  * @param registered the IDs of those nodes' services that are in the agent's registry
  */
 record PodFacts(
@@ -42,14 +42,14 @@ record PodFacts(
   /** Another agent's progress in taking over a node. */
   enum Takeover {
     NONE,
-    /** Its tag says that it serves the node, but some of its instances have not arrived. */
+    /** The other agent says that it serves the node, but some of its instances have not arrived. */
     ANNOUNCED,
-    /** It also has a copy of every instance that this agent has registered for the node. */
+    /** The other agent has a copy of every instance that this agent registered for the node. */
     COPIED
   }
 
   /**
-   * A Kubernetes node whose pods the agent follows.
+   * A Kubernetes node whose pods the agent watches.
    *
    * @param running whether its kubelet is considered to be running
    * @param deleted whether the API server has said that the node does not exist

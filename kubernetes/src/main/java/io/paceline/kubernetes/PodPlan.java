@@ -29,24 +29,26 @@ record PodPlan(
 
   /** What the agent does with the pods of its own node. */
   enum Role {
-    /** It cannot serve the node, but keeps the instances until another agent has taken over. */
+    /** The agent cannot serve the node, but keeps the instances until another agent takes over. */
     HOLDING,
-    /** It registers the pods and keeps them current. */
+    /** The agent registers the pods and keeps them up to date. */
     SERVING,
-    /** It has given up the instances, and registers none until it can serve the node again. */
+    /**
+     * The agent has released the instances and registers none until it can serve the node again.
+     */
     RELEASED
   }
 
   /** When the handover ends, so that the agent can exit. */
   enum Exit {
     NOT_REQUESTED,
-    /** As soon as the registry holds no more pods. */
+    /** The agent exits as soon as the registry holds no more pods. */
     WHEN_EMPTY,
-    /** Immediately, because no other agent could take over. */
+    /** The agent exits immediately, because no other agent can take over. */
     NOW
   }
 
-  /** The other nodes to keep following, and those to start following. Any others are dropped. */
+  /** The other nodes to keep watching and to start watching. All remaining nodes are dropped. */
   record StandIns(Set<String> keep, Set<String> start) {}
 
   /**

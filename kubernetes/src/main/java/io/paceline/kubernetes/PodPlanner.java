@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * #plan} is a pure function: it reads no clock and changes nothing.
  */
 final class PodPlanner {
-  /** Limits the work of an agent that has lost many peers, and the size of its tag. */
+  /** The most nodes that an agent stands in for. This bounds its workload and its tag size. */
   static final int STAND_INS_MAX = 8;
 
   private final BiPredicate<String, String> allows;
@@ -98,7 +98,7 @@ final class PodPlanner {
     if (state.role() == Role.RELEASED || !own.running() || mayRelease(own, state, facts)) {
       return Role.RELEASED;
     }
-    // One instance that the stand-in has refused must not leave all others stale at this agent.
+    // Release even if the stand-in rejected an instance, or all the others would go stale here.
     return facts.phase() == Phase.EXITING && own.takeover() != Takeover.NONE
         ? Role.RELEASED
         : Role.HOLDING;
@@ -156,7 +156,7 @@ final class PodPlanner {
   private static boolean isTakenOver(Node node) {
     return switch (node.takeover()) {
       case NONE -> false;
-      // An outdated list may have deleted pods, whose copies would never arrive.
+      // A stale list may include deleted pods, whose copies would never arrive.
       case ANNOUNCED -> node.listing() != Listing.CURRENT;
       case COPIED -> true;
     };

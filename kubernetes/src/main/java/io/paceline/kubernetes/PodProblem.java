@@ -2,7 +2,7 @@ package io.paceline.kubernetes;
 
 import io.paceline.common.validation.DisplayText;
 
-/** Why a pod is not registered as its annotations say. It becomes an event on the pod. */
+/** The reason that a pod is not registered as annotated. It is reported as a Kubernetes event. */
 record PodProblem(Pod pod, String reason, String message) {
   static final String INVALID = "InvalidAnnotation";
   static final String WARNING = "AnnotationWarning";

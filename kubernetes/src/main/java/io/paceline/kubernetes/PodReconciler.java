@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes a registry until its instances of pods match a list of pods. Each pass compares with the
- * registry itself, so it also repairs what was restored from disk or changed over HTTP. A pass
+ * Reconciles the pod instances in a registry with a pod list. Each pass compares with the registry
+ * itself, so it also repairs instances that were restored from disk or changed over HTTP. A pass
  * blocks until readers see its changes. Not thread-safe.
  */
 final class PodReconciler {
@@ -40,7 +40,7 @@ final class PodReconciler {
    * The result of a pass.
    *
    * @param incomplete the services whose instances do not match their pods
-   * @param openGates the pods whose readiness gates wait, and whose services are all registered
+   * @param openGates the pods with a pending readiness gate whose services are all registered
    */
   record Outcome(Set<PodProblem> problems, Set<String> incomplete, Set<Pod> openGates) {}
 
@@ -53,7 +53,7 @@ final class PodReconciler {
   private final TokenBucket errorLogs = TokenBucket.onePer(Duration.ofMinutes(1));
   private final Map<String, Refusal> refusals = new HashMap<>();
 
-  /** {@code allows} says whether a namespace may register a service. */
+  /** Creates a reconciler. {@code allows} decides whether a namespace may register a service. */
   PodReconciler(
       ManagedRegistry registry,
       ServiceCatalog catalog,
@@ -65,12 +65,12 @@ final class PodReconciler {
     this.retry = retry;
   }
 
-  /** The registry's instances of pods. Any thread may call it. */
+  /** Returns the pod instances in the registry. Thread-safe. */
   List<ServiceInstance> instances() {
     return registry.instances();
   }
 
-  /** Deregisters instances of pods; returns the services for which that failed. */
+  /** Deregisters the matching pod instances, and returns the services for which that failed. */
   Set<String> remove(Predicate<ServiceInstance> unwanted) {
     Map<ServiceInstance, CompletableFuture<?>> changes = new LinkedHashMap<>();
     instances().stream()
@@ -108,10 +108,10 @@ final class PodReconciler {
         problems.add(refused(service, String.valueOf(e.getMessage())));
       }
     }
-    // Removals first: they make room, and their addresses may be those of the new pods.
+    // Remove first, because that frees capacity, and new pods may be reusing the old addresses.
     incomplete.addAll(remove(instance -> !wanted.contains(instance.id())));
     incomplete.addAll(register(changed));
-    // A refused change leaves the earlier instance, which may say that the pod is still ready.
+    // If an update was rejected, remove the old instance, which may still report the pod as ready.
     incomplete.addAll(remove(instance -> refusals.containsKey(instance.id())));
     for (Refusal refusal : refusals.values()) {
       problems.add(refused(refusal.service(), refusal.message()));
@@ -141,7 +141,7 @@ final class PodReconciler {
     }
   }
 
-  /** One change for each, so that a refusal concerns no other. Returns the failed services. */
+  /** Registers each instance separately to isolate rejections. Returns the services that failed. */
   private List<String> register(Map<PodService, ServiceInstance> changed) {
     Map<PodService, CompletableFuture<?>> changes = new HashMap<>();
     for (PodService service : changed.keySet()) {
@@ -163,7 +163,7 @@ final class PodReconciler {
     return failed;
   }
 
-  /** Derives the instance again within the change, so that a concurrent drain is not undone. */
+  /** Registers an instance, rebuilding it inside the update so a concurrent drain is not lost. */
   private boolean put(RegistryDraft draft, PodService service) {
     Optional<ServiceInstance> instance = derive(service, own(service, draft.service(service.id())));
     instance.ifPresent(

@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells Kubernetes how the registration of each pod went. A problem is logged and becomes an event,
- * once. A success opens the pod's readiness gate. This class has its own thread, so that a slow API
- * server delays no registration. Thread-safe.
+ * Reports pod registration results to Kubernetes. Each problem is logged and published as an event
+ * once. A successful registration opens the pod's readiness gate. Reports are sent on a separate
+ * thread, so that a slow API server does not delay registrations. Thread-safe.
  */
 final class PodReports implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(PodReports.class);
@@ -28,7 +28,7 @@ final class PodReports implements AutoCloseable {
   private volatile Set<PodProblem> problems = Set.of();
   private volatile Set<Pod> gates = Set.of();
 
-  // Confined to that thread.
+  // Confined to the reporting thread.
   private final Set<PodProblem> logged = new HashSet<>();
   private final Set<PodProblem> reported = new HashSet<>();
   private final Set<Pod> opened = new HashSet<>();

@@ -16,8 +16,8 @@ import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.annotation.JsonDeserialize;
 
 /**
- * The fields of a {@code v1.Pod} that a registration needs. The client's own {@code Pod} leads to
- * hundreds of classes, which a starting agent would have to introspect.
+ * The fields of a {@code v1.Pod} that a registration needs. The client's own {@code Pod} pulls in
+ * hundreds of classes, which the agent would have to introspect at startup.
  */
 @Group("")
 @Version("v1")

@@ -24,13 +24,13 @@ import java.util.stream.Stream;
 /**
  * One service of a pod that has Paceline's annotations and has not finished.
  *
- * @param id of the instance
- * @param name of the service; absent if its annotation is missing or invalid
- * @param described by the annotations; absent if they are invalid
+ * @param id the instance ID
+ * @param name the service name; absent if its annotation is missing or invalid
+ * @param described the instance defined by the annotations; absent if they are invalid
  * @param problems what is wrong with the annotations
- * @param addresses for callers, the primary one first; empty until the pod has a network
+ * @param addresses the client-facing addresses, primary first; empty until the pod has a network
  * @param nodeAddress absent until the kubelet has reported the pod
- * @param gated whether the pod's readiness gate still waits for the registration
+ * @param gated whether the pod's readiness gate is still waiting for registration
  * @param terminatesAt the end of its grace period, once it is being deleted
  */
 record PodService(
@@ -53,7 +53,7 @@ record PodService(
   private static final String NODE = "k8s-node-name";
   private static final String NODE_ADDRESS = "k8s-node-address";
 
-  /** A finished or evicted pod still shows its address, which another pod may have by now. */
+  /** Returns a pod's services. A finished or evicted pod has none, since its IP may be reused. */
   static List<PodService> of(String node, PodResource resource) {
     String phase = resource.status.phase();
     if ("Succeeded".equals(phase) || "Failed".equals(phase)) {
@@ -95,7 +95,7 @@ record PodService(
         Optional.ofNullable(metadata.getDeletionTimestamp()).map(Instant::parse));
   }
 
-  /** Returns the pods of a node as these members have registered them. It reads every instance. */
+  /** Returns a node's pod services as registered by the given members. Scans the whole catalog. */
   static List<PodService> registeredBy(Set<String> members, String node, CatalogSnapshot catalog) {
     return catalog.services().stream()
         .flatMap(service -> service.entries().stream())
@@ -128,7 +128,7 @@ record PodService(
         instance.drainingUntil());
   }
 
-  /** Returns the parts of an instance that outlast a handover. */
+  /** Returns the parts of an instance that survive a handover. */
   private static ServiceInstance descriptionOf(ServiceInstance instance) {
     ServiceInstance.Builder description =
         ServiceInstance.builder(instance.service())
@@ -142,8 +142,8 @@ record PodService(
   }
 
   /**
-   * Returns the description with the drain and the maintenance of this pod's instance at another
-   * agent, so that they outlast a handover. The result is absent if no agent has the instance.
+   * Returns this pod's instance as registered by another agent, or empty if there is none. This
+   * preserves its drain and maintenance state across a handover.
    */
   Optional<ServiceInstance> inheritedFrom(ServiceCatalog catalog) {
     return name.stream()
@@ -156,10 +156,10 @@ record PodService(
   }
 
   /**
-   * The instance that this pod should have in the registry, if any.
+   * Returns the instance that this pod should have in the registry, if any.
    *
-   * @param own the one that was registered for this pod, and not for a former one of its name
-   * @throws IllegalArgumentException if the pod's name is too long for an id
+   * @param own the instance registered for this exact pod, not an earlier pod with the same name
+   * @throws IllegalArgumentException if the pod's name is too long for an ID
    */
   Optional<ServiceInstance> instance(Optional<ServiceInstance> own) {
     // A pod that was deleted while its node was down may look ready, at a reused address.
@@ -171,7 +171,9 @@ record PodService(
     return described.or(() -> earlier).map(description -> withState(description, earlier));
   }
 
-  /** Keeps what an operator has added to the instance: a drain, maintenance, further checks. */
+  /**
+   * Applies the pod's state, preserving any drain, maintenance or checks that an operator added.
+   */
   private ServiceInstance withState(ServiceInstance description, Optional<ServiceInstance> own) {
     Map<String, HostAndPort> tagged = new TreeMap<>();
     for (String address : addresses) {

@@ -3,19 +3,19 @@ package io.paceline.kubernetes;
 import java.time.Duration;
 
 /**
- * The timers, which only tests change.
+ * Timeouts and intervals for pod registration. Only tests change them.
  *
- * @param watch how long a watch lasts, in whole seconds; the next one shows that the server lives
- * @param request the time limit of connecting, of opening a watch and of creating an event
- * @param list the time limit of a page of the list, which is the API server's own. A large cluster
- *     may need 30 s for it, and the first one includes loading the client's classes
- * @param firstList how long a start waits for the first list, if it has to
- * @param grace how long the API server may fail before the services are marked as unknown
- * @param backoffMax the longest pause between two attempts to list
- * @param retry the pause before a refused registration, a failed event or a failed probe of this
- *     node's kubelet is repeated
+ * @param watch how long a watch lasts, in whole seconds; renewing it verifies that the server is up
+ * @param request the timeout for connecting, opening a watch and creating an event
+ * @param list the timeout per list page, which matches the API server's own. A large cluster may
+ *     need 30 s, and the first request also loads the client's classes
+ * @param firstList how long startup waits for the first list, if it has to
+ * @param grace how long the API server may be down before the services are marked as unknown
+ * @param backoffMax the maximum delay between list attempts
+ * @param retry the retry delay for a rejected registration, a failed event or a failed probe of
+ *     this node's kubelet
  * @param overlap how long an agent keeps the instances that another agent has taken over
- * @param handOver how long an agent that stops waits for a stand-in
+ * @param handOver how long an agent waits for a stand-in during shutdown
  */
 record PodTimes(
     Duration watch,

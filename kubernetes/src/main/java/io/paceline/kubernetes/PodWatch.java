@@ -19,16 +19,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a copy of one node's annotated pods (client-go: {@code Reflector}). It lists them, follows
  * them with a series of short watches, and lists again after any failure. The client's informer
- * would not notice a silently dead connection for minutes, nor tell when it is out of contact.
+ * would not notice a silently dead connection for minutes, and does not report being disconnected.
  *
- * <p>{@link #run} needs a thread of its own, and ends with an interrupt. Thread-safe.
+ * <p>{@link #run} needs a dedicated thread and runs until it is interrupted. Thread-safe.
  */
 final class PodWatch implements Runnable {
   private static final Logger log = LoggerFactory.getLogger(PodWatch.class);
 
   private static final Duration BACKOFF_FIRST = Duration.ofMillis(100);
 
-  /** The server's end of a watch brings a bookmark, which keeps the resource version usable. */
+  /** Extra time for the server's final bookmark, which keeps the resource version usable. */
   private static final Duration END_MARGIN = Duration.ofSeconds(1);
 
   private final String node;
@@ -52,7 +52,7 @@ final class PodWatch implements Runnable {
   private final Backoff backoff;
   private boolean announceContact = true;
 
-  /** Calls {@code onChange}, which must not block, after each change of the pods. */
+  /** Creates a watch that calls {@code onChange} on every pod change. It must not block. */
   PodWatch(String node, ApiServer server, PodTimes times, Runnable onChange) {
     this.node = node;
     this.server = server;
@@ -73,7 +73,7 @@ final class PodWatch implements Runnable {
     var unused = listed.await(limit.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** The time since a failure was noticed, or since the start; zero while a watch is open. */
+  /** Returns the time since contact was lost (or since startup), or zero while a watch is open. */
   synchronized Duration outOfContact() {
     return inContact ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - lostAtNanos);
   }
@@ -117,7 +117,7 @@ final class PodWatch implements Runnable {
     onChange.run();
   }
 
-  /** Returns when a watch has ended early, as after 410 Gone or at a restart of the server. */
+  /** Runs watches until one ends early, for example with 410 Gone or a server restart. */
   private void follow() throws IOException, InterruptedException {
     while (true) {
       long start = System.nanoTime();
@@ -138,7 +138,7 @@ final class PodWatch implements Runnable {
     }
   }
 
-  /** Late events of the previous watch are ignored; the new one repeats them. */
+  /** Switches to a new watch. Late events from the old one are ignored, as they are redelivered. */
   private synchronized String switchTo(Events events) {
     current = events;
     return version;
@@ -209,7 +209,7 @@ final class PodWatch implements Runnable {
 
     @Override
     public void onClose(WatcherException cause) {
-      // Not its message, which may quote a pod with the secrets in its environment.
+      // Don't log the message, which may quote secrets from a pod's environment.
       log.debug("the watch has ended{}", cause.isHttpGone() ? " with 410 Gone" : "");
       ended.countDown();
     }

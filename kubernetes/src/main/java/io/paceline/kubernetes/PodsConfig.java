@@ -10,20 +10,20 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Which pods are registered, and where they are read.
+ * Configures which pods are registered and how to reach the API server.
  *
  * @param node the name of the Kubernetes node
  * @param server the API server
  * @param account a mounted service account: a directory with {@code token} and {@code ca.crt}
- * @param allowed rules of the form {@code NAMESPACE:SERVICE}; each side may end in a star
- * @param dataDirectory that of the registry
+ * @param allowed rules of the form {@code NAMESPACE:SERVICE}; each side may end in {@code *}
+ * @param dataDirectory the registry's data directory
  */
 public record PodsConfig(
     String node, URI server, Path account, List<String> allowed, Optional<Path> dataDirectory) {
   private static final Pattern NODE = Pattern.compile("[a-z0-9.-]{1,253}");
   private static final Pattern RULE = Pattern.compile("[a-z0-9-]*[a-z0-9*]:[\\w-]*[\\w*]");
 
-  /** Throws {@link IllegalArgumentException} naming the invalid value and the rule. */
+  /** Validates the settings, and throws {@link IllegalArgumentException} if one is invalid. */
   public PodsConfig {
     if (!isNodeName(node)) {
       throw new IllegalArgumentException(
@@ -48,7 +48,7 @@ public record PodsConfig(
     return NODE.matcher(name).matches();
   }
 
-  /** Identifies the Kubernetes cluster by its authority, because gossip may span several. */
+  /** Returns a cluster ID derived from the CA, since a gossip pool may span Kubernetes clusters. */
   String cluster() throws IOException {
     return NodeAgents.digest(Files.readString(account.resolve("ca.crt")));
   }

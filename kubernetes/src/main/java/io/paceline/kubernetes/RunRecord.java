@@ -13,22 +13,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file in the data directory that tells the next run how far to trust the stored instances. It
- * has the kernel's boot id, and after a normal stop also the time in milliseconds since 1970.
+ * A file in the data directory that tells a restarted agent whether to trust the stored instances.
+ * It holds the kernel's boot ID and, after a graceful shutdown, the time in epoch milliseconds.
  */
 final class RunRecord {
   private static final Logger log = LoggerFactory.getLogger(RunRecord.class);
 
-  /** Enough to replace the agent's pod, even if its image must be pulled. */
+  /** The longest downtime that counts as a handover. It allows for pulling a new agent image. */
   private static final Duration HANDOVER_MAX = Duration.ofMinutes(1);
 
   /** How the previous run ended. */
   enum Previous {
-    /** It followed the pods until it was stopped a moment ago, as in a rolling update. */
+    /** The agent was watching pods until a recent graceful shutdown, as in a rolling update. */
     HANDED_OVER,
-    /** It crashed, was out of contact, or ended long ago. Its pods may still run. */
+    /** The agent crashed, lost contact or stopped long ago. Its pods may still be running. */
     INTERRUPTED,
-    /** There was none since the machine has booted, so all stored addresses are void. */
+    /** No agent has run since the machine booted, so all stored addresses are invalid. */
     NONE
   }
 
@@ -40,7 +40,7 @@ final class RunRecord {
     this.bootId = bootId;
   }
 
-  /** Linux's id of this boot, which a container shares with its node. */
+  /** Returns the Linux boot ID, which a container shares with its node. */
   static String bootId() {
     try {
       return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This agent's work for another node, whose own agent is away. It follows the node's pods, and a
- * thread finds out whether the node itself is still there.
+ * Stands in for the unavailable agent of another node. It watches that node's pods, and a
+ * background thread checks whether the node itself is still up.
  */
 final class StandIn implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(StandIn.class);
@@ -31,7 +31,7 @@ final class StandIn implements AutoCloseable {
   private volatile boolean deleted;
   private boolean hasCopied; // confined to the caller of copyOnce
 
-  /** Calls {@code onChange}, which must not block, after each change of the pods or the state. */
+  /** Starts a stand-in. {@code onChange} is called on pod and state changes and must not block. */
   StandIn(String name, ApiServer server, Kubelet kubelet, PodTimes times, Runnable onChange) {
     this.server = server;
     this.kubelet = kubelet;
@@ -43,8 +43,8 @@ final class StandIn implements AutoCloseable {
   }
 
   /**
-   * Saves the pods that the node's agent has registered, before gossip hides them. They are offered
-   * if the API server is away too, as a Service keeps its last endpoints.
+   * Saves the pods that the node's agent registered, before gossip hides them. They are used if the
+   * API server is also down, just as a Kubernetes Service keeps its last known endpoints.
    */
   void copyOnce(Set<String> agents, ServiceCatalog catalog) {
     if (!hasCopied && !agents.isEmpty() && !node.watch.hasList()) {
@@ -53,12 +53,12 @@ final class StandIn implements AutoCloseable {
     }
   }
 
-  /** Returns whether the pods are known and the kubelet runs, so that they may be offered. */
+  /** Returns whether the pods can be registered: they are known and the kubelet is running. */
   boolean isRunning() {
     return running;
   }
 
-  /** Returns whether the API server has said, at the last lookup, that the node does not exist. */
+  /** Returns whether the last API server lookup found that the node does not exist. */
   boolean isDeleted() {
     return deleted;
   }
@@ -70,7 +70,7 @@ final class StandIn implements AutoCloseable {
         node.watch.awaitFirstList(PROBE_INTERVAL);
         boolean listed = node.watch.hasList();
         Optional<String> address = node.address();
-        // If no pod shows the node's address, nothing speaks against the API server's list.
+        // If no pod reports the node's address, we can't probe it, so trust the API server's list.
         boolean responds = address.map(kubelet::runsAt).orElse(listed);
         running = responds || responded; // one failed probe may be a restart of the kubelet
         responded = responds;

@@ -13,12 +13,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Holds one idle connection to the target of a check, and replaces it when the server closes it.
- * The kernel closes the connections of a process that ends, and then no new one gets a response
- * (rule S5). Confined to the event loop, except for {@link #start}.
+ * Detects crashes by holding an idle connection to a check's target, and reconnecting when it
+ * closes. When a process exits, the kernel closes its connections and the reconnect fails (rule
+ * S5). Confined to the event loop, except for {@link #start}.
  */
 final class ConnectionWatch {
-  /** A server that closes several connections in a row sooner than this is not watched. */
+  /** A connection that closes sooner than this is short-lived. Several in a row end the watch. */
   private static final long SHORT_LIFE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
@@ -27,7 +27,7 @@ final class ConnectionWatch {
    */
   private static final int SHORT_LIVES_MAX = 3;
 
-  /** The test pauses a single-threaded server for this time, plus twice that of a response. */
+  /** The concurrency test blocks a single-threaded server this long, plus two response times. */
   private static final long TEST_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final long TEST_MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
@@ -80,7 +80,7 @@ final class ConnectionWatch {
     }
   }
 
-  /** Completes with an idle channel, after a response if the protocol has one. */
+  /** Opens a channel and completes once it is idle, after one request if the protocol has any. */
   private CompletableFuture<Channel> open(ProbeRun run) {
     if (probe instanceof Probe.Http http) {
       return new HttpProbe(http, run).keepAlive();
@@ -94,9 +94,9 @@ final class ConnectionWatch {
   }
 
   /**
-   * Opens a connection, and tests whether the server still serves other clients. A server with one
-   * thread may offer keep-alive, and then serves no other client until that connection ends.
-   * Nothing in its response says so; only a second connection shows it.
+   * Opens a connection and tests whether the server can still serve other clients. A
+   * single-threaded server may offer keep-alive and then block everything else until that
+   * connection closes. The only way to detect this is to open a second connection.
    */
   private CompletableFuture<Channel> openAndTest(ProbeRun run) {
     long begun = System.nanoTime();
@@ -117,9 +117,9 @@ final class ConnectionWatch {
             });
   }
 
-  /** A run that lasts as long as its channel. */
+  /** A probe run that stays active until its channel closes. */
   private final class Connection {
-    /** Also fails, or is cancelled, if the channel does not open in time. */
+    /** Completes when the channel closes. Fails or is canceled if it does not open in time. */
     final CompletableFuture<CheckResult> closed;
 
     boolean wasOpen;

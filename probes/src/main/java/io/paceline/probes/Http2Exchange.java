@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request and its response on a new HTTP/2 connection: with TLS, or in the clear with prior
+ * One request and its response on a new HTTP/2 connection: with TLS, or in cleartext with prior
  * knowledge (RFC 9113 section 3.3). Netty's codec handles the preface, settings and
  * acknowledgements.
  */
@@ -32,7 +32,7 @@ abstract class Http2Exchange extends Http2ChannelDuplexHandler {
   /** Returns the frames to send. */
   abstract List<Http2Frame> request();
 
-  /** Reads a frame of the server; absent while the response is incomplete. */
+  /** Handles a frame from the server. Returns empty until the response is complete. */
   abstract Optional<CheckResult> onFrame(Http2Frame frame) throws IOException;
 
   final CompletableFuture<CheckResult> execute(

@@ -36,8 +36,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Passes if the response is 2xx; 429 is a warning, as in Consul, and anything else critical. The
- * output has neither the response's body nor the URL's query or credentials: it goes to every peer.
+ * An HTTP check. As in Consul, 2xx is passing, 429 is a warning, and anything else is critical. The
+ * output is sent to every peer, so it omits the response body, query string and credentials.
  */
 final class HttpProbe {
   private static final int TOO_MANY_REQUESTS = 429;
@@ -94,8 +94,8 @@ final class HttpProbe {
   }
 
   /**
-   * Sends the request without {@code Connection: close}, and follows no redirect. Completes with
-   * the channel after a whole response that keeps it alive and is not an error.
+   * Sends a keep-alive request, without following redirects. Completes with the channel once a
+   * complete, non-error response has arrived and the server has kept the connection open.
    */
   CompletableFuture<Channel> keepAlive() {
     KeepAliveReader reader = new KeepAliveReader(probe.request().method().equals("HEAD"));
@@ -141,7 +141,7 @@ final class HttpProbe {
       byte[] credentials = (user.contains(":") ? user : user + ":").getBytes(UTF_8);
       headers.set("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
     }
-    // as bytes, since Netty would encode a string in ISO 8859-1
+    // Pass the values as UTF-8 bytes, because Netty would encode a string as ISO 8859-1.
     request
         .headers()
         .forEach((name, value) -> headers.set(name, new AsciiString(value.trim().getBytes(UTF_8))));
@@ -154,7 +154,7 @@ final class HttpProbe {
 
   /**
    * Returns the request that follows a redirect (RFC 9110 section 15.4). The check's headers may
-   * hold credentials, so they stay within its origin: scheme, host and port (RFC 6454).
+   * hold credentials, so they are only sent to the same origin: scheme, host and port (RFC 6454).
    */
   private static HttpCheckRequest redirected(HttpCheckRequest from, int status, String header) {
     URI uri = from.uri();
@@ -180,7 +180,7 @@ final class HttpProbe {
 
   // The response.
 
-  /** Accepts lines that end without CR, which shell scripts send (RFC 9112 section 2.2). */
+  /** Creates a decoder that accepts bare LFs, which shell scripts send (RFC 9112 section 2.2). */
   private static HttpResponseDecoder decoder() {
     HttpDecoderConfig config =
         new HttpDecoderConfig()
@@ -194,7 +194,7 @@ final class HttpProbe {
   }
 
   /**
-   * Discards the body until the server closes the connection, or for a short time at most. Closing
+   * Discards the body until the server closes the connection or a short timeout expires. Closing
    * with unread data resets the connection, which servers log as an error.
    */
   private CompletableFuture<Void> discardBody(Channel channel) {
@@ -204,7 +204,7 @@ final class HttpProbe {
     return ProbeRun.toFuture(channel.closeFuture()).thenRun(() -> limit.cancel(false));
   }
 
-  /** Reads one response. Exceptions pass it, and end the run. */
+  /** Reads one response. Exceptions propagate down the pipeline and fail the probe. */
   private static final class KeepAliveReader extends SimpleChannelInboundHandler<HttpObject> {
     final CompletableFuture<Channel> idle = new CompletableFuture<>();
     private final boolean bodyless;
@@ -238,7 +238,7 @@ final class HttpProbe {
     }
   }
 
-  /** Reads the head of the final response. Interim responses (1xx) and bodies are dropped. */
+  /** Reads the final response's status and headers. Drops interim (1xx) responses and bodies. */
   private static final class HeadReader extends SimpleChannelInboundHandler<Object> {
     private static final String NOT_HTTP = "the server sent no HTTP response";
 
@@ -268,9 +268,7 @@ final class HttpProbe {
       head.completeExceptionally(new IOException(NOT_HTTP));
     }
 
-    /**
-     * Fails the read, unless the head has already arrived. From then on, only its status matters.
-     */
+    /** Fails the read, unless the headers have already arrived, since only the status matters. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       head.completeExceptionally(cause);

@@ -22,13 +22,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the probes of one registry on one event loop, which starts with the first probe. A probe
- * that waits for its target holds no thread. Thread-safe.
+ * Runs the probes of one registry on one event loop, which starts with the first probe. Probes do
+ * not block a thread while they wait for their target. Thread-safe.
  */
 public final class NettyProber implements Prober {
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
 
-  /** Each watch takes a file descriptor. Checks beyond the limit have only their interval. */
+  /** Limits watches, which use a file descriptor each. Further checks rely on polling alone. */
   private static final int WATCHES_MAX = 1_024;
 
   private static final Logger LOG = LoggerFactory.getLogger(NettyProber.class);
@@ -45,7 +45,7 @@ public final class NettyProber implements Prober {
   /**
    * Creates a prober without starting a thread.
    *
-   * @param nodeName for the names of threads
+   * @param nodeName used in thread names
    * @param reachable which addresses probes may connect to; all addresses of a host must be
    *     allowed. It must not block.
    */

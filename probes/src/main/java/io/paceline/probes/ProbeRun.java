@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * the event loop, except for {@link #start}.
  */
 final class ProbeRun {
-  /** A pool would keep a chunk of megabytes for a few small messages. */
+  /** An unpooled allocator, because a pool would retain megabytes for a few small messages. */
   private static final ByteBufAllocator ALLOCATOR = new UnpooledByteBufAllocator(false);
 
   private final EventLoop loop;
@@ -84,7 +84,7 @@ final class ProbeRun {
 
   // Addresses.
 
-  /** Resolves the target. Each run does so again, because addresses may change. */
+  /** Resolves the target. This happens on every run, because its addresses may change. */
   CompletableFuture<List<InetAddress>> resolve(HostAndPort target) {
     requireRunning();
     return resolver.resolve(target).whenCompleteAsync((addresses, failure) -> {}, loop);
@@ -92,7 +92,7 @@ final class ProbeRun {
 
   // Channels.
 
-  /** Replaces the run's channel by a new one, which is not yet connected. */
+  /** Replaces the run's channel with a new one, which is not yet connected. */
   Channel open(Supplier<Channel> factory) {
     closeChannel();
     requireRunning();
@@ -110,10 +110,10 @@ final class ProbeRun {
   }
 
   /**
-   * Connects by TCP, and completes the handshake if there is TLS.
+   * Opens a TCP connection, and performs the TLS handshake if TLS is enabled.
    *
    * @param protocol the application protocol to offer (ALPN), such as {@code h2}
-   * @param handlers an exception that they pass on fails the run
+   * @param handlers the pipeline handlers; any exception that they propagate fails the run
    */
   CompletableFuture<Channel> connect(
       HostAndPort target,
@@ -133,7 +133,7 @@ final class ProbeRun {
             });
   }
 
-  /** Connects to the first address that accepts: a server at localhost may have only ::1. */
+  /** Tries each address in turn. For example, a server on localhost may listen only on ::1. */
   private CompletableFuture<Channel> connectToAny(HostAndPort target, List<InetAddress> addresses) {
     int millisEach = Math.max(1, timeoutMillis() / addresses.size());
     CompletableFuture<Channel> first = connectTo(addresses.get(0), target.port(), millisEach);
@@ -199,7 +199,7 @@ final class ProbeRun {
     if (protocol != null) {
       parameters.setApplicationProtocols(new String[] {protocol});
     }
-    // by itself the JDK sends only names with a dot
+    // Set SNI explicitly, because by default the JDK only sends names that contain a dot.
     Probe.Tls.sni(name).ifPresent(sni -> parameters.setServerNames(List.of(sni)));
     engine.setSSLParameters(parameters);
     return engine;

@@ -6,8 +6,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.io.IOException;
 
 /**
- * Reports a server that sends more than {@value #BYTES_MAX} bytes. A codec limits each message, but
- * not their number.
+ * Fails the probe if the server sends more than {@value #BYTES_MAX} bytes. Codecs limit the size of
+ * each message, but not the number of messages.
  */
 final class ResponseLimit extends ChannelInboundHandlerAdapter {
   static final int BYTES_MAX = 64 << 10;

@@ -18,10 +18,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Finds the addresses of a target, and rejects hosts that checks may not reach. It asks the JVM's
- * resolver, so that a check sees the same addresses as the application. That call blocks, so each
- * name that is being resolved has a thread, however many probes wait for it. No name waits for
- * another one. Called on the event loop.
+ * Resolves check targets and rejects hosts that checks may not reach. It uses the JVM's resolver,
+ * so a check sees the same addresses as the application. Lookups block, so each name gets its own
+ * thread and cannot delay other names. Probes of the same name share one lookup. Called on the
+ * event loop.
  */
 final class TargetResolver {
   /** {@link InetAddress#getAllByName}, which does not block for an IP address. */
@@ -31,8 +31,8 @@ final class TargetResolver {
   }
 
   /**
-   * The limit on concurrent lookups. Clients of the HTTP API choose the names. Each one that hangs
-   * holds a stack of its own.
+   * The limit on concurrent lookups. HTTP API clients choose the names, and each hung lookup ties
+   * up a thread.
    */
   static final int THREADS_MAX = 1_024;
 
@@ -49,13 +49,13 @@ final class TargetResolver {
     this.reachable = reachable;
     this.lookup = lookup;
     this.threads = new OwnedThreads(threadName);
-    // no queue: it would fill with the names of runs that have timed out
+    // Don't queue lookups, because the queue would fill up with probes that have timed out.
     this.workers =
         new ThreadPoolExecutor(
             0, THREADS_MAX, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
   }
 
-  /** Returns the addresses, completed on any thread. Fails at once at the limit of threads. */
+  /** Resolves a target, completing on any thread. Fails fast if the thread limit is reached. */
   CompletableFuture<List<InetAddress>> resolve(HostAndPort target) {
     String host = target.host();
     CompletableFuture<List<InetAddress>> addresses = new CompletableFuture<>();

@@ -14,9 +14,9 @@ import java.net.PortUnreachableException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Sends one zero byte. As in Consul, a response or silence passes; an ICMP error fails. */
+/** A UDP check that sends a zero byte. As in Consul, an ICMP error fails and a timeout passes. */
 final class UdpProbe extends SimpleChannelInboundHandler<Object> {
-  /** An ICMP error takes one round trip; a longer wait would only delay the result. */
+  /** The longest wait for an ICMP error, which takes only one round trip to arrive. */
   private static final int WAIT_MILLIS_MAX = 1_000;
 
   private final HostAndPort target;
@@ -39,7 +39,7 @@ final class UdpProbe extends SimpleChannelInboundHandler<Object> {
             });
   }
 
-  /** Only a connected socket receives ICMP errors. The JDK drops an empty datagram. */
+  /** Connects, in order to receive ICMP errors, and sends a byte: the JDK drops empty datagrams. */
   private CompletableFuture<Channel> send(Channel channel, InetAddress address) {
     channel.pipeline().addLast(this);
     return ProbeRun.toFuture(channel.connect(new InetSocketAddress(address, target.port())))

@@ -1,6 +1,6 @@
 /**
- * The network probes of health checks, on one event loop. Start with {@link
- * io.paceline.probes.NettyProber}. Not API.
+ * Runs network health checks on a single event loop. Start with {@link
+ * io.paceline.probes.NettyProber}. Not public API.
  */
 @NullMarked
 package io.paceline.probes;

@@ -6,15 +6,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A persistent map from names to values: a change makes a new map that shares all but a few small
- * arrays with the old one. Names are compared without regard to ASCII letter case. Immutable, so
- * thread-safe.
+ * A persistent map from names to values: a change creates a new map that shares all but a few small
+ * arrays with the old one. Names are compared ignoring ASCII case. Immutable, so thread-safe.
  *
  * <p>It is a hash array mapped trie [1]: five bits of the hash choose one of 32 branches, a bitmap
- * says which of them exist, and only those take space. At 10,000 names a lookup passes three levels
- * and a change copies three arrays of at most 32 references. Removal does not shrink a branch that
- * has become sparse: it is removed with its last name. A {@link SortedTree} beside it keeps the
- * order.
+ * says which of them exist, and only those take space. At 10,000 names a lookup traverses three
+ * levels and a change copies three arrays of at most 32 references. Removal does not shrink a
+ * branch that has become sparse: it is removed with its last name. A separate {@link SortedTree}
+ * maintains the sort order.
  *
  * <p>[1] P. Bagwell, "Ideal Hash Trees", EPFL 2001.
  */
@@ -65,7 +64,7 @@ public final class AsciiTrie<V> {
     return values;
   }
 
-  /** Returns the value of a name, without allocation. */
+  /** Returns the value for a name. Does not allocate. */
   public @Nullable V get(String key) {
     int hash = hash(key);
     Slot<V> slot = root;
@@ -76,14 +75,14 @@ public final class AsciiTrie<V> {
     return found == null ? null : found.value;
   }
 
-  /** Returns this map with a name set to a value, which may replace another one. */
+  /** Returns a copy of this map with the given entry added or replaced. */
   public AsciiTrie<V> with(String key, V value) {
     Leaf<V> leaf = new Leaf<>(hash(key), key, value, null);
     return new AsciiTrie<>(
         root == null ? leaf : put(root, leaf, 0), sorted.with(Names.lowerCase(key), value));
   }
 
-  /** Returns this map without a name; this same map if it does not have it. */
+  /** Returns a copy of this map without the given name, or this map if the name is absent. */
   public AsciiTrie<V> without(String key) {
     if (root == null || get(key) == null) {
       return this;

@@ -2,7 +2,7 @@ package io.paceline.common.collect;
 
 import java.util.List;
 
-/** A sorted multiset whose changes take O(log n). Immutable. */
+/** An immutable sorted multiset with O(log n) updates. */
 public final class Multiset<E extends Comparable<E>> {
   private record Counted<E>(E element, int count) {}
 
@@ -14,7 +14,7 @@ public final class Multiset<E extends Comparable<E>> {
     this.size = size;
   }
 
-  /** Returns a multiset without elements. */
+  /** Returns an empty multiset. */
   public static <E extends Comparable<E>> Multiset<E> empty() {
     return new Multiset<E>(SortedTree.empty(), 0);
   }
@@ -36,7 +36,7 @@ public final class Multiset<E extends Comparable<E>> {
     return known == null ? 0 : known.count();
   }
 
-  /** Returns the occurrences of all elements together. */
+  /** Returns the number of elements, including duplicates. */
   public int size() {
     return size;
   }
@@ -46,7 +46,7 @@ public final class Multiset<E extends Comparable<E>> {
     return counts.get(element) != null;
   }
 
-  /** Returns the distinct elements in ascending order: a view, made in constant time. */
+  /** Returns a view of the distinct elements in ascending order. Takes constant time. */
   public List<E> elements() {
     return counts.values(Counted::element);
   }

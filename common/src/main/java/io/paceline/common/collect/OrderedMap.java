@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  * same object, so thousands of members can share their tags. Thread-safe.
  */
 public final class OrderedMap<K, V> extends AbstractMap<K, V> {
-  /** A map with more entries has a hash table. */
+  /** Maps up to this size are searched linearly; larger ones use a hash table. */
   public static final int SCANNED_MAX = 16;
 
   private static final OrderedMap<?, ?> EMPTY = new OrderedMap<>(List.of());
 
   private final Entry<K, V>[] entries;
 
-  /** Absent for a small map: most instances have one, and a hash table would double its size. */
+  /** The hash table. It is null in the common case of a small map, whose size it would double. */
   private final @Nullable Map<K, Entry<K, V>> index;
 
   @SuppressWarnings("unchecked") // the array holds only the list's elements
@@ -50,7 +50,7 @@ public final class OrderedMap<K, V> extends AbstractMap<K, V> {
     return new OrderedMap<>(copy);
   }
 
-  /** Returns an equal map. The function must return an equal, immutable entry for each entry. */
+  /** Returns a copy with interned entries. The function must return an equal, immutable entry. */
   public OrderedMap<K, V> withSharedEntries(UnaryOperator<Entry<K, V>> share) {
     return isEmpty() ? this : new OrderedMap<>(Arrays.stream(entries).map(share).toList());
   }

@@ -17,8 +17,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A persistent sorted map: a change makes a new map that shares all but a few small arrays with the
- * old one. Lookups by key or by position and changes take O(log n), and an entry takes about 12
+ * A persistent sorted map: a change creates a new map that shares all but a few small arrays with
+ * the old one. Lookups by key or by position and changes take O(log n), and an entry takes about 12
  * bytes. Immutable, so thread-safe.
  *
  * <p>It is a B+ tree whose nodes know their size. Removal does not merge sparse nodes: a node is
@@ -37,14 +37,14 @@ public final class SortedTree<K extends Comparable<K>, V> {
     this.root = root;
   }
 
-  /** Returns a map without entries. */
+  /** Returns an empty map. */
   public static <K extends Comparable<K>, V> SortedTree<K, V> empty() {
     return new SortedTree<>(EMPTY);
   }
 
   /**
-   * Returns the map of values that are ordered by their distinct keys. If they are the {@link
-   * #values()} of a map with the same keys, this takes constant time.
+   * Builds a map from values that are already sorted by key, with no duplicate keys. If they are
+   * the {@link #values()} of a map with the same keys, this takes constant time.
    */
   public static <K extends Comparable<K>, V> SortedTree<K, V> of(
       Collection<V> values, Function<V, K> key) {
@@ -78,7 +78,7 @@ public final class SortedTree<K extends Comparable<K>, V> {
    * Returns the differences between two sorted collections, in their order. Between the values of
    * two versions of a tree, each takes O(log n) to find; other collections are read completely.
    *
-   * @param difference gets the old and the new element; null stands for an absent one
+   * @param difference receives the old and the new element, or null for one that is missing
    */
   public static <T, R> List<R> differences(
       Collection<T> before,
@@ -115,10 +115,7 @@ public final class SortedTree<K extends Comparable<K>, V> {
     return a == b ? 0 : order.compare(a, b);
   }
 
-  /**
-   * Returns how many elements from these positions on are equal because two maps share them; may be
-   * 0.
-   */
+  /** Returns the length of the run that two maps share structurally at these positions, or 0. */
   private static int shared(List<?> first, int firstAt, List<?> second, int secondAt) {
     if (!(first instanceof Values<?, ?> one
         && second instanceof Values<?, ?> other
@@ -142,7 +139,7 @@ public final class SortedTree<K extends Comparable<K>, V> {
     return root.size;
   }
 
-  /** Returns the value of a key, without allocation. */
+  /** Returns the value for a key. Does not allocate. */
   @SuppressWarnings("unchecked") // leaves hold only values
   public @Nullable V get(K key) {
     Node node = root;
@@ -153,13 +150,13 @@ public final class SortedTree<K extends Comparable<K>, V> {
     return at < 0 ? null : (V) node.items[at];
   }
 
-  /** Returns this map with a key set to a value, which may replace another one. */
+  /** Returns a copy of this map with the given entry added or replaced. */
   public SortedTree<K, V> with(K key, V value) {
     Node[] parts = root.with(key, value).splitIfWide();
     return new SortedTree<>(parts.length == 1 ? parts[0] : Node.of(false, firstKeys(parts), parts));
   }
 
-  /** Returns this map without a key; this same map if it does not have it. */
+  /** Returns a copy of this map without the given key, or this map if the key is absent. */
   public SortedTree<K, V> without(K key) {
     if (get(key) == null) {
       return this;
@@ -171,12 +168,12 @@ public final class SortedTree<K extends Comparable<K>, V> {
     return new SortedTree<>(rest);
   }
 
-  /** Returns the values in the order of their keys: an immutable view, made in constant time. */
+  /** Returns an immutable view of the values in key order. Takes constant time. */
   public List<V> values() {
     return values(Function.identity());
   }
 
-  /** Like {@link #values()}, but shows a part of each value. */
+  /** Like {@link #values()}, but applies a projection to each value. */
   public <P> List<P> values(Function<V, P> part) {
     return new Values<>(root, part);
   }
@@ -219,7 +216,7 @@ public final class SortedTree<K extends Comparable<K>, V> {
     return keys;
   }
 
-  /** A leaf has keys and their values. Any other node has children and the first key of each. */
+  /** A tree node. Leaves hold keys and values; inner nodes hold children and their first keys. */
   private static final class Node {
     final boolean leaf;
     final Object[] keys;
@@ -331,7 +328,7 @@ public final class SortedTree<K extends Comparable<K>, V> {
     private final Node root;
     private final Function<V, P> part;
 
-    /** Lets an iteration descend once per leaf. Threads may race, because any cursor is valid. */
+    /** The last leaf visited, cached for iteration. Races are benign: any cursor is valid. */
     private @Nullable Cursor last;
 
     Values(Node root, Function<V, P> part) {
@@ -355,7 +352,7 @@ public final class SortedTree<K extends Comparable<K>, V> {
       return part.apply((V) cursor.leaf.items[index - cursor.first]);
     }
 
-    /** Skips shared nodes: caches compare these lists at each read. */
+    /** Compares the lists, skipping shared nodes because caches call this on every read. */
     @Override
     public boolean equals(@Nullable Object other) {
       if (!(other instanceof Values<?, ?> that)) {

@@ -1,6 +1,4 @@
-/**
- * Persistent collections: a change makes a new version that shares most of the old one. Not API.
- */
+/** Persistent collections, which share structure between versions. Not public API. */
 @NullMarked
 package io.paceline.common.collect;
 

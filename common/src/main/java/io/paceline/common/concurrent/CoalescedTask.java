@@ -11,16 +11,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The task that feeds one listener. It runs on the listener's executor after every wake-up, but
- * never concurrently: wake-ups that come while it waits or runs are coalesced into one more run. So
- * a slow executor costs one queued task.
+ * The task that delivers events to one listener. It runs on the listener's executor after every
+ * wake-up, but never concurrently. Wake-ups that arrive while it is queued or running are coalesced
+ * into one more run, so a slow executor never has more than one task queued.
  *
  * <p>If the executor rejects the task or throws, the next wake-up submits it again. Thread-safe.
  */
 public final class CoalescedTask {
   private static final Logger LOG = LoggerFactory.getLogger(CoalescedTask.class);
 
-  /** A listener may block, and must not hold up the callers of {@link #flush} for long. */
+  /** The timeout for {@link #flush}, which keeps a blocked listener from stalling callers. */
   private static final Duration FLUSH_MAX = Duration.ofMillis(500);
 
   private final String listener;
@@ -30,7 +30,7 @@ public final class CoalescedTask {
   /** The number of pending wake-ups. The thread that raises it from 0 submits the task. */
   private final AtomicInteger wakeUps = new AtomicInteger();
 
-  /** Completed by the next run that begins. Shared, so that a blocked task costs one future. */
+  /** Completed by the next run. Callers share it, so futures don't pile up if the task blocks. */
   private final AtomicReference<@Nullable CompletableFuture<Void>> flushed =
       new AtomicReference<>();
 
@@ -41,7 +41,7 @@ public final class CoalescedTask {
    * Creates a task that waits for its first wake-up. It runs with the caller's context class
    * loader.
    *
-   * @param listener its name in the log, such as "a membership listener"
+   * @param listener the name to use in log messages, such as "a membership listener"
    * @param task calls the listener through {@link #call}
    */
   public CoalescedTask(String listener, Runnable task, Executor executor) {
@@ -51,7 +51,7 @@ public final class CoalescedTask {
     this.executor = Objects.requireNonNull(executor, "executor");
   }
 
-  /** Makes the task run once more. */
+  /** Schedules another run of the task. */
   public void wake() {
     if (wakeUps.getAndIncrement() == 0) {
       submit();
@@ -59,8 +59,8 @@ public final class CoalescedTask {
   }
 
   /**
-   * Completes when the task has answered all earlier wake-ups, or after half a second. A task that
-   * has missed that limit is not waited for again until it runs. Chained code must not block.
+   * Returns a future that completes once all earlier wake-ups are handled, or after 500 ms. After a
+   * timeout, flushes don't wait until the task runs again. Dependent stages must not block.
    */
   public CompletableFuture<Void> flush() {
     if (wakeUps.get() == 0) {
@@ -75,7 +75,7 @@ public final class CoalescedTask {
     return SharedThreads.completeAfter(FLUSH_MAX, mine, null);
   }
 
-  /** Calls the listener from within the task, unless closed. What the listener throws is logged. */
+  /** Calls the listener from within the task, unless the task is closed. Exceptions are logged. */
   public void call(Runnable callback) {
     if (closed) {
       return;

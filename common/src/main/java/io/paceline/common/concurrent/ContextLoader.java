@@ -16,7 +16,7 @@ public final class ContextLoader {
     return new ContextLoader();
   }
 
-  /** Runs a task with this loader, and then restores the thread's own. */
+  /** Runs a task with this context class loader, then restores the previous one. */
   public void run(Runnable task) {
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 
 /** Operations that {@link CompletableFuture} lacks. */
 public final class Futures {
-  /** Shared, so that a call with nothing to wait for allocates nothing. */
+  /** A shared completed future, which saves an allocation when there is nothing to wait for. */
   public static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
   private Futures() {}
@@ -20,8 +20,8 @@ public final class Futures {
   }
 
   /**
-   * Ends a chain that has no reader and is not expected to fail. A failure is logged, unless it
-   * only shows that the operation was cancelled or its executor closed.
+   * Logs an unexpected failure of a future whose result is otherwise ignored. Cancellation and
+   * rejection by a closed executor are not logged.
    */
   public static void logFailure(CompletionStage<?> stage) {
     stage.whenComplete(

@@ -7,9 +7,7 @@ import java.util.concurrent.TimeUnit;
 public final class IdleLoops {
   private IdleLoops() {}
 
-  /**
-   * Gives a loop a distant timer, because a Netty 4.2 loop without any timer wakes once a second.
-   */
+  /** Schedules a daily no-op, because a Netty 4.2 loop with no timers wakes up once a second. */
   public static void letSleep(ScheduledExecutorService loop) {
     loop.scheduleWithFixedDelay(LoggedTask.of(() -> {}), 1, 1, TimeUnit.DAYS);
   }

@@ -1,15 +1,15 @@
 package io.paceline.common.concurrent;
 
 /**
- * Keeps an earlier interrupt from cutting a close short. An interrupt is a usual way to tell a
- * thread to stop, so it is often still set when the thread closes its resources.
+ * Prevents a pending interrupt from aborting a shutdown. Threads are often stopped with an
+ * interrupt, so the flag may still be set when they close their resources.
  */
 public final class Interrupts {
   private Interrupts() {}
 
   /**
-   * Runs a task without the caller's interrupt status, and then restores it. An interrupt that
-   * arrives meanwhile reaches the task.
+   * Clears the caller's interrupt flag, runs a task, and restores the flag. The task still sees any
+   * interrupt that arrives while it is running.
    */
   public static void setAside(Runnable task) {
     boolean interrupted = Thread.interrupted();

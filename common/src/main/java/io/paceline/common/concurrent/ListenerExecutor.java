@@ -8,7 +8,7 @@ import java.util.concurrent.Executor;
 
 /**
  * Keeps a listener off the thread that announces a change, if that thread belongs to Paceline. A
- * listener that blocked there would stop an engine, and one that waited for the engine would
+ * listener that blocked there would stall an engine, and one that waited for the engine would
  * deadlock. So if the executor runs a task directly on such a thread, the task moves to a shared
  * thread. The executor's {@code execute} is still called on the announcing thread, and must not
  * block. Thread-safe.

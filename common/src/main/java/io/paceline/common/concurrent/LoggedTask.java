@@ -4,12 +4,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A task that logs what it throws, also an {@link Error}, and then returns normally. Use it for
- * each task whose future is not read: scheduled executors, Netty's {@code schedule} and the stages
- * of a {@code CompletableFuture} keep a failure in that future, and a periodic task that throws is
- * never run again.
+ * A task that catches and logs any exception or {@link Error}. Use it for each task whose future is
+ * not read: scheduled executors, Netty's {@code schedule} and the stages of a {@code
+ * CompletableFuture} keep a failure in that future, and a periodic task that throws is never run
+ * again.
  *
- * <p>A task whose caller waits for it is not wrapped; its future reports the failure.
+ * <p>Don't wrap a task that the caller waits for, because its future reports the failure.
  */
 public final class LoggedTask implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(LoggedTask.class);
@@ -34,9 +34,7 @@ public final class LoggedTask implements Runnable {
     }
   }
 
-  /**
-   * Logs what a task has thrown. It is also the uncaught exception handler of Paceline's threads.
-   */
+  /** Logs a task failure. Also used as the uncaught exception handler for Paceline's threads. */
   static void log(Thread thread, Throwable thrown) {
     LOG.error("internal error in a task on thread {}", thread.getName(), thrown);
   }

@@ -8,17 +8,17 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A scheduled executor with one thread that logs what its tasks throw. The future of a single task
- * still fails, and a periodic task runs again. The JDK's executor logs nothing, not even for {@link
- * #execute}, and ends a periodic task at its first failure.
+ * A single-threaded scheduled executor that logs task failures. A one-shot task still fails its
+ * future, and a periodic task keeps running. The JDK executor logs nothing, not even for {@link
+ * #execute}, and cancels a periodic task after its first failure.
  */
 public final class LoggingScheduler extends ScheduledThreadPoolExecutor {
-  /** The thread starts with the first task. */
+  /** Creates a scheduler whose thread starts when the first task is submitted. */
   public LoggingScheduler(ThreadFactory thread) {
     super(1, thread);
   }
 
-  // execute() and submit() call these two.
+  // execute() and submit() delegate to the two schedule() methods.
 
   @Override
   public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {

@@ -1,6 +1,6 @@
 package io.paceline.common.concurrent;
 
-/** Tells a GraalVM native image from a JVM, without a dependency on GraalVM's SDK. */
+/** Detects a GraalVM native image without depending on the GraalVM SDK. */
 public final class NativeImage {
   /**
    * Whether this program is a native image. GraalVM initializes this class while it builds the

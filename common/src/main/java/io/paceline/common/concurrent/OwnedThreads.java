@@ -13,8 +13,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The daemon threads of one owner. A terminated executor may still have an exiting thread; this
- * class waits until it has exited. What a thread throws is logged.
+ * Creates and tracks a component's daemon threads, and logs their uncaught exceptions. It can join
+ * the threads, which may still be exiting after their executor has terminated.
  */
 public final class OwnedThreads implements ThreadFactory {
   private static final Set<Thread> ALL =
@@ -28,7 +28,7 @@ public final class OwnedThreads implements ThreadFactory {
     this(work -> new Thread(work, name));
   }
 
-  /** Creates an owner for the threads of the given factory, which chooses their type and name. */
+  /** Tracks the threads of the given factory, which determines their type and name. */
   public OwnedThreads(ThreadFactory factory) {
     this.factory = factory;
   }
@@ -45,8 +45,8 @@ public final class OwnedThreads implements ThreadFactory {
   }
 
   /**
-   * Runs a start on a thread of its own, waits for it, and throws what it throws. Netty leaves
-   * thread-locals on the thread that builds a channel; on the caller's thread, they would keep the
+   * Runs startup code on a temporary thread, waits for it, and rethrows any exception. Netty leaves
+   * thread-locals on the thread that creates a channel. On the caller's thread, they would leak the
    * application's class loader.
    */
   public static <T> T startAside(Starter<T> starter) throws IOException {
@@ -88,7 +88,7 @@ public final class OwnedThreads implements ThreadFactory {
   }
 
   /**
-   * Waits for the end of all threads but the caller's, after their executor was told to stop.
+   * Waits for all threads except the caller to exit. Shut down their executor first.
    *
    * @param timeout the total timeout
    */
@@ -96,7 +96,7 @@ public final class OwnedThreads implements ThreadFactory {
     join(snapshot(), timeout);
   }
 
-  /** As {@link #join(Duration)}, for the threads of all owners. */
+  /** Like {@link #join(Duration)}, but waits for all of Paceline's threads. */
   static void joinAll(Duration timeout) {
     join(List.of(ALL.toArray(new Thread[0])), timeout);
   }
@@ -114,7 +114,7 @@ public final class OwnedThreads implements ThreadFactory {
     }
   }
 
-  /** Returns whether the thread belongs to any owner. */
+  /** Returns whether this is one of Paceline's threads. */
   static boolean isOwned(Thread thread) {
     return ALL.contains(thread);
   }

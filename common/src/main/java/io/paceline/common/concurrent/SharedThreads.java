@@ -15,22 +15,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The threads that complete futures, and that run listeners without an executor of their own. They
- * are daemon threads, start on demand, and end after a minute without work, or with the last {@link
- * Lease}.
+ * are daemon threads, start on demand, and exit after a minute of idle time or when the last {@link
+ * Lease} is released.
  *
- * <p>A task never waits for a thread, so a blocked listener delays no other listener. Callers must
- * submit one task at a time per listener, as {@link CoalescedTask} does. That keeps the events in
- * order, and keeps the number of threads proportional to the number of listeners.
+ * <p>A task never waits for a thread, so a blocked listener does not delay other listeners. Callers
+ * must submit one task at a time per listener, as {@link CoalescedTask} does. That keeps the events
+ * in order, and keeps the number of threads proportional to the number of listeners.
  *
  * <p>They replace the default executor of {@link CompletableFuture}, which on JDK 17 starts a
  * thread for each task if there are fewer than three cores. They also replace its timer, whose
- * thread never ends and keeps the class loader of its first user (ADR 103).
+ * thread never exits and leaks the class loader of its first user (ADR 103).
  */
 public final class SharedThreads {
   private static final long LEASED_IDLE_MILLIS = 60_000;
   private static final long UNLEASED_IDLE_MILLIS = 20;
 
-  /** A listener may block, so a close does not wait for its thread indefinitely. */
+  /** How long shutdown waits for threads to exit. It is bounded because a listener may block. */
   private static final Duration END_MAX = Duration.ofSeconds(1);
 
   private static final AtomicInteger STARTED = new AtomicInteger();
@@ -45,7 +45,7 @@ public final class SharedThreads {
           new SynchronousQueue<>(),
           THREADS);
 
-  /** Shared by all nodes of the process; never rejects a task. */
+  /** The executor shared by all nodes in the process. It never rejects a task. */
   public static final Executor EXECUTOR = POOL;
 
   private static int leases; // guarded by the class
@@ -59,7 +59,7 @@ public final class SharedThreads {
     private Lease() {}
 
     /**
-     * Releases the lease. Releasing the last one waits up to a second for the threads to end.
+     * Releases the lease. Releasing the last one waits up to a second for the threads to exit.
      * Idempotent.
      */
     @Override
@@ -77,7 +77,7 @@ public final class SharedThreads {
     return new Lease();
   }
 
-  /** If no lease is open, waits for the end of all threads of Paceline, for up to a second. */
+  /** Waits up to a second for all of Paceline's threads to exit, unless a lease is still open. */
   public static void awaitAllIfUnused() {
     if (addLeases(0) == 0) {
       OwnedThreads.joinAll(END_MAX);
@@ -93,13 +93,13 @@ public final class SharedThreads {
     return leases;
   }
 
-  /** As {@link CompletableFuture#completeOnTimeout}. Returns the future. */
+  /** Like {@link CompletableFuture#completeOnTimeout}. Returns the future. */
   public static <T> CompletableFuture<T> completeAfter(
       Duration timeout, CompletableFuture<T> future, @Nullable T value) {
     return onTimeout(timeout, future, () -> complete(future, value));
   }
 
-  /** As {@link CompletableFuture#orTimeout}. Returns the future. */
+  /** Like {@link CompletableFuture#orTimeout}. Returns the future. */
   public static <T> CompletableFuture<T> failAfter(Duration timeout, CompletableFuture<T> future) {
     return onTimeout(timeout, future, () -> fail(future, new TimeoutException()));
   }
@@ -127,7 +127,7 @@ public final class SharedThreads {
     EXECUTOR.execute(() -> future.complete(value));
   }
 
-  /** Like {@link #complete}, with a failure. */
+  /** Like {@link #complete}, but completes the future exceptionally. */
   public static void fail(CompletableFuture<?> future, Throwable cause) {
     EXECUTOR.execute(() -> future.completeExceptionally(cause));
   }

@@ -25,9 +25,9 @@ public final class Unloading {
   }
 
   /**
-   * Call it before the first use of Netty. Netty 4.2 adds a listener to the flight recorder that
-   * stays until a recording starts. The property that turns this off is read once, and is set only
-   * for that moment. A user's own value is left as it is.
+   * Initializes Netty without Flight Recorder support, so call it before using Netty. Netty 4.2
+   * otherwise adds a JFR listener that stays until a recording starts. The system property is read
+   * once, so it is set only temporarily. A value set by the user is left unchanged.
    */
   public static synchronized void initializeNetty() {
     if (!isPossible() || System.getProperty(NETTY_JFR) != null) {
@@ -44,8 +44,8 @@ public final class Unloading {
   }
 
   /**
-   * JDK 17 keeps a type of the last record whose {@code equals}, {@code hashCode} or {@code
-   * toString} was linked (JDK-8078641). Linking them for a type of the JDK replaces it.
+   * Works around JDK-8078641: JDK 17 retains the last record type whose {@code equals}, {@code
+   * hashCode} or {@code toString} was linked. Linking them for a JDK type evicts that entry.
    */
   static void forgetRecords() {
     if (!isPossible() || Runtime.version().feature() > 17) {

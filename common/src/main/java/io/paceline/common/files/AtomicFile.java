@@ -26,7 +26,7 @@ public final class AtomicFile {
 
   private final Path path;
 
-  /** The file need not exist, but its directory must. */
+  /** Creates a handle for a file. The file does not have to exist, but its directory must. */
   public AtomicFile(Path path) {
     this.path = path;
   }
@@ -36,7 +36,7 @@ public final class AtomicFile {
     return path;
   }
 
-  /** Reads at most {@code bytesMax} bytes; empty if the file does not exist. */
+  /** Reads at most {@code bytesMax} bytes. Returns an empty array if the file does not exist. */
   public byte[] read(int bytesMax) throws IOException {
     try (InputStream in = Files.newInputStream(path)) {
       return in.readNBytes(bytesMax);
@@ -50,7 +50,7 @@ public final class AtomicFile {
     Path next = path.resolveSibling(path.getFileName() + ".new");
     Files.deleteIfExists(next);
     Files.createFile(next, ownerOnly("rw-------"));
-    // not a FileChannel: an interrupt at shutdown would close it and lose the write
+    // Avoid FileChannel, because an interrupt at shutdown would close it and lose the write.
     try (FileOutputStream out = new FileOutputStream(next.toFile())) {
       out.write(content);
       out.getFD().sync(); // otherwise a crash could keep the rename but lose the content

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Explains to an operator why a file or directory cannot be used. The exceptions of the file system
- * do not: their message is often nothing but the path.
+ * Explains to an operator why a file or directory cannot be used. The message of a file system
+ * exception is often just the path.
  */
 public final class FileProblem {
   private static final Logger LOG = LoggerFactory.getLogger(FileProblem.class);
@@ -22,15 +22,15 @@ public final class FileProblem {
   private FileProblem() {}
 
   /**
-   * Returns the reason and, where it is known, the remedy, without the name of the file: {@code it
-   * does not exist}.
+   * Returns the reason and, if known, how to fix it. The file name is omitted, as in {@code it does
+   * not exist}.
    */
   public static String describe(Path file, IOException e) {
     return describe(file, file, e);
   }
 
   /**
-   * Like {@link #describe(Path, IOException)}, for a file in a directory of this process.
+   * Like {@link #describe(Path, IOException)}, for a file in a directory that we manage.
    *
    * @param owned what the process must own to use the file: the file itself, or its directory
    */

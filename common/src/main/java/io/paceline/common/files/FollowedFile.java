@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A value from files that may be replaced while the process runs: a token, keys, certificates.
- * While the files are unusable, that is logged once, and the last valid value stays in use.
+ * A value loaded from files that may be replaced at runtime, such as a token or certificates. If
+ * the files become unusable, the problem is logged once and the last valid value stays in use.
  *
  * <p>Thread-safe. It has no thread: a caller of {@link #get} reads the files, at most once a
  * second. Other callers do not wait for that.
@@ -27,13 +27,13 @@ public final class FollowedFile<T> implements Supplier<T> {
 
   private static final Object NO_CONTENT = new Object();
 
-  /** Reads the files. The message of a failure names the file, and never shows its content. */
+  /** Reads the files. Error messages include the file name, but never its contents. */
   @FunctionalInterface
   public interface Source<C> {
     C read() throws IOException;
   }
 
-  /** Turns a content into the value. It is called only when the content has changed. */
+  /** Parses the file contents. It is called only when they have changed. */
   @FunctionalInterface
   public interface Parser<C, T> {
     T parse(C content) throws IOException;
@@ -53,7 +53,7 @@ public final class FollowedFile<T> implements Supplier<T> {
    * Reads the files for the first time.
    *
    * @param what describes the files in the log
-   * @param source its results are compared by {@code equals}
+   * @param source reads the contents, which are compared with {@code equals}
    * @throws IOException if the files are unusable
    */
   public <C> FollowedFile(String what, Source<C> source, Parser<C, T> parser, LongSupplier nanoTime)
@@ -62,8 +62,8 @@ public final class FollowedFile<T> implements Supplier<T> {
   }
 
   /**
-   * Follows files that may be unusable at first. Until they are usable, the value is this one. The
-   * first {@link #reload} logs their problem.
+   * Watches files that may be unusable initially, and uses the fallback value until they are fixed.
+   * The first {@link #reload} logs the problem.
    */
   public static <C, T> FollowedFile<T> orElse(
       T fallback, String what, Source<C> source, Parser<C, T> parser, LongSupplier nanoTime) {
@@ -119,7 +119,7 @@ public final class FollowedFile<T> implements Supplier<T> {
     return version.value;
   }
 
-  /** Reads the files now. Returns why they are unusable, if they are. */
+  /** Rereads the files immediately. Returns an error message if they are unusable. */
   @SuppressWarnings("ReferenceEquality") // an unchanged content keeps its version
   public synchronized Optional<String> reload() {
     try {

@@ -1,4 +1,4 @@
-/** Replaces small files atomically, and explains why a file cannot be used. Not API. */
+/** Replaces small files atomically, and explains why a file cannot be used. Not public API. */
 @NullMarked
 package io.paceline.common.files;
 

@@ -10,14 +10,12 @@ import java.util.Collection;
 public final class RendezvousRank {
   private RendezvousRank() {}
 
-  /** Returns how many of the candidates come before this one; 0 acts first. */
+  /** Returns a candidate's rank. The candidate with rank 0 acts first. */
   public static int of(String candidate, String subject, Collection<String> candidates) {
     return countBefore(candidate, subject, candidates, Integer.MAX_VALUE);
   }
 
-  /**
-   * Returns whether a candidate is among the first few. For most, it looks at only a few others.
-   */
+  /** Returns whether a candidate ranks in the top {@code count}. The scan usually exits early. */
   public static boolean isAmongFirst(
       int count, String candidate, String subject, Collection<String> candidates) {
     return countBefore(candidate, subject, candidates, count) < count;

@@ -9,7 +9,7 @@ public final class StableHash {
 
   private StableHash() {}
 
-  /** FNV-1a of the UTF-8 bytes, mixed, so that similar names lie far apart. */
+  /** Returns the FNV-1a hash of the UTF-8 bytes, mixed to spread out similar names. */
   public static long of(String name) {
     long hash = FNV_BASIS;
     for (int i = 0; i < name.length(); i++) { // ASCII needs no encoding, and so no allocation

@@ -1,4 +1,4 @@
-/** Hashes that are the same in every process, so that peers agree without talking. Not API. */
+/** Hashes that are the same in every process, so peers need no coordination. Not public API. */
 @NullMarked
 package io.paceline.common.hash;
 

@@ -5,9 +5,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Bytes of memory that several senders share. A sender may hold as much as it leaves free: half of
- * all if it is alone. So many small senders can use nearly all, and one cannot shut the others out.
- * Thread-safe.
+ * A memory budget shared by several senders. Each may hold as many bytes as it leaves free, so a
+ * single sender gets at most half. Many small senders can use almost the whole budget, but no
+ * sender can starve the others. Thread-safe.
  *
  * @param <K> what identifies a sender
  */
@@ -21,22 +21,19 @@ public final class FairBudget<K> {
     account.utilization(this::utilization);
   }
 
-  /**
-   * Returns how much more a sender may take. This form is for callers that track the totals
-   * themselves.
-   */
+  /** Returns how many more bytes a sender may reserve, for callers that track their own totals. */
   public static long room(long held, long total, long bytesMax) {
     return Math.max(0, (bytesMax - total - held) / 2);
   }
 
-  /** Returns how much more a sender may take. */
+  /** Returns how many more bytes a sender may reserve. */
   public synchronized long room(K sender) {
     return room(bySender.getOrDefault(sender, 0L), total(), account.limit());
   }
 
   /**
-   * Takes bytes, or releases them if the number is negative. Returns false, and takes nothing, if
-   * there is no room.
+   * Reserves bytes, or releases them if the number is negative. Returns false and reserves nothing
+   * if the limit would be exceeded.
    */
   public synchronized boolean take(K sender, long bytes) {
     if (bytes > room(sender) || !account.tryResize(total() + bytes)) {
@@ -46,13 +43,13 @@ public final class FairBudget<K> {
     return true;
   }
 
-  /** Releases bytes that were taken. */
+  /** Releases previously reserved bytes. */
   public synchronized void release(K sender, long bytes) {
     account.resize(total() - bytes);
     add(sender, -bytes);
   }
 
-  /** Returns what all senders hold. */
+  /** Returns the number of bytes reserved by all senders. */
   public long total() {
     return account.bytes();
   }

@@ -2,7 +2,7 @@ package io.paceline.common.memory;
 
 import java.util.function.DoubleSupplier;
 
-/** The memory that one table, cache or server holds of a {@link HeapBudget}. Thread-safe. */
+/** Tracks how much of a {@link HeapBudget} one table, cache or server is using. Thread-safe. */
 public final class HeapAccount {
   private final HeapBudget budget;
   private final HeapShare share;
@@ -21,7 +21,7 @@ public final class HeapAccount {
     return bytes;
   }
 
-  /** Returns the present limit. It falls when other shares borrow, even below {@link #bytes}. */
+  /** Returns the current limit, which can drop below {@link #bytes} when other shares borrow. */
   public long limit() {
     synchronized (budget) {
       return share.borrows() ? Math.min(bytesMax, bytes + budget.room(share)) : bytesMax;
@@ -39,7 +39,7 @@ public final class HeapAccount {
     }
   }
 
-  /** Sets the size, for a holder that has checked the limit or evicts until it is within it. */
+  /** Sets the size unconditionally. The caller must check the limit or evict entries to meet it. */
   public void resize(long newBytes) {
     synchronized (budget) {
       long growth = newBytes - bytes;
@@ -54,8 +54,8 @@ public final class HeapAccount {
   }
 
   /**
-   * Sets the measure of how near the holder is to rejecting something, from 0 to 1. A cache has
-   * none, because it is meant to be full.
+   * Sets a gauge, from 0 to 1, of how close the owner is to rejecting work. Caches don't set one,
+   * because they are meant to be full.
    */
   public void utilization(DoubleSupplier measure) {
     utilization = measure;

@@ -7,7 +7,7 @@ import java.util.Set;
 
 /**
  * Divides the heap of one member among the {@linkplain HeapShare shares} (ADR 91). Each share has a
- * reserve. What it holds beyond that is borrowed from one pool, so the shares together are never
+ * reserve. Anything beyond that is borrowed from a common pool, so the shares together are never
  * granted more than {@value #TOTAL_PERCENT} % of the heap. Thread-safe.
  *
  * <p>The catalog, local or imported, may borrow the whole pool. Any other share may borrow only as
@@ -27,7 +27,7 @@ public final class HeapBudget {
   private final long[] usedBytes = new long[HeapShare.values().length];
   private long unlentBytes;
 
-  /** Guarded by this. Empty accounts are not listed, so a closed server leaves nothing behind. */
+  /** The non-empty accounts, so that closed servers are not retained. Guarded by this. */
   private final Set<HeapAccount> accounts = new HashSet<>(); // its order never matters
 
   /** Creates a budget for the maximum heap of this process. */
@@ -43,7 +43,7 @@ public final class HeapBudget {
     }
   }
 
-  /** Opens an account that may fill its share. */
+  /** Opens an account that may use the entire share. */
   public HeapAccount open(HeapShare share) {
     return open(share, share.bytes(heapBytes));
   }
@@ -62,8 +62,8 @@ public final class HeapBudget {
   }
 
   /**
-   * Returns the state of each share. Call it on the thread of the gossip engine, which owns what
-   * some accounts {@linkplain HeapAccount#utilization measure}.
+   * Returns the usage of each share. Must be called on the gossip engine thread, which owns the
+   * state that some accounts {@linkplain HeapAccount#utilization measure}.
    */
   public List<HeapUsage> usage() {
     List<HeapAccount> open = accounts();
@@ -103,7 +103,7 @@ public final class HeapBudget {
     unlentBytes -= borrowedBytes(share);
   }
 
-  /** Returns a copy, because a holder's lock must not be taken under this one. */
+  /** Copies the account list, because an owner's lock must not be acquired while holding ours. */
   private synchronized List<HeapAccount> accounts() {
     return List.copyOf(accounts);
   }

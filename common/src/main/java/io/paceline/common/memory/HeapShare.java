@@ -2,45 +2,42 @@ package io.paceline.common.memory;
 
 /**
  * The parts of the heap that peers, clients and other datacenters can fill (ADR 91). Each has a
- * maximum, in percent. A share with two numbers is guaranteed only the first, and borrows the rest
- * from its {@link HeapBudget}.
+ * maximum, in percent. If a share declares two percentages, only the first is guaranteed, and the
+ * rest is borrowed from its {@link HeapBudget}.
  */
 public enum HeapShare {
   /** The services of other members. */
   REPLICAS(20, 48),
   /** The services of this node, in the registry and in its log. */
   REGISTRATIONS(6),
-  /** Members with their tags. */
+  /** The member list, including tags. */
   MEMBERS(3, 10),
-  /** Messages on gossip's streams, until they are handled or sent. */
+  /** Gossip stream messages that are waiting to be handled or sent. */
   GOSSIP_STREAMS(4, 8),
-  /** Imported instances, and subscriptions with the copies that serve them. */
+  /** Imported instances, WAN subscriptions, and the data copied to serve those subscriptions. */
   WAN_TOPICS(1, 29),
-  /** The same for reads that span a whole datacenter. It borrows nothing that imports may need. */
+  /** Like {@link #WAN_TOPICS}, for datacenter-wide reads. Never borrows, to protect imports. */
   WAN_SCANS(3),
-  /** Unsent and partly received messages of the WAN port. */
+  /** Unsent and partly received messages on the WAN port. */
   WAN_QUEUES(1, 3),
   /** Open HTTP connections, each with a small request. */
   HTTP_CONNECTIONS(3, 8),
-  /** The bodies and large heads of HTTP requests. */
+  /** HTTP request bodies and large request headers. */
   HTTP_REQUESTS(4),
-  /** HTTP responses and streams that wait for their clients. */
+  /** HTTP responses and streams that clients have not read yet. */
   HTTP_RESPONSES(3),
   /** The indexes of blocking queries. */
   HTTP_INDEXES(1, 2),
   /** Open DNS connections, each with a small query. */
   DNS_CONNECTIONS(3),
-  /**
-   * What DNS connections hold beyond {@link #DNS_CONNECTIONS}: pipelined queries and unread
-   * responses.
-   */
+  /** Pipelined queries and unread responses, beyond what {@link #DNS_CONNECTIONS} covers. */
   DNS_BACKLOGS(2),
   /** Cached DNS responses. */
   DNS_CACHE(1, 4);
 
   /**
-   * The minimum reserve for gossip's streams. A full catalog must leave room for its own messages,
-   * or a member could not catch up.
+   * The minimum reserve for gossip streams. A full catalog must leave room for its own messages, or
+   * a member could not catch up.
    */
   private static final long STREAMS_RESERVED_BYTES_MIN = 6 << 20;
 

@@ -1,9 +1,9 @@
 package io.paceline.common.memory;
 
 /**
- * The state of one share of the heap.
+ * The usage of one heap share.
  *
- * @param bytes what is charged to it
- * @param utilizationPercent reaches 100 when the largest sender can add nothing more
+ * @param bytes the memory charged to the share
+ * @param utilizationPercent reaches 100 when the largest sender hits its limit
  */
 public record HeapUsage(HeapShare share, long bytes, int utilizationPercent) {}

@@ -1,4 +1,4 @@
-/** Limits how much of the heap remote parties can fill. Not API. */
+/** Limits how much of the heap remote parties can fill. Not public API. */
 @NullMarked
 package io.paceline.common.memory;
 

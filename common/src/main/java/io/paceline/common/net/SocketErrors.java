@@ -26,7 +26,7 @@ public final class SocketErrors {
   private static final InetSocketAddress PORT_ZERO =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
-  /** The refusal is immediate, unless a firewall drops packets on loopback. */
+  /** The connect timeout, which only matters if a firewall drops loopback packets. */
   private static final int CONNECT_TIMEOUT_MILLIS = 100;
 
   private static final String LOCALIZED_REFUSED = provokeRefusal();
@@ -39,7 +39,7 @@ public final class SocketErrors {
     return message.contains(REFUSED_ERRNO) || message.contains(LOCALIZED_REFUSED);
   }
 
-  /** Returns "Connection refused" for that error, and the exception's message for any other. */
+  /** Returns "Connection refused" for ECONNREFUSED, and the exception's message otherwise. */
   public static String describe(Throwable failure) {
     return isRefused(failure) ? REFUSED : message(failure);
   }
@@ -73,8 +73,8 @@ public final class SocketErrors {
   }
 
   /**
-   * Linux refuses every connection to port 0. macOS and Windows report an invalid address instead,
-   * but there the JDK's text for a refusal is always English.
+   * Returns the localized ECONNREFUSED message by connecting to port 0, which Linux always refuses.
+   * macOS and Windows report an invalid address instead, but their message is always in English.
    */
   private static String provokeRefusal() {
     try (SocketChannel socket = SocketChannel.open()) {
@@ -85,7 +85,7 @@ public final class SocketErrors {
     }
   }
 
-  /** The JDK may append the system call or the address, after a colon. */
+  /** Returns the OS error text without the system call or address that the JDK may append. */
   private static String systemText(IOException e) {
     return message(e).split(":", 2)[0];
   }

@@ -1,4 +1,4 @@
-/** Recognizes the operating system's network errors. Not API. */
+/** Recognizes the operating system's network errors. Not public API. */
 @NullMarked
 package io.paceline.common.net;
 

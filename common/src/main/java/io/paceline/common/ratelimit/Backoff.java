@@ -35,7 +35,7 @@ public final class Backoff {
     return new Backoff(first, longest, delay -> random.nextLong(delay + 1));
   }
 
-  /** Returns a backoff that waits for half of each delay, and for a random part of the rest. */
+  /** Returns a backoff that waits for a random 50 to 100 percent of each delay. */
   public static Backoff withEqualJitter(Duration first, Duration longest, RandomGenerator random) {
     return new Backoff(first, longest, delay -> random.nextLong(delay / 2, delay));
   }
@@ -52,7 +52,7 @@ public final class Backoff {
     return delayNanos == longestNanos;
   }
 
-  /** Starts again with the first delay. */
+  /** Resets the delay to its initial value. */
   public void reset() {
     delayNanos = firstNanos;
   }

@@ -13,15 +13,15 @@ import java.util.Set;
 import java.util.function.IntUnaryOperator;
 
 /**
- * The limits on a server's connections, in all and for each client address. At a limit, the
- * connection that has been idle longest makes room for a new one (RFC 7766 section 6.2.3), so idle
- * connections of one program do not lock out the others on its host. An address that has reached
- * its own limit replaces only its own connections. Thread-safe.
+ * Limits a server's connections, both in total and per client address. At a limit, the longest-idle
+ * connection is evicted (RFC 7766 section 6.2.3), so one program's idle connections cannot lock out
+ * other programs on its host. An address that has reached its own limit evicts only its own
+ * connections. Thread-safe.
  */
 public final class ConnectionSlots {
   private static final int IPV6_NETWORK_BYTES = 8;
 
-  /** The holder of a slot. Any thread may call it, and it must not block. */
+  /** A connection that holds a slot. Its methods must be thread-safe and must not block. */
   public interface Connection {
     /**
      * Returns when the connection became idle, on a clock that all connections share, or empty
@@ -29,7 +29,7 @@ public final class ConnectionSlots {
      */
     OptionalLong idleSinceNanos();
 
-    /** Begins to close the connection, whose slot has been given to another. */
+    /** Starts closing the connection, because its slot has been reassigned. */
     void evict();
   }
 
@@ -37,7 +37,7 @@ public final class ConnectionSlots {
   private final int connectionBytes;
   private final int prefixBytes;
 
-  /** The limit of one address, from the number of free slots. */
+  /** Computes the per-address limit from the number of free slots. */
   private final IntUnaryOperator perAddressMax;
 
   // guarded by this
@@ -69,7 +69,7 @@ public final class ConnectionSlots {
         heap, connectionBytes, IPV6_NETWORK_BYTES, free -> Math.max(1, free));
   }
 
-  /** Takes a slot; false if a limit is reached and no connection under that limit is idle. */
+  /** Acquires a slot. Returns false if a limit is reached and no idle connection can be evicted. */
   public synchronized boolean take(InetAddress client, Connection connection) {
     byte[] address = client.getAddress();
     ByteBuffer source = ByteBuffer.wrap(address, 0, Math.min(address.length, prefixBytes));

@@ -2,7 +2,7 @@ package io.paceline.common.ratelimit;
 
 import java.time.Duration;
 
-/** Tokens at a steady rate, up to a burst; full at first. Time is a parameter. Not thread-safe. */
+/** A token bucket that starts full. The caller supplies the current time. Not thread-safe. */
 public final class TokenBucket {
   private static final double SECOND_NANOS = 1e9;
 
@@ -11,7 +11,7 @@ public final class TokenBucket {
   private double tokens;
   private long filledNanos;
 
-  /** Creates a bucket that holds the tokens of one second. */
+  /** Creates a bucket that holds one second's worth of tokens. */
   public TokenBucket(int perSecond) {
     this(perSecond, perSecond);
   }
@@ -23,12 +23,12 @@ public final class TokenBucket {
     this.tokens = burst;
   }
 
-  /** Creates a bucket that allows one event in each period, such as a line in the log. */
+  /** Creates a bucket that allows one event per period, for example to throttle a log message. */
   public static TokenBucket onePer(Duration period) {
     return new TokenBucket(SECOND_NANOS / period.toNanos(), 1);
   }
 
-  /** Takes a token; false if there is none. */
+  /** Takes a token, or returns false if none is available. */
   public boolean tryTake(long nowNanos) {
     refill(nowNanos);
     if (tokens < 1) {
@@ -38,20 +38,20 @@ public final class TokenBucket {
     return true;
   }
 
-  /** Takes a token in advance, and returns the nanoseconds to wait for it; 0 if there was one. */
+  /** Reserves a token and returns how many nanoseconds to wait for it, or 0 if it is available. */
   public long reserve(long nowNanos) {
     refill(nowNanos);
     tokens -= 1;
     return tokens >= 0 ? 0 : (long) Math.ceil(-tokens * SECOND_NANOS / perSecond);
   }
 
-  /** Returns whether work may begin whose cost is known only afterwards; see {@link #charge}. */
+  /** Returns whether the balance is positive. Use with {@link #charge} for work of unknown cost. */
   public boolean hasCredit(long nowNanos) {
     refill(nowNanos);
     return tokens > 0;
   }
 
-  /** Takes tokens for work that is done. The debt is capped, so that it is repaid within 100 ms. */
+  /** Deducts tokens for completed work. The debt is capped so that it is repaid within 100 ms. */
   public void charge(long nowNanos, long cost) {
     refill(nowNanos);
     tokens = Math.max(tokens - cost, -perSecond / 10);

@@ -1,4 +1,4 @@
-/** Limits how often something may happen. Not API. */
+/** Rate limits, connection limits and backoff. Not public API. */
 @NullMarked
 package io.paceline.common.ratelimit;
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The time in which a certificate is valid, both ends included (RFC 5280, section 4.1.2.5).
+ * A certificate's validity period, including both endpoints (RFC 5280, section 4.1.2.5).
  *
  * @param name how messages refer to the certificate, such as {@code the certificate in cert.pem}
  */

@@ -12,7 +12,7 @@ import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
-/** A TLS context that forwards each call to the current one of a supplier. Thread-safe. */
+/** A TLS context that delegates each call to the supplier's current context. Thread-safe. */
 final class ForwardingSslContext extends SSLContext {
   ForwardingSslContext(Supplier<SSLContext> current) {
     super(new Spi(current), current.get().getProvider(), "TLS");

@@ -18,7 +18,7 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link PemBundle} after parsing: its context, and what can be said of its certificates.
+ * A parsed {@link PemBundle}, with its TLS context and certificates.
  *
  * @param chain empty if this process has no certificate
  * @param trust null without a CA file
@@ -28,10 +28,10 @@ record LoadedTls(
     SSLContext context,
     List<X509Certificate> chain,
     @Nullable X509TrustManager trust) {
-  /** The JDK's name for the key exchange of TLS 1.3, which needs a key for signatures. */
+  /** The JDK's name for the TLS 1.3 key exchange, which requires a signing key. */
   private static final String KEY_EXCHANGE = "UNKNOWN";
 
-  /** The type of a subject alternative name (RFC 5280, section 4.2.1.6). */
+  /** The subject alternative name type for DNS names (RFC 5280, section 4.2.1.6). */
   private static final Integer DNS_NAME = 2;
 
   /**
@@ -79,7 +79,7 @@ record LoadedTls(
         .or(() -> unnamed);
   }
 
-  /** Returns why the CA file does not vouch for a chain in this role, if it does not. */
+  /** Verifies a client or server chain against the CA file, and returns the error, if any. */
   Optional<String> rejection(String name, List<X509Certificate> presented, boolean asClient) {
     X509Certificate[] array = presented.toArray(X509Certificate[]::new);
     try {

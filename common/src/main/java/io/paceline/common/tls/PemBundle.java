@@ -22,18 +22,18 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One version of the files of a {@link PemTls}.
+ * A snapshot of the files behind a {@link PemTls}.
  *
- * @param ca null for the JVM's authorities
+ * @param ca null to use the JVM's default trust store
  * @param certificate null, like the key, for a client without a certificate
  */
 record PemBundle(@Nullable PemFile ca, @Nullable PemFile certificate, @Nullable PemFile key) {
   private static final char[] NO_PASSWORD = new char[0];
 
-  /** The JDK's default of 20,480 would let clients fill a small heap. */
+  /** The session cache size. The JDK default of 20,480 would let clients fill a small heap. */
   private static final int SESSIONS_MAX = 1_024;
 
-  /** Parses the files. The exception names the invalid one. */
+  /** Parses the files. If one is invalid, the exception message identifies it. */
   LoadedTls load() throws IOException {
     try {
       X509TrustManager trust = ca == null ? null : trust(ca);

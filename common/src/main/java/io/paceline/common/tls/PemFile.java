@@ -15,14 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The content of a PEM file (RFC 7468) at one moment. */
+/** A snapshot of the contents of a PEM file (RFC 7468). */
 record PemFile(Path path, String text) {
-  /** Debian's bundle of all public authorities has about 220 KB. */
+  /** The maximum file size. For comparison, Debian's public CA bundle is about 220 KB. */
   private static final int BYTES_MAX = 1 << 20;
 
   private static final String BEGIN = "-----BEGIN CERTIFICATE-----";
 
-  /** Reads a file, or all files in a directory, such as that of Consul's {@code ca_path}. */
+  /** Reads a file, or all files in a directory, such as Consul's {@code ca_path}. */
   static PemFile read(Path path) throws IOException {
     if (!Files.isDirectory(path)) {
       return readFile(path);
@@ -48,10 +48,7 @@ record PemFile(Path path, String text) {
     }
   }
 
-  /**
-   * Returns the certificates in their order, at least one. Other blocks, such as a key, are
-   * ignored.
-   */
+  /** Returns the certificates in file order, or throws if there are none. Ignores other blocks. */
   List<X509Certificate> certificates() throws IOException {
     List<X509Certificate> found = new ArrayList<>();
     byte[] bytes = text.getBytes(ISO_8859_1);
@@ -70,7 +67,7 @@ record PemFile(Path path, String text) {
     return found;
   }
 
-  /** Omits the text, which may be a secret. */
+  /** Returns only the path, because the contents may be secret. */
   @Override
   public String toString() {
     return path.toString();

@@ -13,13 +13,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads a private key from a PEM file. The JDK knows PKCS #8 only; {@code consul tls} writes the
- * older forms of elliptic curves (RFC 5915), and OpenSSL long wrote RSA's (RFC 8017). Each of the
- * two is PKCS #8 (RFC 5958) once the algorithm's name is put before it:
+ * Reads a private key from a PEM file. The JDK only supports PKCS #8, but {@code consul tls} writes
+ * SEC 1 keys (RFC 5915), and older OpenSSL versions write PKCS #1 keys (RFC 8017). Both can be
+ * converted to PKCS #8 (RFC 5958) by prepending the algorithm identifier:
  *
  * <pre>SEQUENCE { INTEGER 0, SEQUENCE { algorithm, parameters }, OCTET STRING { old form } }</pre>
  *
- * <p>Bouncy Castle would do the same for 9.5 MB of jars (ADR 62).
+ * <p>Bouncy Castle can do this too, but would add 9.5 MB of dependencies (ADR 62).
  */
 final class PemKey {
   private static final Pattern BLOCK =
@@ -32,15 +32,15 @@ final class PemKey {
   private static final int SEQUENCE = 0x30;
   private static final int OCTETS = 0x04;
 
-  /** The curve stands in the key as {@code [0] { OBJECT IDENTIFIER }}. */
+  /** The DER tag of the curve, which is encoded as {@code [0] { OBJECT IDENTIFIER }}. */
   private static final int CURVE_TAG = 0xa0;
 
   private PemKey() {}
 
   /**
-   * Returns the one key in the file.
+   * Returns the private key in the file.
    *
-   * @throws IOException if there is none that can be read without a password; never with its text
+   * @throws IOException if there is no valid unencrypted key; the message never includes the key
    */
   static PrivateKey parse(PemFile file) throws IOException {
     Matcher block = BLOCK.matcher(file.text());
@@ -75,7 +75,7 @@ final class PemKey {
 
   /** Returns the object identifier of the curve, with its tag and length. */
   private static byte[] curve(byte[] key) {
-    // SEQUENCE { INTEGER 1, OCTET STRING key, [0] curve, … }, all lengths of one byte or two
+    // SEQUENCE { INTEGER 1, OCTET STRING key, [0] curve, … }, with one- or two-byte lengths
     int at = contentOf(key, 0);
     at = after(key, at);
     at = after(key, at);
@@ -98,7 +98,7 @@ final class PemKey {
     return contentOf(der, at) + length;
   }
 
-  /** Returns how many bytes the length takes beyond the first. */
+  /** Returns the number of additional bytes in a long-form DER length, or 0 for the short form. */
   private static int longForm(byte[] der, int at) {
     int first = at(der, at + 1);
     if (first > 0x82) {

@@ -24,10 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * TLS keys and trust from PEM files that may be replaced while the process runs. The factories
- * throw an {@link IOException} that names an unusable file. Later, unusable files are logged and
- * the last valid ones stay in use. Open connections are not affected by a change; their owner may
- * ask for {@link #distrust}.
+ * TLS keys and trusted CAs, loaded from PEM files that may be replaced at runtime. The factory
+ * methods throw an {@link IOException} if a file is unusable. After that, errors are logged and the
+ * last valid files stay in use. A change does not affect open connections, but their owner can
+ * revalidate them with {@link #distrust}.
  *
  * <p>Thread-safe. It has no thread: a call reads the files, at most once a second.
  */
@@ -55,22 +55,24 @@ public final class PemTls {
             nanoTime);
   }
 
-  /** Presents a certificate, which may be followed by its chain, to any client. */
+  /**
+   * Creates a server configuration that accepts any client. The certificate may include a chain.
+   */
   public static PemTls server(Path certificate, Path key) throws IOException {
     return mutual(null, certificate, key);
   }
 
-  /** Trusts the authorities in a file, or the JVM's if it is null, and presents no certificate. */
+  /** Creates a client configuration with no certificate. A null CA means the JVM's trust store. */
   public static PemTls client(@Nullable Path ca) throws IOException {
     return new PemTls(ca, null, null, System::nanoTime);
   }
 
-  /** Trusts like a {@link #client}, and presents a certificate in either role. */
+  /** Like {@link #client}, but also presents a certificate, as either client or server. */
   public static PemTls mutual(@Nullable Path ca, Path certificate, Path key) throws IOException {
     return new PemTls(ca, certificate, key, System::nanoTime);
   }
 
-  /** Reads a private key with its certificates, once. */
+  /** Reads a private key and its certificate chain, without watching for changes. */
   public static PrivateKeyEntry readKeyEntry(Path certificate, Path key)
       throws IOException, GeneralSecurityException {
     return PemBundle.keyEntry(PemFile.read(certificate), PemFile.read(key));
@@ -86,21 +88,21 @@ public final class PemTls {
   }
 
   /**
-   * Returns an engine for an outgoing connection. It verifies the server's authority, but not its
-   * name.
+   * Returns an engine for an outgoing connection. It verifies the server's certificate chain, but
+   * not its host name.
    */
   public SSLEngine clientEngine() {
     return engine(true);
   }
 
-  /** Returns a context whose engines and socket factories use the files as of their creation. */
+  /** Returns a context that uses the latest files for each new engine or socket factory. */
   public SSLContext context() {
     return new ForwardingSslContext(() -> current.get().context());
   }
 
   /**
-   * Returns when this process's certificate ({@code own}) and the CA ({@code ca}) expire, if there
-   * are such files.
+   * Returns when this process's certificate ({@code own}) and the CA ({@code ca}) expire, if they
+   * are configured.
    */
   public Map<String, Instant> expiries() {
     Map<String, Instant> expiries = new LinkedHashMap<>();
@@ -108,7 +110,7 @@ public final class PemTls {
     return expiries;
   }
 
-  /** Names this process's certificate or the CA, if it has expired or is not valid yet. */
+  /** Returns an error message if our certificate or the CA has expired or is not yet valid. */
   public Optional<String> invalidDates(Instant now) {
     return current.get().dates().values().stream()
         .flatMap(dates -> dates.problem(now).stream())
@@ -128,8 +130,8 @@ public final class PemTls {
 
   /**
    * Returns why a peer with the same CA file would reject this process's certificate for {@link
-   * #mutual} TLS, in either role: its issuer, its key usage, or the lack of this name. Dates are
-   * not checked.
+   * #mutual} TLS, in either role: its issuer, its key usage, or a missing DNS name. Dates are not
+   * checked.
    */
   public Optional<String> unfitness(Optional<String> dnsName) {
     return current.get().unfitness(dnsName, Instant.now());

@@ -1,4 +1,4 @@
-/** TLS keys and trust from PEM files that may be replaced while the process runs. Not API. */
+/** TLS keys and trusted CAs from PEM files that may be replaced at runtime. Not public API. */
 @NullMarked
 package io.paceline.common.tls;
 

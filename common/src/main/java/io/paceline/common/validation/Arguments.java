@@ -8,14 +8,14 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The argument checks of builders and values. They throw {@link IllegalArgumentException}, and
- * return the value to store.
+ * Argument checks for builders and value types. They return the value to store, or throw {@link
+ * IllegalArgumentException}.
  */
 public final class Arguments {
 
   private Arguments() {}
 
-  /** Throws with the setting, value and rule unless valid. */
+  /** Throws an exception that states the setting, value and rule if {@code valid} is false. */
   public static void require(boolean valid, String what, Object value, String rule) {
     if (!valid) {
       throw new IllegalArgumentException(what + " (" + DisplayText.of(value) + ") must " + rule);

@@ -12,10 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Formats values for people to read.
  *
- * <p>It also sanitizes text from peers and clients for terminals, logs and the agent's page.
- * Control characters could inject terminal commands or forge log lines. Format characters,
- * including bidirectional controls, could make one name look like another (Unicode TR 36, section
- * 2.5).
+ * <p>It also sanitizes text from peers and clients for terminals, logs and the status page. Control
+ * characters could inject terminal commands or forge log lines. Format characters, including
+ * bidirectional controls, could make one name look like another (Unicode TR 36, section 2.5).
  */
 public final class DisplayText {
   private static final int EXCERPT_MAX = 200;
@@ -43,7 +42,7 @@ public final class DisplayText {
     return String.valueOf(value);
   }
 
-  /** Never rounds, so that a rejected value does not look like the limit that it exceeds. */
+  /** Formats a duration without rounding, so a rejected value never looks equal to its limit. */
   private static String duration(Duration duration) {
     long whole = duration.toSeconds();
     if (whole != 0 && whole % 60 == 0 && duration.toNanosPart() == 0) {

@@ -6,36 +6,34 @@ import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 
 /**
- * Which names are valid, and which are equal, in every layer from gossip to DNS.
+ * Validates and compares names for every layer from gossip to DNS.
  *
  * <p>Names of services and datacenters are equal if they differ only in the case of the letters A
- * to Z, as in DNS (RFC 4343). Java's own case-insensitive methods fold Unicode: they take U+017F
- * for "s", so a look-alike name would be a protected service in one map and not in the next.
+ * to Z, as in DNS (RFC 4343). Java's own case-insensitive methods fold Unicode: they treat U+017F
+ * as "s", so a look-alike name would be a protected service in one map but not in another.
  *
- * <p>The same holds for the names of nodes, which are DNS labels. Instances are identified by their
- * exact ID. Gossip's messages name a member exactly, as in memberlist, but two Paceline members
- * cannot have equal names (rule M11).
+ * <p>The same applies to node names, which are DNS labels. Instances are identified by their exact
+ * ID. Gossip messages use a member's exact name, as in memberlist, but two Paceline members cannot
+ * have equal names (rule M11).
  */
 public final class Names {
-  /** The maximum length of a name in UTF-8. */
+  /** The maximum length of a name, in UTF-8 bytes. */
   public static final int BYTES_MAX = 255;
 
-  /** The order of names in {@link #lowerCase}; consistent with {@link #equal}. */
+  /** Orders names by their {@link #lowerCase} form. Consistent with {@link #equal}. */
   public static final Comparator<String> ORDER = Names::compare;
 
   private Names() {}
 
   /**
-   * Returns whether this can name a service, an instance, a node or a datacenter: 1 to 255 bytes of
+   * Returns whether this is a valid service, instance, node or datacenter name: 1 to 255 bytes of
    * UTF-8 without control characters.
    */
   public static boolean isValid(String name) {
     return hasValidLength(name) && hasValidCharacters(name);
   }
 
-  /**
-   * Returns whether this can name a member: it is valid, and has no invisible characters either.
-   */
+  /** Returns whether this is a valid member name, which also rules out invisible characters. */
   public static boolean isValidMember(String name) {
     return hasValidLength(name) && name.codePoints().allMatch(DisplayText::isSafe);
   }
@@ -66,10 +64,7 @@ public final class Names {
     return one.length() == other.length() && compare(one, other, one.length()) == 0;
   }
 
-  /**
-   * Returns whether a name equals the pattern, or begins with what precedes the pattern's final
-   * star.
-   */
+  /** Returns whether a name matches a pattern, in which a trailing {@code *} is a wildcard. */
   public static boolean matches(String pattern, String name) {
     int prefix = pattern.length() - 1;
     return pattern.endsWith("*")
@@ -77,7 +72,7 @@ public final class Names {
         : equal(pattern, name);
   }
 
-  /** Returns a hash code that equal names share. Does not allocate. */
+  /** Returns a hash code that is consistent with {@link #equal}. Does not allocate. */
   public static int hash(String name) {
     int hash = 0;
     for (int i = 0; i < name.length(); i++) {

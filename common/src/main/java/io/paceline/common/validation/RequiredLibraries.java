@@ -11,10 +11,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Checks the class path when a part starts. The JVM loads a class at its first use, which may be
- * hours later and on a thread that can only log the error (ADR 106). Not thread-safe.
+ * Checks the class path when a component starts. The JVM loads a class at its first use, which may
+ * be hours later and on a thread that can only log the error (ADR 106). Not thread-safe.
  *
- * <p>Classes are given by their names, because this module depends on none of the libraries. Tools
+ * <p>Classes are referenced by name, because this module depends on none of the libraries. Tools
  * that relocate classes, such as Maven's shade plugin, also rewrite such string constants.
  */
 public final class RequiredLibraries {
@@ -29,7 +29,7 @@ public final class RequiredLibraries {
     this.user = user;
   }
 
-  /** Begins the check for a part, such as {@code "the DNS server"}. */
+  /** Starts a dependency check for a component, such as {@code "the DNS server"}. */
   public static RequiredLibraries of(String user) {
     return new RequiredLibraries(user);
   }
@@ -44,7 +44,7 @@ public final class RequiredLibraries {
     }
   }
 
-  /** Requires the artifacts of Netty that every part with sockets needs. */
+  /** Requires the Netty artifacts that every networked component needs. */
   public RequiredLibraries requireNetty() {
     return require("io.netty", "netty-common", "io.netty.util.NetUtil")
         .require("io.netty", "netty-buffer", "io.netty.buffer.ByteBuf")
@@ -62,8 +62,8 @@ public final class RequiredLibraries {
   /**
    * Requires an artifact, given the name of one of its classes. The class is not initialized.
    *
-   * @throws IllegalStateException if the class cannot be loaded, or if its jar states another minor
-   *     version than an earlier one of the group
+   * @throws IllegalStateException if the class cannot be loaded, or if its jar has a different
+   *     minor version from another artifact in the same group
    */
   public RequiredLibraries require(String group, String artifact, String className) {
     if (NativeImage.IS_RUNNING) {
@@ -102,10 +102,10 @@ public final class RequiredLibraries {
   }
 
   /**
-   * Requires that the JDK can load its resolver of host names. From JDK 18 on, it cannot if dnsjava
-   * was merged into a jar that is not a multi-release jar.
+   * Checks that the JDK can load its host name resolver. On JDK 18 and later, this fails if dnsjava
+   * was shaded into a jar that is not a multi-release jar.
    *
-   * @throws IllegalStateException if it cannot
+   * @throws IllegalStateException if the resolver cannot be loaded
    */
   public static void requireHostResolver() {
     if (Runtime.version().feature() < 18) {

@@ -1,4 +1,4 @@
-/** Checks callers' arguments, and makes text from peers safe to display. Not API. */
+/** Checks callers' arguments, and makes text from peers safe to display. Not public API. */
 @NullMarked
 package io.paceline.common.validation;
 

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.xbill.DNS.Name;
 
 /**
- * The settings of the unicast server, as {@code DnsServer.Builder} documents them. Zone names are
+ * The settings of the unicast server, as documented in {@code DnsServer.Builder}. Zone names are
  * returned with a trailing dot. Immutable.
  */
 @AutoValue
@@ -33,12 +33,14 @@ public abstract class DnsConfig {
   /** The port on which a Consul agent serves DNS. */
   public static final int DEFAULT_PORT = 8600;
 
-  /** The port of a recursor whose address has none. */
+  /** The default port for recursors. */
   public static final int RECURSOR_PORT = 53;
 
   private static final int RECURSORS_MAX = 8;
 
-  /** The longest domain that leaves room for the target of an IPv6 address below it. */
+  /**
+   * The maximum domain length, which leaves room for an SRV target that encodes an IPv6 address.
+   */
   private static final int ZONE_BYTES_MAX = 128;
 
   static {
@@ -106,7 +108,7 @@ public abstract class DnsConfig {
   /** Returns the limit on the records of one type in a response, or 0; see {@link #recordsMax}. */
   public abstract int recordLimit();
 
-  /** Returns the UDP responses per second, network and event loop, or 0 for no limit. */
+  /** Returns the UDP response limit per second for each network and event loop, or 0 for none. */
   public abstract int rateLimit();
 
   public abstract List<String> recursors();
@@ -117,7 +119,7 @@ public abstract class DnsConfig {
   /** Returns the round-trip times from the named member. The function must not block. */
   public abstract Function<String, RoundTrips> roundTrips();
 
-  /** Returns the number of threads. UDP uses several only with epoll, on a port below 32768. */
+  /** Returns the thread count. UDP is multithreaded only with epoll and a port below 32768. */
   public abstract int eventLoops();
 
   public abstract Duration recursorTimeout();

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 public abstract class MdnsConfig {
 
   /**
-   * The syntax of a service type. It is wider than RFC 6335 section 5.1, because devices use longer
-   * names and underscores.
+   * The syntax of a service type. It is more lenient than RFC 6335 section 5.1, because devices use
+   * longer names and underscores.
    */
   private static final Pattern TYPE = Pattern.compile("_[a-z0-9][a-z0-9_-]{0,61}\\._(tcp|udp)");
 

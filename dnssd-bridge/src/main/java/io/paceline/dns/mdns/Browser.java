@@ -48,10 +48,12 @@ final class Browser {
   /** The limit on instances, because any host on a link can announce any number of them. */
   static final int INSTANCES_MAX = 1_000;
 
-  /** Section 6: a unicast response counts only this soon after a query. */
+  /** How long after a query a unicast response is accepted (RFC 6762 section 6). */
   private static final long UNICAST_MILLIS = 2_000;
 
-  /** Leaves time for the responses to two queries for the type, and for resolving the instances. */
+  /**
+   * The initial discovery time, which allows for two browse queries and resolving the instances.
+   */
   static final long FIRST_RESPONSES_MILLIS = 3_000;
 
   /**
@@ -63,14 +65,14 @@ final class Browser {
   /**
    * The result of a scan.
    *
-   * @param complete whether the link has had time to respond or has been down for long, and the
-   *     limit is not reached
+   * @param complete whether the link has had time to respond or has been down for a long time, and
+   *     the limit is not reached
    * @param beyondLimit the instances that exceed {@link #INSTANCES_MAX}
    */
   record Scan(
       List<DiscoveredInstance> instances, boolean complete, List<DiscoveredInstance> beyondLimit) {}
 
-  /** An instance with the records that it depends on, the pointer first. */
+  /** An instance and the records that it depends on, starting with the PTR record. */
   private record Resolved(DiscoveredInstance instance, List<DNSRecord> records) {}
 
   private final List<String> types;
@@ -103,9 +105,9 @@ final class Browser {
     cache = new BrowserCache(types);
   }
 
-  /** Handles any packet of the link, and returns whether it may change the result of a scan. */
+  /** Handles a packet from the link, and returns whether it may change the result of a scan. */
   boolean onMessage(long now, PacketSource from, MdnsMessage message, byte[] packet) {
-    // Section 11: routers do not forward the group, but any host can send to our address.
+    // Section 11: routers don't forward mDNS multicast, but any host can send to our address.
     boolean onLink = !from.direct() || (from.isInSubnet() && now <= unicastUntil);
     boolean response = message.isStandard() && message.has(MdnsMessage.RESPONSE);
     if (!onLink || !response || from.isLegacy() || !isRelevant(message)) {
@@ -266,7 +268,7 @@ final class Browser {
                 .thenComparingLong(DNSRecord::getCreated));
   }
 
-  /** Keeps the known instances before new ones, and returns those that exceed the limit. */
+  /** Applies the instance limit, preferring known instances. Returns those that exceed it. */
   private List<DiscoveredInstance> accept(Map<String, Resolved> all) {
     Map<String, Resolved> accepted = new LinkedHashMap<>();
     resolved.forEach(
@@ -298,8 +300,8 @@ final class Browser {
   }
 
   /**
-   * Asks the questions, and those for records that have reached 80, 85, 90 or 95 % of their TTL. A
-   * refresh also asks for the type, because JmDNS garbles some names and then cannot query them.
+   * Sends the due queries, and refreshes records at 80, 85, 90 and 95% of their TTL. A refresh also
+   * queries the service type, because JmDNS garbles some names and then cannot query them.
    */
   private void query(long now, long wallMillis, List<RecordKey> due) {
     Set<RecordKey> questions = new LinkedHashSet<>(due);
@@ -335,7 +337,7 @@ final class Browser {
     };
   }
 
-  /** The questions for types come last, so that their known answers follow them (section 7.2). */
+  /** Sends a query. PTR questions come last, so their known answers follow them (section 7.2). */
   private void send(Set<RecordKey> questions, List<Resolved> known) {
     QueryWriter writer = new QueryWriter(outbox);
     questions.stream()

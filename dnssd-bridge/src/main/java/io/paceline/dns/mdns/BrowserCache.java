@@ -18,8 +18,8 @@ import javax.jmdns.impl.DNSRecord;
 import javax.jmdns.impl.constants.DNSRecordType;
 
 /**
- * A bounded cache for the records of the browsed types and of their hosts (RFC 6762 section 10).
- * Times are those of the wall clock, which JmDNS stamps its records with. Not thread-safe.
+ * A bounded cache for the records of the browsed types and of their hosts (RFC 6762 section 10). It
+ * uses wall-clock time to match the timestamps on JmDNS records. Not thread-safe.
  */
 final class BrowserCache {
   /** The limit on records, which allows eight for each instance. */
@@ -28,7 +28,7 @@ final class BrowserCache {
   /** The limit on the data of all records, which allows a full packet for each instance. */
   private static final int DATA_BYTES_MAX = MdnsMessage.BYTES_MAX * Browser.INSTANCES_MAX;
 
-  /** How long a withdrawn record stays, and a new one is safe from a flush (10.1 and 10.2). */
+  /** The grace period for goodbyes and cache flushes (RFC 6762 sections 10.1 and 10.2). */
   private static final long GRACE_MILLIS = 1_000;
 
   /** The name and type of an RRset or a question. */
@@ -40,7 +40,7 @@ final class BrowserCache {
 
   private final List<String> types;
 
-  /** The records of each RRset, by their data. */
+  /** The records of each RRset, keyed by their data. */
   private final Map<RecordKey, Map<String, DNSRecord>> sets = new HashMap<>();
 
   /** When a goodbye or a cache flush withdrew a record. */
@@ -131,7 +131,7 @@ final class BrowserCache {
     }
   }
 
-  /** JmDNS's records are poor keys, because their hash code ignores the data. */
+  /** Returns a record's data for use as a key, because JmDNS record hash codes ignore the data. */
   private static String dataOf(DNSRecord record) {
     return switch (record.getRecordType()) {
       case TYPE_PTR -> ((DNSRecord.Pointer) record).getAlias().toLowerCase(Locale.ROOT);
@@ -152,7 +152,7 @@ final class BrowserCache {
     }
   }
 
-  /** Returns whether a record is withdrawn, and stays only for its last second. */
+  /** Returns whether a record has been withdrawn and is in its one-second grace period. */
   boolean isEnding(DNSRecord record) {
     return withdrawnAt.containsKey(record);
   }

@@ -65,7 +65,7 @@ final class Claim {
     return established;
   }
 
-  /** Returns whether a probe was sent and its outcome is open. */
+  /** Returns whether a probe has been sent and its outcome is still pending. */
   boolean isProbing() {
     return !established && probes > 0;
   }
@@ -75,8 +75,8 @@ final class Claim {
   }
 
   /**
-   * Returns the next probe's question. The first probe requests a unicast response, which no rate
-   * limit delays (section 8.1). The others do not, because another responder on this host may
+   * Returns the next probe's question. The first probe requests a unicast response, which is not
+   * rate limited (section 8.1). The others do not, because another responder on this host may
    * receive it instead (section 15.1).
    */
   Question nextProbe() {

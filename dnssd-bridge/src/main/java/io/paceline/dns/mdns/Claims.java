@@ -16,7 +16,7 @@ import org.xbill.DNS.Type;
 
 /**
  * The names that a responder claims on its link, and their conflicts with other responders (RFC
- * 6762 sections 8 and 9). Sends nothing itself. Not thread-safe.
+ * 6762 sections 8 and 9). This class does no I/O. Not thread-safe.
  */
 final class Claims {
   private static final Logger log = LoggerFactory.getLogger(Claims.class);
@@ -71,7 +71,7 @@ final class Claims {
     return claim;
   }
 
-  /** Brings the records of all claims in line with the names on the link. */
+  /** Updates the records of all claims to reflect any renames. */
   void resolve(long now) {
     all().forEach(claim -> claim.resolve(now, this::nameOnLink));
   }
@@ -112,8 +112,8 @@ final class Claims {
   }
 
   /**
-   * Returns whether a received record conflicts with a claim. During probing any type does (section
-   * 8.1); afterwards only our own types do (section 9).
+   * Returns whether a received record conflicts with a claim. During probing, a record of any type
+   * can conflict (section 8.1). After that, only the types that we publish can (section 9).
    */
   boolean conflicts(Claim claim, LinkRecord received) {
     if (isConsistent(claim, received)) {
@@ -124,7 +124,9 @@ final class Claims {
         : claim.isProbing();
   }
 
-  /** NSEC records are exempt, because a responder with identical records derives them, too. */
+  /**
+   * Returns whether a record agrees with our claim. NSEC records are derived, so they always do.
+   */
   private boolean isConsistent(Claim claim, LinkRecord received) {
     return received.type() == Type.NSEC
         || claim.records().contains(received)

@@ -18,7 +18,7 @@ import java.util.Optional;
  * A resolved instance on the link.
  *
  * @param label its name within the type
- * @param type such as {@code _ipp._tcp.local.}
+ * @param type the service type, such as {@code _ipp._tcp.local.}
  * @param host the target of its SRV record, in lower case
  */
 record DiscoveredInstance(
@@ -62,7 +62,7 @@ record DiscoveredInstance(
     return type.substring(1, type.indexOf('.'));
   }
 
-  /** Returns the catalog's ID: the full name on the link. */
+  /** Returns the instance ID for the catalog, which is the full mDNS name. */
   String id() {
     return label + "." + type.substring(0, type.length() - 1);
   }
@@ -72,7 +72,7 @@ record DiscoveredInstance(
   }
 
   /**
-   * Converts this to an instance of the catalog.
+   * Converts this to a catalog instance.
    *
    * @throws IllegalArgumentException if the catalog cannot hold it
    */

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  * This class registers nothing itself. Not thread-safe.
  */
 final class ImportCandidates {
-  /** Leaves room for the host of every instance on the link, and for as many that have gone. */
+  /** The limit on remembered hosts: one per instance, and as many again for departed hosts. */
   private static final int MEMBER_HOSTS_MAX = 2 * Browser.INSTANCES_MAX;
 
   /** The suffix that a name conflict appends to a host name. */
@@ -44,7 +44,7 @@ final class ImportCandidates {
     this.node = node;
   }
 
-  /** Notes that a host name on the link is a member's. */
+  /** Records that a host name on the link belongs to a cluster member. */
   void addMemberHost(String host) {
     memberHosts.add(Names.lowerCase(host));
     if (memberHosts.size() > MEMBER_HOSTS_MAX) {
@@ -117,7 +117,9 @@ final class ImportCandidates {
       }
     }
 
-    /** Recognizes a member with a configured host name, which may gossip on another network. */
+    /**
+     * Matches an instance to its publisher, which may use a custom host name or another network.
+     */
     boolean isOriginalOf(DiscoveredInstance instance) {
       ServiceEntry entry = originals.get(instance.label());
       return entry != null

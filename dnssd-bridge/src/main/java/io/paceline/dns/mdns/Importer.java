@@ -24,13 +24,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reconciles the imports in the registry with the instances that the {@link Browser} finds, and
- * reports the services whose imports are incomplete. Times are in milliseconds since the start. One
- * thread owns it; any thread may read its status.
+ * reports the services whose imports are incomplete. Times are in milliseconds since startup.
+ * Confined to one thread, but any thread may read its status.
  */
 final class Importer {
   private static final Logger log = LoggerFactory.getLogger(Importer.class);
 
-  /** How long the imports of an earlier run wait for the link: the usual TTL of an SRV record. */
+  /** How long restored imports are kept without confirmation. This is the usual SRV record TTL. */
   static final long RESTORED_MILLIS_MAX = 120_000;
 
   /**
@@ -51,7 +51,7 @@ final class Importer {
   /** The IDs of an earlier run's imports that the link has not confirmed yet. */
   private final Set<String> restored;
 
-  /** The changes of the last pass; the next one waits for them. */
+  /** The registry updates from the last pass, which the next pass waits for. */
   private CompletableFuture<Void> changes = Futures.DONE;
 
   private Set<String> droppedIds = Set.of();
@@ -61,8 +61,8 @@ final class Importer {
   private volatile Status status = new Status(List.of(), 0);
 
   /**
-   * Creates an importer. The catalog must show the registry, because the members use it to decide
-   * which of them imports an instance.
+   * Creates an importer. The catalog must include the registry's instances, because the members use
+   * it to decide which of them imports an instance.
    */
   Importer(
       Set<String> services,
@@ -87,7 +87,7 @@ final class Importer {
     candidates.addMemberHost(host);
   }
 
-  /** Registers and deregisters until the registry has the instances of the scan. */
+  /** Updates the registry to match the instances found by a scan. */
   void reconcile(long now, Browser.Scan scan) {
     List<DiscoveredInstance> wanted = candidates.select(scan.instances(), catalog.snapshot());
     if (!changes.isDone()) {
@@ -151,8 +151,8 @@ final class Importer {
   }
 
   /**
-   * Runs when readers see the changes of a pass, so that no service is complete before its imports.
-   * It may run on another thread, but the next pass waits for it.
+   * Reports the result of a pass once its changes are visible, so that no service is marked
+   * complete too early. It may run on another thread, but the next pass waits for it.
    */
   private void report(boolean scanComplete, Map<DiscoveredInstance, String> failures) {
     Set<String> missing = new TreeSet<>(scanComplete ? Set.of() : services);
@@ -190,8 +190,8 @@ final class Importer {
   }
 
   /**
-   * Deregisters the imports, including those whose registration is still under way. The node may go
-   * on running, so no service stays incomplete.
+   * Deregisters all imports, including pending ones. It also clears the incomplete markers, because
+   * the node may keep running.
    */
   void close() {
     changes = changes.whenComplete((done, failure) -> announce(Set.of()));

@@ -36,10 +36,10 @@ public final class LinkMembers implements AutoCloseable {
 
   static final Name TYPE = Name.fromConstantString("_paceline._tcp.local.");
 
-  /** How often the interface is polled, because Java has no notification of changes. */
+  /** How often the interface is polled, because Java does not report interface changes. */
   private static final long POLL_MILLIS = 2_000;
 
-  /** Probing takes at most a second (RFC 6762 section 8.1), once the interface is usable. */
+  /** The publish timeout. On a usable interface, probing takes up to 1 s (RFC 6762 section 8.1). */
   private static final Duration PUBLISH_MAX = Duration.ofSeconds(5);
 
   private final InetSocketAddress self;
@@ -53,7 +53,7 @@ public final class LinkMembers implements AutoCloseable {
   private volatile List<LinkAddress> subnets = List.of();
   private volatile boolean closed;
 
-  /** Starts to publish, on the interface that has this address. */
+  /** Starts publishing on the interface that has this address. */
   public LinkMembers(InetSocketAddress self) throws IOException {
     this.self = self;
     publications = publications(self);
@@ -86,7 +86,7 @@ public final class LinkMembers implements AutoCloseable {
 
   /**
    * Returns the published addresses, including the local one. It waits until the local one is
-   * published, so of two processes that start together, at least one finds the other.
+   * published, so if two processes start together, at least one finds the other.
    *
    * @throws IOException if the interface cannot be used
    */
@@ -128,7 +128,7 @@ public final class LinkMembers implements AutoCloseable {
     }
   }
 
-  /** Sends the goodbyes, and blocks until they are sent. Idempotent. */
+  /** Sends goodbye packets, blocking until they are sent. Idempotent. */
   @Override
   public void close() {
     closed = true;

@@ -17,22 +17,22 @@ import org.xbill.DNS.Type;
  * A resource record of class IN, without its TTL. Equal records are "identical" in the sense of RFC
  * 6762, however they were compressed.
  *
- * @param data the record's data, without the target; of an NSEC record, only the type bitmap
+ * @param data the record's data, without the target; for an NSEC record, only the type bitmap
  * @param target the name that ends the data of a PTR or SRV record
  */
 record LinkRecord(Name name, int type, Bytes data, @Nullable Name target) {
-  /** The lexicographical order of section 8.2. */
+  /** The lexicographic order that breaks ties between simultaneous probes (section 8.2). */
   static final Comparator<LinkRecord> TIE_BREAK =
       Comparator.comparingInt(LinkRecord::type)
           .thenComparing(LinkRecord::uncompressedData, Arrays::compareUnsigned);
 
-  /** Priority, weight and port (RFC 2782). */
+  /** The size of an SRV record's priority, weight and port fields (RFC 2782). */
   static final int SRV_FIXED_BYTES = 6;
 
   private static final int HOST_TTL_SECONDS = 120;
   private static final int OTHER_TTL_SECONDS = 4_500;
 
-  /** Converts an address, SRV or TXT record of the unicast server. */
+  /** Converts an address, SRV or TXT record from the unicast server. */
   static LinkRecord of(Record record) {
     byte[] data = record.rdataToWireCanonical();
     if (record instanceof SRVRecord srv) {
@@ -51,7 +51,7 @@ record LinkRecord(Name name, int type, Bytes data, @Nullable Name target) {
     return negative(name, new NSECRecord(name, DClass.IN, 0, name, types).rdataToWireCanonical());
   }
 
-  /** Skips the first name in the data, which may be compressed and has no meaning in mDNS. */
+  /** Parses NSEC data, skipping the next domain name, which may be compressed and is unused. */
   static LinkRecord negative(Name name, byte[] data) {
     int at = 0;
     while (at < data.length && data[at] > 0) {

@@ -45,7 +45,7 @@ final class LinkSockets implements MdnsOutbox, AutoCloseable {
   private static final int IPV6_AND_UDP_HEADER_BYTES = 48;
   private static final int BUFFER_BYTES = 1 << 20;
 
-  /** Limits how long a flood can delay the timers. */
+  /** The read limit per wake-up, which keeps a packet flood from starving the timers. */
   private static final int READS_MAX = 256;
 
   private final Selector selector;
@@ -73,8 +73,8 @@ final class LinkSockets implements MdnsOutbox, AutoCloseable {
   }
 
   /**
-   * Follows an interface's addresses, and returns whether they have changed. An IPv6 address cannot
-   * be bound during duplicate address detection, so a later call adds it.
+   * Binds an interface's current addresses, and returns whether they have changed. An IPv6 address
+   * cannot be bound during duplicate address detection, so a later call adds it.
    *
    * @throws IOException if no address can be used
    */

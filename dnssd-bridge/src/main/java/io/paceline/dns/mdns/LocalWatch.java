@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Reports changes of some services in the local datacenter, which a watch by name misses during a
- * failover. Called by one thread at a time.
+ * Reports changes to the given services in the local datacenter. An ordinary service watch would
+ * miss these during a failover. Called by one thread at a time.
  */
 final class LocalWatch implements Consumer<CatalogSnapshot> {
   private final Collection<String> services;

@@ -35,22 +35,22 @@ import org.slf4j.LoggerFactory;
 import org.xbill.DNS.Name;
 
 /**
- * The thread that owns the sockets of all links. It feeds their responders the catalog, and the
- * importer what the browser finds on the first link. Thread-safe.
+ * Runs the mDNS thread, which owns the sockets of all links. It passes catalog changes to the
+ * responders, and browse results from the first link to the importer. Thread-safe.
  */
 public final class MdnsDriver implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(MdnsDriver.class);
 
-  /** How often the interfaces are polled, because Java has no notification of changes. */
+  /** How often the interfaces are polled, because Java does not report interface changes. */
   private static final long POLL_MILLIS = 2_000;
 
-  /** Each pass covers all publications, so a burst of changes is taken in a few batches. */
+  /** The minimum time between publish passes, which batches bursts of catalog changes. */
   private static final long PUBLISH_INTERVAL_MILLIS = 50;
 
-  /** Bounds the delay of expiry, of queries and of the importer's reaction to the catalog. */
+  /** The scan interval, which bounds the delay of expiry, queries and import updates. */
   private static final long SCAN_MILLIS = 1_000;
 
-  /** Each scan covers the whole cache, so a burst of responses is taken in one. */
+  /** The delay before a scan, so that a burst of responses causes only one full cache scan. */
   private static final long SCAN_DELAY_MILLIS = 200;
 
   private static final long CLOSE_MILLIS_MAX = 15_000;
@@ -72,7 +72,7 @@ public final class MdnsDriver implements AutoCloseable {
   private volatile Map<String, String> rejected = Map.of();
   private volatile long overflows;
 
-  // owned by the thread
+  // Confined to the mDNS thread.
   private final TokenBucket failureLogs = TokenBucket.onePer(Duration.ofMinutes(1));
   private long nextPoll;
   private long nextPublish;
@@ -82,7 +82,7 @@ public final class MdnsDriver implements AutoCloseable {
   /**
    * Starts the thread.
    *
-   * @param catalog the catalog, which shows the registry's instances, and those of the other
+   * @param catalog the catalog, which includes the registry's instances and those of the other
    *     members
    * @param incomplete receives the browsed services whose imports are incomplete
    */
@@ -167,7 +167,7 @@ public final class MdnsDriver implements AutoCloseable {
     return importer.status().dropped();
   }
 
-  /** Returns how many records the browser dropped at a limit. */
+  /** Returns how many records the browser dropped because its cache was full. */
   public long overflows() {
     return overflows;
   }
@@ -213,7 +213,7 @@ public final class MdnsDriver implements AutoCloseable {
     }
   }
 
-  /** Returns the time of the next timer. */
+  /** Runs the timers that are due, and returns the time of the next one. */
   private long runTimers() {
     boolean newAddresses = false;
     if (now() >= nextPoll) {
@@ -280,7 +280,7 @@ public final class MdnsDriver implements AutoCloseable {
     rejected = reasons;
   }
 
-  /** Sends the goodbyes, and blocks until they are sent. Idempotent. */
+  /** Sends goodbye packets, blocking until they are sent. Idempotent. */
   @Override
   public void close() {
     watch.close();

@@ -22,7 +22,7 @@ import org.xbill.DNS.WireParseException;
 
 /**
  * Connects a responder to the interface that has a configured address. It stays with that interface
- * when the address changes. One thread owns it; any thread may read its names.
+ * when the address changes. Confined to one thread, but any thread may read its names.
  */
 final class MdnsLink implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(MdnsLink.class);
@@ -68,7 +68,7 @@ final class MdnsLink implements AutoCloseable {
   /**
    * Checks the interface, and returns whether it has new addresses.
    *
-   * @param used the names of the interfaces that have a link; this one's is added
+   * @param used the names of the interfaces already in use; this method adds its own
    */
   boolean poll(Set<String> used) {
     try {
@@ -135,7 +135,7 @@ final class MdnsLink implements AutoCloseable {
     }
   }
 
-  /** Sends the goodbyes. */
+  /** Sends goodbye packets and closes the sockets. */
   @Override
   public void close() {
     publish(List.of(), Set.of());

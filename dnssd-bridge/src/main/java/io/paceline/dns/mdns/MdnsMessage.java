@@ -15,7 +15,7 @@ import org.xbill.DNS.Type;
 import org.xbill.DNS.WireParseException;
 
 /**
- * A received message (RFC 6762 section 18), without the records of other classes than IN.
+ * A received message (RFC 6762 section 18), with only its class IN records.
  *
  * <p>Only the data of PTR, SRV and NSEC records is interpreted. dnsjava's {@code Message} would
  * reject a whole message for one record that it cannot parse, which section 6.1 forbids.

@@ -24,7 +24,7 @@ final class MdnsQueries {
   private static final int TRUNCATED_DELAY_MILLIS = 400;
   private static final int JITTER_MILLIS = 100;
 
-  /** The answers that one source waits for, and for each whether it accepts unicast. */
+  /** The pending answers for one querier, each mapped to whether it may be sent by unicast. */
   private record Delayed(Map<RecordGroup, Boolean> answers, long deadline) {}
 
   private final Responses responses;
@@ -72,13 +72,13 @@ final class MdnsQueries {
     return answers;
   }
 
-  /** Takes the answers to probes out of a response, and sends them without a delay. */
+  /** Removes the answers to probes from a response and sends them immediately. */
   private void defend(
       long now, PacketSource from, Set<Name> probed, Map<RecordGroup, Boolean> answers) {
     List<RecordGroup> unicast = new ArrayList<>();
     for (RecordGroup group : List.copyOf(answers.keySet())) {
       if (group.first().isUnique() && probed.contains(group.first().name())) {
-        // Also for QU: unicast reaches only one of the responders on that host (section 15.1).
+        // Multicast even for QU, since unicast reaches only one responder per host (section 15.1).
         responses.defend(now, group);
         if (requireNonNull(answers.remove(group))) {
           unicast.add(group);
@@ -88,7 +88,7 @@ final class MdnsQueries {
     responses.unicast(now, from, unicast);
   }
 
-  /** A source's known answers also apply to its earlier packets (section 7.2). */
+  /** Delays a response. Known answers also apply to the querier's earlier packets (section 7.2). */
   private void delay(
       long now,
       PacketSource from,
@@ -124,7 +124,7 @@ final class MdnsQueries {
     return time + random.nextInt(JITTER_MILLIS + 1);
   }
 
-  /** Drops the delayed answers that are no longer true. */
+  /** Drops the delayed answers that are no longer valid. */
   void onZone(LinkZone zone) {
     delayed.values().forEach(each -> each.answers.keySet().removeIf(g -> !zone.contains(g)));
   }
@@ -143,7 +143,7 @@ final class MdnsQueries {
     delayed.values().removeIf(each -> each.deadline <= now);
   }
 
-  /** Section 5.4: after a quarter of its TTL, a record is multicast to refresh all caches. */
+  /** Sends answers. A record not multicast for a quarter of its TTL is multicast (section 5.4). */
   private void respond(long now, PacketSource to, Map<RecordGroup, Boolean> answers) {
     List<RecordGroup> unicast = new ArrayList<>();
     answers.forEach(

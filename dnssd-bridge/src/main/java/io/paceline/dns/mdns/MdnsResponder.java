@@ -18,9 +18,9 @@ import org.xbill.DNS.Type;
 
 /**
  * The multicast DNS responder of one link (RFC 6762), as a state machine. It has no socket, clock
- * or thread, and it stores no record of another host.
+ * or thread, and it does not store other hosts' records.
  *
- * <p>Each input carries the time, in milliseconds since any earlier moment. After an input, the
+ * <p>Each input carries the time, in milliseconds since an arbitrary origin. After an input, the
  * owner calls {@link #onDeadline} at {@link #nextDeadline}, which may be immediately. Not
  * thread-safe.
  */
@@ -44,13 +44,13 @@ final class MdnsResponder {
     queries = new MdnsQueries(responses, random);
   }
 
-  /** The name on the link by the name of the publication, if probing has succeeded. Immutable. */
+  /** Returns an immutable map from requested to actual names, for successfully probed names. */
   Map<Name, Name> established() {
     return established;
   }
 
   /**
-   * Replaces what is published. Goodbyes are sent before this returns.
+   * Replaces the published records. Goodbye packets are sent before this returns.
    *
    * @param hostAddresses this host's addresses on all of its links, which may be bridged
    */
@@ -153,7 +153,7 @@ final class MdnsResponder {
     cached.remove(LinkRecord.pointer(new Name(lost.name(), 1), lost.name()));
   }
 
-  /** Handles our own records in a response of another responder, or of another interface. */
+  /** Handles our own records in a response from another responder or interface. */
   private void cooperate(long now, MdnsMessage response) {
     LinkZone zone = responses.zone();
     Set<LinkRecord> duplicates = new HashSet<>();
@@ -175,7 +175,7 @@ final class MdnsResponder {
     }
   }
 
-  /** Derives everything that depends on the claims. */
+  /** Recomputes all state that is derived from the claims. */
   private void refresh(long now) {
     claims.resolve(now);
     LinkZone zone = new LinkZone(claims.all());

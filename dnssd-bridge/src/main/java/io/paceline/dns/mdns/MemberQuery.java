@@ -24,10 +24,10 @@ import org.xbill.DNS.WireParseException;
 
 /**
  * A one-shot query for the instances of {@link LinkMembers} (RFC 6762 section 5.1). Responders
- * answer it at once and by unicast, so there is no cache that could list a member that has ended.
+ * answer it immediately by unicast, so no cache can return a member that has exited.
  */
 final class MemberQuery {
-  /** Multicast loses packets, so the query is repeated. */
+  /** How many times the query is sent, since multicast packets can be lost. */
   private static final int ATTEMPTS = 3;
 
   private static final long ATTEMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
@@ -70,7 +70,7 @@ final class MemberQuery {
 
   private void receive(MulticastSocket socket, long deadlineNanos) throws IOException {
     byte[] buffer = new byte[MdnsMessage.BYTES_MAX];
-    // After a pause of this process, the responses that have arrived meanwhile are still read.
+    // Keep reading past the deadline, in case responses arrived while this process was paused.
     for (int late = 0; late < MEMBERS_MAX && found.size() < MEMBERS_MAX; ) {
       long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
       late += leftMillis <= 0 ? 1 : 0;
@@ -87,7 +87,7 @@ final class MemberQuery {
     }
   }
 
-  /** A response has one member: an SRV record and the address of its target. */
+  /** Reads one member from a response, using its SRV record and the target's address. */
   private void onResponse(byte[] packet) throws IOException {
     List<LinkRecord> records;
     try {

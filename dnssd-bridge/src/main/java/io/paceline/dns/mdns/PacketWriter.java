@@ -14,15 +14,15 @@ import org.xbill.DNS.OPTRecord;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Encodes one packet of a limited size. The sections must be added in their order. */
+/** Encodes one packet, up to a size limit. Sections must be added in order. */
 final class PacketWriter {
-  /** Decides the flags, the TTLs and the cache-flush bit. */
+  /** The packet type, which determines the flags, the TTLs and the cache-flush bit. */
   enum Kind {
     PROBE,
     RESPONSE,
     /** A response that withdraws records (RFC 6762 section 10.1). */
     GOODBYE,
-    /** For a conventional resolver (section 6.7). */
+    /** A response to a legacy unicast resolver (section 6.7). */
     LEGACY
   }
 
@@ -90,7 +90,7 @@ final class PacketWriter {
     return packets;
   }
 
-  /** Returns a conventional response; empty if not even the questions fit. */
+  /** Returns a legacy unicast response, or empty if even the questions don't fit. */
   static Optional<byte[]> legacy(
       MdnsMessage query, List<RecordGroup> answers, Set<RecordGroup> additional, int bytesMax) {
     boolean edns = query.ednsBytes() > 0;
@@ -111,7 +111,7 @@ final class PacketWriter {
     return Optional.of(packet.toBytes());
   }
 
-  /** Adds all of the records, or none and returns false. */
+  /** Adds the records if they all fit. Otherwise, adds nothing and returns false. */
   boolean add(int section, List<LinkRecord> records) {
     if (full) {
       return false;

@@ -8,10 +8,10 @@ import java.util.List;
 import org.xbill.DNS.Name;
 
 /**
- * A host or a service instance that is to be published, as if no name were in conflict.
+ * A host or service instance to publish, before any name conflicts are resolved.
  *
- * @param name must be unique on the link
- * @param records those of the name, and the shared ones that lead to it
+ * @param name the requested name, which must be unique on the link
+ * @param records the name's own records, and the shared records that point to it
  */
 record Publication(Name name, List<LinkRecord> records) {
   static final Name LOCAL = Name.fromConstantString("local.");

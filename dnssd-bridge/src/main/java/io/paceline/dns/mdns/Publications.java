@@ -30,13 +30,13 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.TextParseException;
 
 /**
- * What one link should see of a catalog: this host, its selected instances, and a host name for
- * each other address of those (RFC 6763). Immutable.
+ * The part of a catalog to publish on one link: this host, its selected instances, and a host name
+ * for any other address that those instances use (RFC 6763). Immutable.
  */
 final class Publications {
   static final int INSTANCES_MAX = 1_000;
 
-  /** With the longest names, a probe with this much TXT data just fits an Ethernet frame. */
+  /** The TXT data limit, chosen so that a probe with the longest names fits an Ethernet frame. */
   private static final int TEXT_BYTES_MAX = 1_200;
 
   /** A label of a service type (RFC 6335 section 5.1), without its length limit of 15. */
@@ -97,7 +97,7 @@ final class Publications {
     return Stream.concat(hosts.values().stream(), instances.values().stream()).toList();
   }
 
-  /** Returns why an instance cannot be published, by its ID. */
+  /** Returns the reason why each rejected instance cannot be published, keyed by instance ID. */
   Map<String, String> rejected() {
     return rejected;
   }
@@ -155,7 +155,7 @@ final class Publications {
     instances.putIfAbsent(name, new Publication(name, List.copyOf(records)));
   }
 
-  /** The SRV target; adds its publication where it needs one. */
+  /** Returns an instance's SRV target, and publishes that host name if necessary. */
   private Name target(ServiceEntry entry) {
     if (entry.instance().address().isEmpty()) {
       return local.host();
@@ -180,9 +180,8 @@ final class Publications {
   }
 
   /**
-   * Returns whether this host's name leads to no other address of that family. All links count: two
-   * of them may be bridged, and different SRV records would then be a conflict (RFC 6762 section
-   * 14).
+   * Returns whether this is the host's only address in its address family. All links count: two of
+   * them may be bridged, and different SRV records would then be a conflict (RFC 6762 section 14).
    */
   private boolean isOnlyAddress(IpAddress ip) {
     List<IpAddress> family =

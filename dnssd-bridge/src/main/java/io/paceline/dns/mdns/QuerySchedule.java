@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * When open questions are repeated: after one second, then at doubling intervals of up to an hour
- * (RFC 6762 section 5.2). Times are in milliseconds. Not thread-safe.
+ * Schedules retries of unanswered questions: after one second, then at doubling intervals of up to
+ * an hour (RFC 6762 section 5.2). Times are in milliseconds. Not thread-safe.
  */
 final class QuerySchedule<Q> {
   private static final long INTERVAL_MILLIS_MIN = 1_000;
@@ -21,10 +21,7 @@ final class QuerySchedule<Q> {
 
   private final Map<Q, Repetition> asked = new HashMap<>();
 
-  /**
-   * Returns the open questions to ask now, in their order. Those that are no longer open are
-   * forgotten.
-   */
+  /** Returns the open questions that are due, in order, and forgets those that are now closed. */
   List<Q> due(long now, Set<Q> open) {
     asked.keySet().retainAll(open);
     List<Q> due = new ArrayList<>();

@@ -3,7 +3,7 @@ package io.paceline.dns.mdns;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** Allows a number of events in any period of a given length. Not thread-safe. */
+/** A sliding-window rate limiter. Not thread-safe. */
 final class RateWindow {
   private final int eventsMax;
   private final long periodMillis;

@@ -3,8 +3,8 @@ package io.paceline.dns.mdns;
 import java.util.List;
 
 /**
- * The smallest part of a response: one shared record, or a unique RRset. A part of a unique RRset
- * would flush the rest from the caches (RFC 6762 section 10.2).
+ * The smallest unit of a response: one shared record or a whole unique RRset. Sending only part of
+ * a unique RRset would flush the rest from caches (RFC 6762 section 10.2).
  */
 record RecordGroup(List<LinkRecord> records) {
   RecordGroup(LinkRecord only) {

@@ -17,7 +17,7 @@ import org.xbill.DNS.Type;
 final class Responses {
   private static final int MULTICAST_INTERVAL_MILLIS = 1_000;
 
-  /** The RFC has no such limit. It bounds the traffic that a forged source address can cause. */
+  /** Limits the traffic that a spoofed source address can cause. The RFC has no such limit. */
   static final int UNICASTS_PER_SECOND_MAX = 1_000;
 
   private final MdnsOutbox outbox;
@@ -42,7 +42,7 @@ final class Responses {
     lastMulticast.keySet().removeIf(group -> !next.contains(group));
   }
 
-  /** Multicasts an answer, unless the link has had it within the last second. */
+  /** Multicasts an answer, unless it was already multicast within the last second. */
   void answer(long now, RecordGroup group) {
     if (!wasMulticast(now, group, MULTICAST_INTERVAL_MILLIS)) {
       due.put(group, now);
@@ -54,7 +54,7 @@ final class Responses {
     due.merge(group, earliest(now, group, MULTICAST_INTERVAL_MILLIS), Math::min);
   }
 
-  /** Multicasts the answer to a probe, for which the rate limit is shorter. */
+  /** Multicasts the answer to a probe, which has a shorter minimum interval than other answers. */
   void defend(long now, RecordGroup group) {
     due.merge(group, earliest(now, group, Claim.PROBE_INTERVAL_MILLIS), Math::min);
   }
@@ -111,8 +111,8 @@ final class Responses {
   }
 
   /**
-   * Returns what was sent. An answer shares its packet with its additional records, because simple
-   * clients ignore a PTR record that arrives without them.
+   * Sends answers and returns the records that were sent. An answer shares its packet with its
+   * additional records, because simple clients ignore a PTR record that arrives without them.
    */
   private List<RecordGroup> send(
       List<RecordGroup> answers, Predicate<RecordGroup> mayAdd, Consumer<byte[]> destination) {

@@ -45,7 +45,7 @@ public final class DnsCounters {
     return failureLogs.tryTake(nowNanos);
   }
 
-  /** Returns whether to log that a limit of connections was reached. */
+  /** Returns whether to log a connection limit warning, which is throttled to one per minute. */
   public synchronized boolean mayLogConnectionLimit(long nowNanos) {
     return connectionLimitLogs.tryTake(nowNanos);
   }

@@ -15,7 +15,7 @@ import java.util.Map;
  * Available on Linux only. Owned by one event loop.
  */
 final class PacketSizes {
-  /** The largest payload by IPv6 over Linux's loopback interface; by IPv4 it is 20 bytes more. */
+  /** The largest IPv6 payload on Linux loopback. IPv4 allows 20 more bytes. */
   private static final int PAYLOAD_MAX = 65_488;
 
   private static final int CLIENTS_MAX = 1_024;
@@ -26,13 +26,13 @@ final class PacketSizes {
   private static final int IPV4_HEADERS_BYTES = 28;
   private static final int IPV6_HEADERS_BYTES = 48;
 
-  // <netinet/in.h>: the level of the socket option, and the option
+  // Socket option levels and names from <netinet/in.h>.
   private static final int IPPROTO_IP = 0;
   private static final int IP_MTU = 14;
   private static final int IPPROTO_IPV6 = 41;
   private static final int IPV6_MTU = 24;
 
-  /** Nothing is sent there: a UDP socket that connects looks for its route only. */
+  /** A placeholder port. Connecting a UDP socket only looks up the route, and sends nothing. */
   private static final int DISCARD_PORT = 9;
 
   private final Map<InetAddress, Integer> known = new HashMap<>();

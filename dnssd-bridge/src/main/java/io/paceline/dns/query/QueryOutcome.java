@@ -29,8 +29,7 @@ public sealed interface QueryOutcome {
   /**
    * The name is outside our zones, so a recursor must answer.
    *
-   * @param freshness not current if the catalog might have the name, which can only be a reverse
-   *     name
+   * @param freshness stale or unknown if this is a reverse name that the catalog may be missing
    */
   record Forwarded(DnsQuery query, Freshness freshness) implements Deferred {}
 
@@ -38,6 +37,6 @@ public sealed interface QueryOutcome {
   record AwaitsLoad(DnsQuery query, ServiceLoads loads, CompletableFuture<Void> loaded)
       implements Deferred {}
 
-  /** The response leads to host names that must be resolved first. */
+  /** The response refers to host names that must be resolved first. */
   record AwaitsHosts(DnsQuery query, Set<HostQuery> missing) implements Deferred {}
 }

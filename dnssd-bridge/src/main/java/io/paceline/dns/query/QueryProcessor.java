@@ -43,7 +43,7 @@ import org.xbill.DNS.Type;
  * client's size limit, whatever the input. Owned by one event loop.
  *
  * <ol>
- *   <li>{@link #respond} parses the message, applies the rate limit and rejects what is invalid.
+ *   <li>{@link #respond} parses the message, applies the rate limit and rejects invalid queries.
  *   <li>{@link #lookUp} takes the records from the cache. This path allocates nothing.
  *   <li>{@link #compute} takes them from the zones instead, or defers the query.
  *   <li>{@link #write} fits them into a response for this client.
@@ -63,7 +63,7 @@ public final class QueryProcessor {
   private static final int UDP_BYTES = 512;
   private static final Dropped DROPPED = new Dropped();
 
-  /** Responses without records, by their rcode. */
+  /** Prebuilt empty responses, indexed by rcode. */
   private static final ResponseTemplate[] ERRORS =
       IntStream.rangeClosed(0, Rcode.BADVERS)
           .mapToObj(rcode -> DnsResponse.error(rcode, reason(rcode)))
@@ -116,8 +116,8 @@ public final class QueryProcessor {
   /**
    * Handles one message.
    *
-   * @param query has read the message, and is parsed here
-   * @param nowEpochMillis wall-clock time, which cookies carry and drains and warm-ups follow
+   * @param query holds the raw message, which this method parses
+   * @param nowEpochMillis wall-clock time, used for cookies, draining and warm-up
    */
   public QueryOutcome respond(DnsQuery query, long nowEpochMillis) {
     (query.overTcp ? counters.tcpQueries : counters.udpQueries).increment();
@@ -139,9 +139,9 @@ public final class QueryProcessor {
   }
 
   /**
-   * Looks a deferred query up, now that its service or its host names have arrived.
+   * Resumes a deferred query once its service has loaded or its host names have resolved.
    *
-   * @param mayWait whether to wait for further services or names that it leads to; otherwise they
+   * @param mayWait whether to wait for further services or names that it refers to; otherwise they
    *     are omitted
    */
   public QueryOutcome resume(Deferred deferred, boolean mayWait, long nowEpochMillis) {
@@ -152,7 +152,7 @@ public final class QueryProcessor {
     return lookUp(deferred.query(), null, mayWait, nowEpochMillis);
   }
 
-  /** Returns the cache into which the records of {@link AwaitsHosts#missing} must be put. */
+  /** Returns the cache in which to store the results for {@link AwaitsHosts#missing}. */
   public HostCache hosts() {
     return hosts;
   }
@@ -204,7 +204,7 @@ public final class QueryProcessor {
 
   // Finding the records.
 
-  /** Looks a query up. {@code loads} is null unless the query has already waited for a load. */
+  /** Looks up a query. {@code loads} is null unless the query has already waited for a load. */
   private QueryOutcome lookUp(
       DnsQuery query, @Nullable ServiceLoads loads, boolean mayWait, long nowEpochMillis) {
     try {
@@ -275,7 +275,7 @@ public final class QueryProcessor {
     return writeRecords(query, found, snapshot, nowEpochMillis / 1_000);
   }
 
-  /** Handles a bug. It fails only this query, and the server keeps answering others. */
+  /** Counts and logs an internal error. Only this query fails; the server keeps running. */
   private void onInternalError(DnsQuery query, Throwable error) {
     if (counters.countFailure(System.nanoTime())) {
       log.error("could not answer a query of type {}", query.type, error);
@@ -358,7 +358,7 @@ public final class QueryProcessor {
   }
 
   /**
-   * The size limit for a response to this client.
+   * Returns the size limit for a response to this client.
    *
    * @param wanted the untruncated size; the path MTU matters only for large responses
    */
@@ -393,7 +393,7 @@ public final class QueryProcessor {
     out.setU16(start + 10, writer.additionals() + (query.edns ? 1 : 0));
   }
 
-  /** REFUSED here means an unsupported request. Names outside the zones have their own reason. */
+  /** Returns the extended error for an rcode. Here, REFUSED means an unsupported request. */
   private static @Nullable ExtendedError reason(int rcode) {
     return switch (rcode) {
       case Rcode.REFUSED, Rcode.NOTIMP -> ExtendedError.NOT_SUPPORTED;

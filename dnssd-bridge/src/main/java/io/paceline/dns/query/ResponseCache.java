@@ -23,28 +23,28 @@ import org.jspecify.annotations.Nullable;
  * algorithm.
  */
 public final class ResponseCache {
-  /** Only a query that misses the cache tells the catalog that its service is still in use. */
+  /** The maximum entry age. Only a cache miss tells the catalog that a service is still in use. */
   private static final long AGE_MILLIS_MAX = 60_000;
 
   private static final int WAYS = 8;
   private static final int SLOTS = 1 << 16;
 
-  /** Extends the template instead of referring to it, which saves a CPU cache miss. */
+  /** A cache entry. It extends the template instead of wrapping it, to save a CPU cache miss. */
   private static final class Entry extends ResponseTemplate {
     final int hash;
     final int type;
 
-    /** Length of the name, in lower case, that precedes the arrangements. */
+    /** The length of the lowercase query name, which is stored ahead of the encoded records. */
     final int nameBytes;
 
-    /** From here on the question must be in lower case: targets repeat the case of the domain. */
+    /** The domain's offset. It only matches in lowercase, because targets echo its case. */
     final int originAt;
 
     final CacheDependency dependency;
     final long validUntilEpochMillis;
     final int sizeBytes;
 
-    /** Of the last snapshot that the dependency was found in. A race costs a look-up. */
+    /** The last snapshot version that this entry was valid for. A race only costs a recheck. */
     volatile long seenVersion;
 
     boolean used = true;
@@ -82,7 +82,7 @@ public final class ResponseCache {
           && Arrays.equals(arrangements, 0, nameBytes, other.arrangements, 0, other.nameBytes);
     }
 
-    /** A snapshot that is not the last one seen mostly differs in other services. */
+    /** Returns whether this entry is still valid. Most new snapshots only change other services. */
     boolean isValid(CatalogSnapshot catalog, long nowEpochMillis) {
       if (nowEpochMillis >= validUntilEpochMillis) {
         return false;
@@ -110,17 +110,17 @@ public final class ResponseCache {
     this.heap = heap;
   }
 
-  /** Its share of the heap, and not more than 64 MiB. */
+  /** Creates a cache that is limited to its heap share or 64 MiB, whichever is smaller. */
   public static ResponseCache of(HeapBudget heap) {
     return new ResponseCache(heap.open(HeapShare.DNS_CACHE, 64L << 20));
   }
 
-  /** Gives its memory back to the budget, after the last query. */
+  /** Returns the cache's memory to the budget. Call this after the last query. */
   public void close() {
     heap.resize(0);
   }
 
-  /** The cached response to a question of class IN, if still valid. Allocates nothing. */
+  /** Returns the cached response to a class IN query, if it is still valid. Does not allocate. */
   @Nullable ResponseTemplate find(DnsQuery query, CatalogSnapshot catalog, long nowEpochMillis) {
     int hash = hash(query);
     for (int way = 0; way < WAYS; way++) {
@@ -183,7 +183,7 @@ public final class ResponseCache {
     slots.setRelease(slot, entry);
   }
 
-  /** The slot of the same question, else the first free slot, else the first slot. */
+  /** Returns the slot that holds the same query, or else the first free slot or the first slot. */
   private int slotOf(Entry entry) {
     int free = slot(entry.hash, 0);
     for (int way = WAYS - 1; way >= 0; way--) {
@@ -202,7 +202,7 @@ public final class ResponseCache {
     return bytes;
   }
 
-  /** The slots of a set are adjacent. The hash also selects the first one to try. */
+  /** Returns a slot index. A set's slots are adjacent, and the hash picks which to try first. */
   private static int slot(int hash, int way) {
     return ((hash * WAYS) & (SLOTS - 1)) | (((hash >>> 29) + way) % WAYS);
   }

@@ -15,9 +15,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Response rate limiting (RRL) against reflection attacks: limits the UDP responses per second to
- * one network (a /24 of IPv4, a /56 of IPv6). Beyond that a response is truncated to nothing but
- * TC=1, so that a real client repeats its query over TCP, which cannot be forged. The caller
- * exempts TCP and valid cookies. Owned by one event loop.
+ * one network (an IPv4 /24 or IPv6 /56). Over the limit, the server sends an empty response with
+ * TC=1, so that a real client retries over TCP, which cannot be spoofed. The caller exempts TCP and
+ * valid cookies. Owned by one event loop.
  *
  * <p>It stores no addresses. A keyed hash of the network chooses one of a fixed number of counters,
  * so its memory does not grow, and a client without the key cannot choose two networks that share a
@@ -52,12 +52,12 @@ public final class ResponseRateLimit {
   }
 
   /**
-   * Returns whether an address is private, so that the internet carries no response to it:
-   * loopback, link-local, private IPv4 (RFC 1918), shared (RFC 6598: carrier-grade NAT, and pods in
-   * some clouds) or unique local IPv6 (RFC 4193).
+   * Returns whether an address is not routable on the internet: loopback, link-local, private IPv4
+   * (RFC 1918), shared (RFC 6598: carrier-grade NAT, and pods in some clouds) or unique local IPv6
+   * (RFC 4193).
    */
   static boolean isPrivate(InetAddress address) {
-    // The usual clients come first: isLoopbackAddress and getAddress allocate.
+    // Check the common cases first, because isLoopbackAddress and getAddress allocate.
     if (address.equals(LOCALHOST)
         || (address instanceof Inet4Address && address.isSiteLocalAddress())) {
       return true;

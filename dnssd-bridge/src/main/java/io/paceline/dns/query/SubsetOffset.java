@@ -9,19 +9,19 @@ import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The start of a client's subset among the instances of a service that is too large for one
- * response: a number from 0 (inclusive) to 1. It depends only on the client's address, so that all
+ * Computes where a client's subset of instances starts when a service is too large for one
+ * response. The offset is in the range [0, 1) and depends only on the client's address, so that all
  * servers give one client the same instances. Used by one event loop.
  *
- * <p>Addresses are multiplied by the golden ratio, and the fraction is taken. The offsets of N
- * neighbouring addresses then divide the instances into arcs of nearly equal length, whatever N is
- * [1]: each instance is given to nearly as many clients as any other. A hash would leave some
- * instances to few clients.
+ * <p>Addresses are multiplied by the golden ratio, and the fractional part is used. The offsets of
+ * N neighbouring addresses then divide the instances into arcs of nearly equal length, whatever N
+ * is [1]: each instance is given to nearly as many clients as any other. A hash would leave some
+ * instances with few clients.
  *
  * <p>[1] D. Knuth, "The Art of Computer Programming", volume 3, section 6.4, theorem S.
  */
 final class SubsetOffset {
-  /** The golden ratio's fraction, times 2 to the power of 64. */
+  /** The fractional part of the golden ratio, scaled by 2^64. */
   private static final long GOLDEN = 0x9e3779b97f4a7c15L;
 
   /** Selects the bits that distinguish loopback addresses from each other. */
@@ -29,20 +29,20 @@ final class SubsetOffset {
 
   private final String node;
 
-  // The last result: computing one allocates, and most queries come from one forwarder.
+  // Cache the last result, since computing it allocates and most queries come from one forwarder.
   private @Nullable InetAddress lastClient;
   private @Nullable CatalogSnapshot lastCatalog;
   private double lastOffset;
 
   /**
-   * Creates the calculator for the server on the given node. A client on this host counts with the
-   * node's address, because the loopback address is the same on every host.
+   * Creates the calculator for the server on the given node. A client on this host is identified by
+   * the node's address, because the loopback address is the same on every host.
    */
   SubsetOffset(String node) {
     this.node = node;
   }
 
-  /** The offset of the client that sent a query, or of its client subnet (RFC 7871). */
+  /** Returns the offset of the client that sent a query, or of its client subnet (RFC 7871). */
   double of(DnsQuery query, CatalogSnapshot catalog) {
     byte @Nullable [] subnet = query.subnet();
     if (subnet != null) {
@@ -68,7 +68,7 @@ final class SubsetOffset {
     return number(address.toByteArray());
   }
 
-  /** IPv6 hosts are often numbered within their network, and networks within a larger one. */
+  /** Folds an address into a number. For IPv6, both the host and network parts contribute. */
   private static long number(byte[] address) {
     long low = 0;
     long high = 0;

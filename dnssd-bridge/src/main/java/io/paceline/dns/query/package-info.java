@@ -1,5 +1,5 @@
 /**
- * Decides what becomes of each message, without I/O: rate limit, response cache and size limits.
+ * Processes DNS messages without I/O, applying the rate limit, response cache and size limits.
  * Start with {@link io.paceline.dns.query.QueryProcessor}.
  */
 @NullMarked

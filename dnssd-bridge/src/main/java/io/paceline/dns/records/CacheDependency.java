@@ -13,16 +13,15 @@ import java.util.List;
  * catalog replaces these objects. Catalogs replace a service's view exactly when the service
  * changes, so comparing references suffices.
  *
- * <p>A dependency holds no part of the catalog strongly: the cache counts only its own bytes, and
- * an entry whose name is not queried again stays until it is evicted.
+ * <p>A dependency holds no strong references to the catalog, because the cache counts only its own
+ * bytes, and an entry whose name is not queried again stays until it is evicted.
  */
 @FunctionalInterface
 public interface CacheDependency {
   boolean isIn(CatalogSnapshot catalog);
 
   /**
-   * Returns when a drain or a warm-up will change the response, although the catalog stays the
-   * same.
+   * Returns when draining or warm-up will change the response, even if the catalog is unchanged.
    */
   default long validUntilEpochMillis() {
     return Long.MAX_VALUE;
@@ -66,7 +65,7 @@ public interface CacheDependency {
     };
   }
 
-  /** Returns a dependency that is valid while both are. */
+  /** Returns a dependency that is valid only while both this one and the other are valid. */
   default CacheDependency and(CacheDependency other) {
     return of(
         catalog -> isIn(catalog) && other.isIn(catalog),

@@ -13,11 +13,12 @@ import org.xbill.DNS.Record;
  * @param authoritative whether the name lies in one of our zones
  * @param aliases the CNAME records that lead from the question's name to that of the answer
  * @param answers the records of the queried type
- * @param weights how often each of them should come first; empty if all are equal
- * @param limit how many of them one response may have
- * @param authority the zone's SOA in a negative response, its NS beside the SOA
- * @param additional the records that the client needs next, the most useful first: the end is
- *     dropped first
+ * @param weights how often each answer should come first; empty if all are equal
+ * @param limit the maximum number of answers per response
+ * @param authority the zone's SOA in a negative response, or its NS record in a response to an SOA
+ *     query
+ * @param additional the records that the client needs next, the most useful first, because
+ *     truncation drops the last ones
  * @param extendedError the extended error, or null
  * @param freshness the freshness of the catalog data that the response was made from
  * @param originBytes length of the zone's name, whose letter case the records repeat
@@ -41,7 +42,7 @@ public record DnsResponse(
     return error(rcode, extendedError, Freshness.CURRENT);
   }
 
-  /** The response for a name that the catalog lacks while it is not current. */
+  /** Returns SERVFAIL, for a name that is missing while the catalog is stale or incomplete. */
   public static DnsResponse unknown(Freshness freshness) {
     return error(Rcode.SERVFAIL, null, freshness);
   }
@@ -49,8 +50,7 @@ public record DnsResponse(
   /**
    * Returns the response for a name outside all our zones.
    *
-   * @param freshness not current if the catalog might have the name, which can only be a reverse
-   *     name
+   * @param freshness stale or unknown if this is a reverse name that the catalog may be missing
    */
   public static DnsResponse outsideZones(Freshness freshness) {
     return error(Rcode.REFUSED, ExtendedError.NOT_AUTHORITATIVE, freshness);

@@ -18,27 +18,27 @@ import java.util.function.Function;
 
 /**
  * The Instance part of a service instance name (RFC 6763 section 4.1.1): one label of any text
- * without control characters. It is the meta {@value #META} or the attribute {@value #ATTRIBUTE} if
- * that is valid and unique in the service type. Otherwise it is {@code id@node}, with hyphens for
- * dots unless that makes two names equal, and with a digest if they are equal even then.
+ * without control characters. It comes from the {@value #META} meta key or the {@value #ATTRIBUTE}
+ * attribute, if that value is valid and unique in the service type. Otherwise it is {@code
+ * id@node}, with dots replaced by hyphens. If two names collide, the dots are kept; if they still
+ * collide, a digest is appended.
  */
 public final class InstanceName {
-  /** The attribute that requests a name. */
+  /** The attribute that sets a custom instance name. */
   public static final String ATTRIBUTE = "dnssd.name";
 
-  /** The meta key that requests a name without appearing in the TXT record. It has precedence. */
+  /** The meta key for a custom name. It takes precedence and is not included in the TXT record. */
   public static final String META = "dnssd-name";
 
   private static final int DIGEST_BYTES = 6;
 
   private InstanceName() {}
 
-  /** The names of instances of one service, in the same order. No two are equal in DNS. */
+  /** Returns a unique DNS name for each of a service's instances, in the same order. */
   public static List<String> of(List<ServiceEntry> entries) {
     List<String> names =
         new ArrayList<>(entries.stream().map(entry -> shortened(requested(entry))).toList());
-    // An imported copy yields first, so that a host on an mDNS link cannot rename a registered
-    // instance.
+    // Rename imports first, so that an mDNS host cannot force a registered instance to be renamed.
     if (replaceDuplicates(
             entries,
             names,
@@ -69,13 +69,13 @@ public final class InstanceName {
     return uses.size() < names.size();
   }
 
-  /** Multicast DNS sends names in Unicode's normal form C (RFC 6762 section 16). */
+  /** Returns the key for detecting duplicates. mDNS sends names in NFC (RFC 6762 section 16). */
   private static String key(ServiceEntry entry, String name) {
     String sent = Normalizer.normalize(name, Normalizer.Form.NFC);
     return Names.lowerCase(sent) + "." + entry.instance().transport().label();
   }
 
-  /** The name that an instance gets if it is unique and short enough. */
+  /** Returns the name that an instance gets if it is unique and short enough. */
   public static String requested(ServiceEntry entry) {
     ServiceInstance instance = entry.instance();
     String name =
@@ -83,7 +83,7 @@ public final class InstanceName {
     return isLegal(name) ? name : defaultName(entry);
   }
 
-  /** Returns whether a text can be an instance name. */
+  /** Returns whether a string is a valid instance name. */
   public static boolean isLegal(String name) {
     return !name.isEmpty() && name.codePoints().noneMatch(Character::isISOControl);
   }
@@ -101,7 +101,7 @@ public final class InstanceName {
     return instance.id() + "@" + entry.node().name();
   }
 
-  /** Tells apart IDs that differ only in case, and an {@code @} in the ID from the separator. */
+  /** Appends a digest, to disambiguate IDs that differ only in case or contain an {@code @}. */
   private static String uniqueName(ServiceEntry entry) {
     String identity = entry.instance().id() + '\0' + entry.node().name();
     return defaultName(entry) + "~" + digest(identity.getBytes(StandardCharsets.UTF_8));

@@ -14,13 +14,13 @@ import org.xbill.DNS.Type;
 /**
  * An IPv4 or IPv6 address.
  *
- * @param bytes 4 or 16
+ * @param bytes the raw address, 4 or 16 bytes long
  */
 public record IpAddress(Bytes bytes) {
   private static final int IPV4_BYTES = 4;
   private static final int IPV6_BYTES = 16;
 
-  /** Parses an address literal; null for a host name. Never queries a resolver. */
+  /** Parses an address literal, or returns null for a host name. Never queries a resolver. */
   public static @Nullable IpAddress parse(String text) {
     byte[] bytes = NetUtil.createByteArrayFromIpAddressString(text);
     return bytes == null ? null : new IpAddress(Bytes.wrap(bytes));
@@ -37,17 +37,17 @@ public record IpAddress(Bytes bytes) {
     return new IpAddress(Bytes.wrap(HexFormat.of().parseHex(hex)));
   }
 
-  /** Eight or 32 lower-case digits: the first label of Consul's {@code addr} names. */
+  /** Returns 8 or 32 lowercase hex digits, as in the first label of a Consul {@code addr} name. */
   public String hex() {
     return HexFormat.of().formatHex(bytes.toByteArray());
   }
 
-  /** A or AAAA. */
+  /** Returns the record type, A or AAAA. */
   public int type() {
     return bytes.size() == IPV4_BYTES ? Type.A : Type.AAAA;
   }
 
-  /** The A or AAAA record; the TTL is in seconds. */
+  /** Returns the A or AAAA record; the TTL is in seconds. */
   public Record record(Name owner, long ttl) {
     byte[] address = bytes.toByteArray();
     return type() == Type.A

@@ -12,7 +12,7 @@ import org.xbill.DNS.TextParseException;
 /**
  * Converts between the labels of a DNS name, which are bytes, and the names of services and nodes,
  * which are text. A label holds the UTF-8 form of its text (RFC 6763 section 4.1.1); dots inside a
- * label are text like any other. Stateless.
+ * label have no special meaning. Stateless.
  */
 public final class Labels {
   /** The maximum length of a label. */
@@ -22,7 +22,7 @@ public final class Labels {
 
   private Labels() {}
 
-  /** The labels of a name that precede an origin, leftmost first. */
+  /** Returns the labels of a name that precede an origin, leftmost first. */
   public static List<String> before(Name name, Name origin) {
     int count = name.labels() - origin.labels();
     List<String> labels = new ArrayList<>(count);
@@ -68,7 +68,7 @@ public final class Labels {
   /**
    * Parses a name, with or without its trailing dot.
    *
-   * @throws IllegalArgumentException if the text is no domain name
+   * @throws IllegalArgumentException if the text is not a domain name
    */
   public static Name absolute(String text) {
     try {

@@ -25,7 +25,7 @@ public record ServiceType(String service, Transport transport) {
     return legal && parsed != null ? new ServiceType(service.substring(1), parsed) : null;
   }
 
-  /** The type's name in a domain; null where the service's name is too long for a label. */
+  /** Returns this type's name in a domain, or null if the service name is too long for a label. */
   public @Nullable Name in(Name domain) {
     return Labels.prepend("_" + service, Labels.prepend("_" + transport.label(), domain));
   }

@@ -8,19 +8,19 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.SRVRecord;
 
-/** Makes the SRV records of service instance names, for unicast and multicast DNS. */
+/** Creates SRV records for service instance names, for unicast and multicast DNS. */
 public final class SrvRecords {
   private static final int PRIORITY = 0;
 
   private SrvRecords() {}
 
-  /** The only SRV record at an instance name, so it has the configured weight unchanged. */
+  /** Creates an instance's SRV record. It is alone at its name, so the weight is not scaled. */
   public static Record of(Name owner, long ttl, ServiceEntry entry, Name target) {
     int port = entry.instance().port();
     return new SRVRecord(owner, DClass.IN, ttl, PRIORITY, configuredWeight(entry), port, target);
   }
 
-  /** The weight that an instance has registered for its current health. */
+  /** Returns the weight that an instance has registered for its current health. */
   public static int configuredWeight(ServiceEntry entry) {
     ServiceInstance instance = entry.instance();
     boolean passing = instance.health() == HealthStatus.PASSING;

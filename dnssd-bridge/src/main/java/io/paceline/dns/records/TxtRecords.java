@@ -16,22 +16,22 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
 
-/** Makes TXT records from bytes: dnsjava's own constructor reads its strings as escaped text. */
+/** Creates TXT records from raw bytes, because the dnsjava constructor expects escaped text. */
 public final class TxtRecords {
-  /** The longest string of a TXT record (RFC 1035 section 3.3). */
+  /** The maximum length of a TXT string (RFC 1035 section 3.3). */
   public static final int STRING_BYTES_MAX = 255;
 
-  /** Consul shows the value alone of a key with this prefix. */
+  /** For meta keys with this prefix, only the value is returned, as in Consul. */
   private static final String VERBATIM_PREFIX = "rfc1035-";
 
   private TxtRecords() {}
 
-  /** The one TXT record of a service instance (RFC 6763 section 6). */
+  /** Creates the TXT record for a service instance (RFC 6763 section 6). */
   public static Record of(Name owner, long ttl, TxtAttributes attributes) {
     return of(owner, ttl, attributes.strings());
   }
 
-  /** One TXT record for each key of a node's meta (RFC 1464). */
+  /** Creates a TXT record for each node metadata key (RFC 1464). */
   public static List<Record> of(Name owner, long ttl, Map<String, String> meta) {
     List<Record> records = new ArrayList<>(meta.size());
     meta.forEach((key, value) -> records.add(of(owner, ttl, strings(key, value))));
@@ -50,7 +50,7 @@ public final class TxtRecords {
     return strings;
   }
 
-  /** RFC 1464 section 2: a backquote precedes a backquote or an equals sign of the key. */
+  /** Escapes backquotes and equals signs in a key with a backquote (RFC 1464 section 2). */
   private static String quoted(String key) {
     return key.replace("`", "``").replace("=", "`=");
   }

@@ -8,15 +8,15 @@ import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
 
 /**
- * The records of host names that services are registered at. Entries expire with their TTL, but
- * stay until they are evicted, in case no resolver responds. Owned by one event loop.
+ * Caches the records of host names that are used as service addresses. Entries expire with their
+ * TTL, but stay until they are evicted, in case no resolver responds. Owned by one event loop.
  */
 public final class HostCache {
   static final int ENTRIES_MAX = 4_096;
 
   /**
-   * Strictly LRU, because a waiting query finds the results of its lookups here. A full Caffeine
-   * cache rejects new entries in favor of once popular ones: it kept 41 of 100 new host names.
+   * A strict LRU map, because a waiting query must find its lookup results here. A full Caffeine
+   * cache rejects new entries in favor of formerly popular ones: it kept 41 of 100 new host names.
    */
   private final Map<HostQuery, HostRecords> entries =
       new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true) {

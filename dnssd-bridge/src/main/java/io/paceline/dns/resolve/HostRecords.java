@@ -17,10 +17,10 @@ import org.xbill.DNS.Type;
  * A resolver's response to a {@link HostQuery}. Immutable.
  *
  * @param rcode NOERROR or NXDOMAIN; SERVFAIL if no resolver responded
- * @param aliases the CNAME records that lead from the host name to the records, in their order
+ * @param aliases the CNAME records that lead from the host name to the records, in order
  * @param records the records of the queried type
- * @param authority the SOA that a negative response has
- * @param ttlSeconds the shortest TTL of them all
+ * @param authority the SOA record of a negative response
+ * @param ttlSeconds the shortest TTL of all these records
  * @param validUntilEpochMillis when the records expire
  */
 public record HostRecords(
@@ -41,7 +41,7 @@ public record HostRecords(
   /** RFC 8767 section 5: how long stale records are served after a failed refresh. */
   private static final long STALE_SECONDS = 30;
 
-  /** Lets waiting queries use a response whose TTL is 0. */
+  /** The minimum cache time, which lets waiting queries use a response whose TTL is 0. */
   private static final long CACHE_MILLIS_MIN = 1_000;
 
   /**
@@ -108,7 +108,7 @@ public record HostRecords(
     return ttl;
   }
 
-  /** The same records with extended validity, for when no resolver responds. */
+  /** Returns the same records with extended validity, for when no resolver responds. */
   HostRecords stale(long nowEpochMillis) {
     return of(rcode, aliases, records, authority, STALE_SECONDS, nowEpochMillis);
   }

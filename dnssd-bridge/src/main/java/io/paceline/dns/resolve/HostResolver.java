@@ -27,22 +27,22 @@ import org.xbill.DNS.Type;
 import org.xbill.DNS.hosts.HostsFileParser;
 
 /**
- * Looks up host names outside our zones, and puts what it finds into a {@link HostCache}. Queries
- * that need the same name share one lookup. So a loop, in which a host name is an alias of the
- * service that is registered at it, costs no more than a timeout. Without recursors, the hosts file
- * comes before the name servers. Owned by one event loop.
+ * Resolves host names outside our zones and stores the results in a {@link HostCache}. Queries for
+ * the same name share one lookup, so a CNAME loop between a service and its host name only costs a
+ * timeout. If no recursors are configured, the hosts file takes precedence over the name servers.
+ * Owned by one event loop.
  */
 public final class HostResolver {
   private static final Logger log = LoggerFactory.getLogger(HostResolver.class);
 
-  /** Less than the 5 seconds after which the C libraries repeat their query. */
+  /** The lookup timeout, which is shorter than the 5-second retry interval of libc resolvers. */
   private static final long LOOKUP_MILLIS_MAX = 4_000;
 
   private static final int ATTEMPTS = 2;
   private static final int WAITING_MAX = 4_096;
   private static final int UDP_PAYLOAD_MAX = 1_232;
 
-  /** The delay before a change of the hosts file takes effect. */
+  /** The delay before a change to the hosts file takes effect. */
   private static final long HOSTS_FILE_TTL_SECONDS = 5;
 
   private final HostCache cache;
@@ -68,10 +68,10 @@ public final class HostResolver {
   }
 
   /**
-   * Looks host names up.
+   * Resolves host names.
    *
-   * @param done called once, when the cache has a result for each of them, or at once if too many
-   *     queries wait already
+   * @param done called once, when the cache has a result for each of them, or immediately if too
+   *     many queries are already waiting
    */
   public void resolve(Set<HostQuery> wanted, Runnable done) {
     if (waiting >= WAITING_MAX) {
@@ -128,7 +128,7 @@ public final class HostResolver {
         });
   }
 
-  /** A late response is still cached for the next query. */
+  /** Completes a lookup. A late response is still cached for the next query. */
   private void onResponse(HostQuery query, @Nullable Message response) {
     if (response != null || lookups.containsKey(query)) {
       finish(query, HostRecords.of(query, response, System.currentTimeMillis()));

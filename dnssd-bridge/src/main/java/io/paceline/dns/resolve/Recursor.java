@@ -89,9 +89,9 @@ public final class Recursor {
   /**
    * Sends a query.
    *
-   * @param query a whole message, whose id is replaced
+   * @param query a complete message, whose ID is replaced
    * @param overTcp whether to use TCP
-   * @param done gets the first usable response; null if there is none
+   * @param done receives the first usable response, or null if there is none
    */
   public void forward(byte[] query, boolean overTcp, Consumer<@Nullable Message> done) {
     int id = random.nextInt(1 << 16);
@@ -216,8 +216,8 @@ public final class Recursor {
       Channel old = channel;
       channel = null;
       if (old != null) {
-        // Not from within a read: Netty's epoll datagram channel would read again from the closed
-        // descriptor, which another thread may have been given for a new socket.
+        // Defer the close. If it happened during a read, Netty's epoll datagram channel would read
+        // from the closed descriptor, which another thread may already have reused.
         loop.execute(old::close);
       }
     }

@@ -12,14 +12,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The address of a configured recursor. A name is looked up again in the background while it is in
- * use. No query waits for that: this host's resolver may be the very server that is asking. A
+ * The address of a configured recursor. A host name is re-resolved in the background while it is in
+ * use. Queries never wait for this, because the system resolver may point back at this server. A
  * failed lookup keeps the last address. Thread-safe.
  */
 final class RecursorAddress {
   private static final Logger log = LoggerFactory.getLogger(RecursorAddress.class);
 
-  /** The JVM caches a name for 30 seconds by default, so most lookups cost nothing. */
+  /** The refresh interval. Most lookups hit the JVM's DNS cache, which defaults to 30 seconds. */
   static final long LOOKUP_INTERVAL_NANOS = 5_000_000_000L;
 
   private final HostAndPort server;
@@ -54,7 +54,7 @@ final class RecursorAddress {
         System.nanoTime());
   }
 
-  /** The last known address; absent if the name has never resolved. Never blocks. */
+  /** Returns the last known address, or empty if the name has never resolved. Never blocks. */
   Optional<InetSocketAddress> get(long nowNanos) {
     boolean due = nowNanos - lookedUpNanos >= LOOKUP_INTERVAL_NANOS && !server.isIpAddress();
     if (due && lookingUp.compareAndSet(false, true)) {

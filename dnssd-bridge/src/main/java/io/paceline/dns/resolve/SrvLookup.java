@@ -41,7 +41,7 @@ public final class SrvLookup {
   /**
    * Creates a lookup.
    *
-   * @param name the name to look up. Without a final dot, the search list of {@code
+   * @param name the name to look up. Without a trailing dot, the search list of {@code
    *     /etc/resolv.conf} applies too
    * @param server the name server to ask, or empty for those in {@code /etc/resolv.conf}
    * @throws IllegalArgumentException if the name is malformed
@@ -74,7 +74,7 @@ public final class SrvLookup {
       system.initialize();
       servers.addAll(system.servers());
       for (Name domain : name.isAbsolute() ? List.<Name>of() : system.searchPaths()) {
-        // As in the C library, a name with few dots is tried as it is only at the end.
+        // As in libc, a name with fewer than ndots dots is tried as is only after the search list.
         int at = name.labels() > system.ndots() ? names.size() : names.size() - 1;
         names.add(at, Name.concatenate(name, domain));
       }

@@ -1,7 +1,4 @@
-/**
- * Queries upstream resolvers: for the host names that services are registered at, and for names
- * outside the zones.
- */
+/** Queries upstream resolvers for service host names and for names outside our zones. */
 @NullMarked
 package io.paceline.dns.resolve;
 

@@ -10,9 +10,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Memory for the datagrams that one system call receives, and for the responses that another one
- * sends, laid out for {@link LinuxCalls}: no object is made for a datagram. Owned by one event
- * loop, whose sockets use it one after the other.
+ * Native memory for a batch of queries and their responses, laid out for {@link LinuxCalls} so that
+ * no objects are allocated per datagram. Owned by one event loop and shared by its sockets.
  *
  * <pre>
  * struct mmsghdr    0 name      8 its length   16 iovec   24 iovecs   32 control   40 its length
@@ -39,7 +38,7 @@ final class DatagramBatch {
   private static final int FAMILY_IPV4 = 2;
   private static final int NO_SCOPE = -1;
 
-  // where each part begins
+  // The offset of each region in the buffer.
   private static final int QUERIES = 0;
   private static final int RESPONSES = QUERIES + COUNT * HEADER_BYTES;
   private static final int IOVECS = RESPONSES + COUNT * HEADER_BYTES;

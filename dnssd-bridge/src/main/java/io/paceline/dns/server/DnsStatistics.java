@@ -3,7 +3,7 @@ package io.paceline.dns.server;
 import com.google.auto.value.AutoValue;
 import io.paceline.dns.query.DnsCounters;
 
-/** The counters of a {@link UnicastServer} since its start. Immutable. */
+/** The counters of a {@link UnicastServer} since startup. Immutable. */
 @AutoValue
 public abstract class DnsStatistics {
 
@@ -60,7 +60,7 @@ public abstract class DnsStatistics {
   /** Returns the number of responses that were truncated to fit. */
   public abstract long truncated();
 
-  /** Returns the number of responses that the rate limit emptied. */
+  /** Returns the number of empty, truncated responses sent because of the rate limit. */
   public abstract long rateLimited();
 
   /** Returns the number of queries forwarded to recursors. */

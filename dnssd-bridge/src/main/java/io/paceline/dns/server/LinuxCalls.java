@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The Linux system calls that neither the JDK nor Netty exposes, bound by JNA if it is present (ADR
- * 13). Pointers to datagrams are numbers, so that a call allocates nothing. Stateless.
+ * 13). Pointers are passed as longs to avoid allocation. Stateless.
  */
 final class LinuxCalls {
   private static final Logger log = LoggerFactory.getLogger(LinuxCalls.class);
@@ -20,7 +20,7 @@ final class LinuxCalls {
 
   private static final int MSG_DONTWAIT = 0x40;
 
-  // glibc has no functions for these before 2.41.
+  // System call numbers, because glibc has no wrappers for these calls before 2.41.
   private static final long SYS_SCHED_SETATTR = IS_X86_64 ? 314 : 274;
   private static final long SYS_SCHED_GETATTR = IS_X86_64 ? 315 : 275;
 
@@ -32,7 +32,7 @@ final class LinuxCalls {
   private static final int SCHED_OTHER = 0;
   private static final long SHORTEST_SLICE_NANOS = 100_000;
 
-  /** JNA's cleaner thread would keep the class loader of an undeployed application (ADR 103). */
+  /** False if we can be undeployed: JNA's cleaner thread would leak the class loader (ADR 103). */
   private static final boolean ARE_AVAILABLE =
       (IS_X86_64 || IS_AARCH64) && !Unloading.isPossible() && bind();
 
@@ -44,27 +44,27 @@ final class LinuxCalls {
   }
 
   /**
-   * Receives pending datagrams, without waiting.
+   * Receives pending datagrams without blocking.
    *
    * @param messages address of an array of struct mmsghdr
-   * @return their number; -1 if there is none, or if the socket had an error, which this clears
+   * @return the number received, or -1 if there are none or the socket had an error (now cleared)
    */
   static int receive(int fd, long messages, int count) {
     return recvmmsg(fd, messages, count, MSG_DONTWAIT, 0);
   }
 
   /**
-   * Sends, without waiting.
+   * Sends datagrams without blocking.
    *
-   * @return how many the kernel took; -1 if it refused the first one
+   * @return the number that the kernel accepted, or -1 if it rejected the first one
    */
   static int send(int fd, long messages, int count) {
     return sendmmsg(fd, messages, count, MSG_DONTWAIT);
   }
 
   /**
-   * Lets the calling thread preempt others when it wakes up, such as the JIT compilers. Its share
-   * of the processor stays the same. Needs no privileges, and has no effect before Linux 6.12.
+   * Lets the calling thread preempt others when it wakes up, such as the JIT compilers. Its CPU
+   * share stays the same. Needs no privileges, and has no effect before Linux 6.12.
    */
   static void requestShortTimeSlices() {
     ByteBuffer attributes = ByteBuffer.allocate(SCHED_ATTR_BYTES).order(ByteOrder.nativeOrder());
@@ -75,7 +75,7 @@ final class LinuxCalls {
     }
   }
 
-  /** Duplicates a file descriptor. Returns -1 if the process has too many. */
+  /** Duplicates a file descriptor. Returns -1 if the process has run out of descriptors. */
   static native int dup(int fd);
 
   private static native int recvmmsg(int fd, long messages, int count, int flags, long timeout);

@@ -33,14 +33,14 @@ final class Listeners {
   private static final int FREE_PORT_ATTEMPTS = 32;
 
   /**
-   * Enough for half a second at 20,000 queries per second. The kernel may allow less
-   * (net.core.rmem_max).
+   * The receive buffer size, which holds half a second of traffic at 20,000 queries per second. The
+   * kernel may cap it (net.core.rmem_max).
    */
   private static final int UDP_RECEIVE_BUFFER_BYTES = 4 << 20;
 
   private static final int BACKLOG = 512;
 
-  /** The first port that Linux gives to clients by default (net.ipv4.ip_local_port_range). */
+  /** The start of Linux's default ephemeral port range (net.ipv4.ip_local_port_range). */
   private static final int EPHEMERAL_PORT_MIN = 32_768;
 
   /**
@@ -78,12 +78,11 @@ final class Listeners {
     return listeners;
   }
 
-  /** The bound address. */
   InetSocketAddress address() {
     return addressOf(sockets.get(0));
   }
 
-  /** Listens at another IP address, on the same port. A failure changes nothing. */
+  /** Rebinds to another IP address on the same port. On failure, the old sockets stay open. */
   void rebind(InetAddress ip) throws IOException {
     listenAt(new InetSocketAddress(ip, address().getPort()));
   }
@@ -98,7 +97,7 @@ final class Listeners {
     return (InetSocketAddress) socket.localAddress();
   }
 
-  /** The bound sockets, TCP first. */
+  /** Binds the sockets and returns them, starting with the TCP socket. */
   private List<Channel> open(InetSocketAddress wanted) throws IOException {
     int attempts = wanted.getPort() == 0 ? FREE_PORT_ATTEMPTS : 1;
     while (true) {
@@ -140,15 +139,15 @@ final class Listeners {
   }
 
   /**
-   * Returns the loops that get a UDP socket. Several share a port where the kernel distributes the
-   * queries among them, but not an ephemeral port: the kernel could give it to a client that shares
-   * its ports too, such as dig, which would then receive queries.
+   * Returns the loops that get a UDP socket. Several can share a port if the kernel balances
+   * queries among them. An ephemeral port is never shared, because the kernel could also assign it
+   * to a client that uses SO_REUSEPORT, such as dig, which would then receive our queries.
    */
   private List<ServerLoop> udpLoops(int port) {
     return transport.isEpoll() && port < EPHEMERAL_PORT_MIN ? loops : loops.subList(0, 1);
   }
 
-  /** Allows further sockets on the port, at the same address or next to the wildcard. */
+  /** Lets more sockets bind the port, on the same address or alongside the wildcard socket. */
   private Bootstrap sharingPort(Bootstrap udp) {
     return udp.option(
         transport.isEpoll() ? UnixChannelOption.SO_REUSEPORT : ChannelOption.SO_REUSEADDR, true);
@@ -183,7 +182,9 @@ final class Listeners {
         .option(ChannelOption.RCVBUF_ALLOCATOR, new ReceiveSlots());
   }
 
-  /** Netty reports a datagram's destination address only when it reads one datagram per call. */
+  /**
+   * Binds the wildcard socket without batching, or Netty would not report destination addresses.
+   */
   private Channel bindWildcard(WildcardSockets sockets, InetSocketAddress address)
       throws BindException {
     Bootstrap bootstrap = sharingPort(datagrams(loops.get(0), address.getAddress(), sockets));

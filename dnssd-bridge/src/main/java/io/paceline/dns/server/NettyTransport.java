@@ -24,12 +24,12 @@ import java.util.function.Function;
  * The kind of sockets to use: Linux's epoll where its native library loads, the JDK's NIO
  * elsewhere. With epoll, JNA and Netty 4.2, datagrams bypass Netty.
  *
- * @param loop makes an event loop
- * @param datagram makes UDP sockets for an address. A dual-stack socket costs a conversion of each
- *     IPv4 address, so it is made for the wildcard only, which needs it
- * @param client makes connecting TCP sockets
- * @param server makes listening TCP sockets
- * @param isEpoll whether several sockets may share a port, and read many datagrams by one call
+ * @param loop creates an event loop
+ * @param datagram creates UDP sockets for an address. A dual-stack socket has to convert every IPv4
+ *     address, so it is only used for the wildcard address
+ * @param client creates outgoing TCP sockets
+ * @param server creates listening TCP sockets
+ * @param isEpoll whether several sockets may share a port, and read many datagrams in one call
  * @param isBatched whether UDP is read and written by {@link BatchedUdpHandler}
  */
 public record NettyTransport(
@@ -51,7 +51,7 @@ public record NettyTransport(
     return available().get(0);
   }
 
-  /** The available transports, the best first. */
+  /** Returns the available transports, the best first. */
   static List<NettyTransport> available() {
     if (!Epoll.isAvailable()) {
       return List.of(nio());

@@ -3,9 +3,9 @@ package io.paceline.dns.server;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 
 /**
- * Decides how many datagrams Netty asks for in one {@code recvmmsg}: a few, and a whole batch while
- * queries queue up. Netty prepares each slot through JNI before each call, and a server below
- * saturation mostly receives one datagram.
+ * Decides how many datagrams Netty asks for in one {@code recvmmsg}: normally a few, but a full
+ * batch when there is a backlog. Netty prepares each slot through JNI before each call, and a
+ * server below saturation mostly receives one datagram.
  */
 final class ReceiveSlots extends DefaultMaxMessagesRecvByteBufAllocator {
   private static final int FEW_BYTES = 4 * UdpHandler.QUERY_BYTES_MAX;

@@ -41,7 +41,7 @@ final class ServerLoop {
   private final HostResolver hosts;
   private final @Nullable DatagramBatch batch;
 
-  /** Receives the next message. */
+  /** The reusable object that the next message is read into. */
   private DnsQuery next = new DnsQuery();
 
   ServerLoop(
@@ -60,10 +60,7 @@ final class ServerLoop {
     return executor;
   }
 
-  /**
-   * Handles an error of a UDP socket: either a response could not be sent, or its handler has a
-   * bug.
-   */
+  /** Handles a UDP socket error, which is either a failed send or a bug in the handler. */
   void onUdpError(Throwable cause) {
     if (cause instanceof IOException) {
       processor.onSendFailed();
@@ -77,13 +74,13 @@ final class ServerLoop {
     return batch;
   }
 
-  /** Handles a message, from its reader index on. The buffer is not changed or released. */
+  /** Handles a message, starting at its reader index. The buffer is not changed or released. */
   QueryOutcome respond(ByteBuf message, InetAddress client, boolean overTcp) {
     next.read(message, client, overTcp);
     return processor.respond(next, currentTimeMillis());
   }
 
-  /** Handles a datagram that lies in a batch. */
+  /** Handles a datagram from a batch. */
   QueryOutcome respond(
       ByteBuffer memory, int at, int length, InetAddress client, long nowEpochMillis) {
     next.read(memory, at, length, client);
@@ -91,7 +88,7 @@ final class ServerLoop {
   }
 
   /**
-   * Does the work that the last message was deferred for.
+   * Completes a deferred query, which must be the most recently received message.
    *
    * @param reply takes ownership of the response
    */
@@ -126,15 +123,15 @@ final class ServerLoop {
   }
 
   /**
-   * Begins to close the sockets and to end the thread, after the tasks that are queued: a loop that
-   * is shutting down would reject the sockets that they register. Idempotent.
+   * Starts shutting down the loop and its sockets. Queued tasks run first, because a loop that is
+   * shutting down would reject the sockets that they register. Idempotent.
    */
   void shutdown(Duration timeout) {
     try {
       executor.execute(
           () -> executor.shutdownGracefully(0, timeout.toMillis(), TimeUnit.MILLISECONDS));
     } catch (RejectedExecutionException ended) {
-      // An earlier call has ended the loop.
+      // The loop has already been shut down.
     }
   }
 }

@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands accepted connections to the event loops in turn, within the limits of {@link
+ * Assigns accepted connections to the event loops round robin, within the limits of {@link
  * ConnectionSlots}. Owned by one event loop. It replaces Netty's own acceptor, which only works
  * with a group of loops; such a group's shutdown starts a global thread that outlives the server.
  */
@@ -112,7 +112,7 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
             });
   }
 
-  /** Without a free file descriptor the socket stays ready, so the loop would spin and log. */
+  /** Stops accepting for a second. The loop would otherwise spin when file descriptors run out. */
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     Channel channel = ctx.channel();

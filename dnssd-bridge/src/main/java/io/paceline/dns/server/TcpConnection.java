@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client's TCP connection: any number of queries, each with a length prefix (RFC 1035 section
- * 4.2.2, RFC 7766), in pieces of any size, answered in their order. Owned by one event loop.
+ * Handles one client's TCP connection. Length-prefixed queries (RFC 1035 section 4.2.2, RFC 7766)
+ * may be pipelined or split across reads, and are answered in order. Owned by one event loop.
  *
  * <p>Memory is bounded by backpressure: while the client does not read responses, no queries are
  * read or answered. At most a full write buffer, one batch of responses and the input of one read
@@ -41,9 +41,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
     implements ConnectionSlots.Connection {
   private static final Logger log = LoggerFactory.getLogger(TcpConnection.class);
 
-  /**
-   * Pipelined responses share a buffer until it has this size: a write costs more than a response.
-   */
+  /** Pipelined responses are batched up to this size, as a write costs more than building one. */
   private static final int BATCH_BYTES = 4_096;
 
   private final ServerLoop loop;
@@ -258,7 +256,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
   }
 
   private void checkIdleness(ChannelHandlerContext ctx) {
-    // a client that waits for a recursor is not idle
+    // A client that is waiting for a recursor is not idle.
     long left = waiting > 0 ? idleNanosMax : idleNanosMax - (System.nanoTime() - lastActiveNanos);
     if (left > 0) {
       watchIdleness(ctx, left);

@@ -8,8 +8,8 @@ import io.netty.channel.nio.NioIoHandler;
 import java.util.concurrent.ThreadFactory;
 
 /**
- * An event loop that waits without a timeout while no task is scheduled. Netty's own waits for one
- * second, so the kernel starts and cancels a timer between any two queries. Needs Netty 4.2.
+ * An event loop that waits without a timeout while no task is scheduled. The default loop waits for
+ * one second, so the kernel starts and cancels a timer between any two queries. Needs Netty 4.2.
  */
 final class TicklessEventLoop extends SingleThreadIoEventLoop {
   private TicklessEventLoop(ThreadFactory threads, IoHandlerFactory io) {
@@ -30,8 +30,8 @@ final class TicklessEventLoop extends SingleThreadIoEventLoop {
   }
 
   /**
-   * Netty 4.2 leaves the sockets open if a shutdown begins while the loop runs a task. Gossip uses
-   * a shutdown hook instead, because it also runs on Netty 4.1. A hook runs only once, so it would
+   * Closes the sockets, which Netty 4.2 leaves open if shutdown begins during a task. Gossip uses a
+   * shutdown hook instead, because it also runs on Netty 4.1. A hook runs only once, so it would
    * miss a connection that another loop hands over later.
    */
   @Override

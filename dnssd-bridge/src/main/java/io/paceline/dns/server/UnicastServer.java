@@ -101,7 +101,7 @@ public final class UnicastServer implements AutoCloseable {
 
   /**
    * Moves the UDP and TCP listeners to another IP address, on the same port. Use it when the host
-   * has got a new address; a server that is bound to a wildcard does not need it. Open connections
+   * gets a new address; a server that is bound to a wildcard does not need it. Open connections
    * stay open.
    *
    * @throws java.net.BindException if the server cannot listen on that address. Nothing is changed
@@ -111,13 +111,13 @@ public final class UnicastServer implements AutoCloseable {
     listeners.rebind(ip);
   }
 
-  /** Returns the counters since the start. They are still available after {@link #close}. */
+  /** Returns the counters since startup. They are still available after {@link #close}. */
   public DnsStatistics statistics() {
     return DnsStatistics.of(counters);
   }
 
   /**
-   * Stops the server immediately. When this method returns, all its threads have ended and all its
+   * Stops the server immediately. When this method returns, all its threads have exited and all its
    * sockets are closed. Idempotent.
    */
   @Override

@@ -29,11 +29,11 @@ import org.slf4j.LoggerFactory;
  * its socket is bound to that address. With a single socket, the kernel would choose the source by
  * the route to the client, and the client would ignore the response.
  *
- * <p>This is also the handler of the wildcard's own socket. That one receives only what is sent to
- * an address without a socket: a new address, or one that belongs to this host by a route alone,
- * such as 127.0.0.53. It never responds. It opens a socket for the address, which answers the
- * query. Netty knows the address that a query was sent to for IPv4 on Linux only; elsewhere the
- * query is dropped, and the interfaces are listed again, so that the client's next try is answered.
+ * <p>This class also handles the wildcard socket itself, which only receives queries sent to an
+ * address without a socket: a new address, or one that belongs to this host by a route alone, such
+ * as 127.0.0.53. It never responds. It opens a socket for the address, which answers the query.
+ * Netty knows the address that a query was sent to for IPv4 on Linux only; elsewhere the query is
+ * dropped, and the interfaces are listed again, so that the client's retry is answered.
  *
  * <p>Owned by one event loop.
  */
@@ -49,7 +49,7 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
   private final ServerLoop loop;
   private final Function<InetAddress, List<ChannelFuture>> bind;
 
-  /** By {@link #key}; the oldest first. */
+  /** The sockets for each address, indexed by {@link #key}, oldest first. */
   private final Map<String, List<ChannelFuture>> open = new LinkedHashMap<>();
 
   /** The addresses that interfaces had when they were last listed. */
@@ -69,9 +69,7 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
     this.bind = bind;
   }
 
-  /**
-   * Binds the host's current addresses, and follows their changes. It is called on another thread.
-   */
+  /** Binds the host's addresses and polls for changes. Must not be called on the event loop. */
   void open() {
     List<ChannelFuture> begun =
         loop.executor().submit(this::bindListed).syncUninterruptibly().getNow();
@@ -89,7 +87,7 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     DatagramPacket query = (DatagramPacket) message;
     InetAddress destination = query.recipient().getAddress();
-    // for IPv6 this is left from an earlier datagram
+    // For IPv6, the reported destination is left over from an earlier datagram.
     boolean known = query.sender().getAddress() instanceof Inet4Address;
     if (!known || destination.isAnyLocalAddress()) {
       query.release();
@@ -126,7 +124,7 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
     return addresses.stream().flatMap(address -> socketsOf(address).stream()).toList();
   }
 
-  /** Tells the link-local addresses of two interfaces apart, which {@code equals} does not. */
+  /** Returns a key that, unlike {@code equals}, distinguishes link-local addresses by interface. */
   private static String key(InetAddress address) {
     String text = address.getHostAddress();
     return address instanceof Inet6Address six ? text + " " + six.getScopeId() : text;
@@ -152,7 +150,7 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
     return begun;
   }
 
-  /** An address that is not ready yet (IPv6 looks for duplicates first) is tried again later. */
+  /** Lets a failed bind be retried, for example after IPv6 duplicate address detection. */
   private void onBound(String key, ChannelFuture socket) {
     if (!socket.isSuccess()) {
       log.debug("could not open a UDP socket for {}; retrying: {}", key, socket.cause());
@@ -160,7 +158,7 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Closes the sockets of the oldest address that is on no interface. */
+  /** Closes the sockets of the oldest address that is not assigned to an interface. */
   private boolean closeUnlisted() {
     var sockets = open.entrySet().iterator();
     while (sockets.hasNext()) {

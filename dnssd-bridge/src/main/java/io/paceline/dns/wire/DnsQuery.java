@@ -16,7 +16,7 @@ import org.xbill.DNS.Name;
 public final class DnsQuery {
   public static final int HEADER_BYTES = 12;
 
-  /** Over TCP, each message follows its length (RFC 1035 section 4.2.2). */
+  /** The size of the length prefix on TCP messages (RFC 1035 section 4.2.2). */
   public static final int TCP_LENGTH_BYTES = 2;
 
   public static final int TCP_BYTES_MAX = 65_535;
@@ -54,7 +54,7 @@ public final class DnsQuery {
   /** Hash of the name's bytes in lower case. */
   public int nameHash;
 
-  /** Offset in the name of its last letter in upper case; -1 if there is none. */
+  /** The offset of the last uppercase letter in the name, or -1 if there is none. */
   public int lastUpperAt;
 
   public int type;
@@ -78,7 +78,7 @@ public final class DnsQuery {
   /** How much of the subnet the response depends on, in bits (RFC 7871 section 7.2.1). */
   public int subnetScope;
 
-  /** Random, but kept while the query is deferred, so that it gets the alias that it waited for. */
+  /** A random seed. It is kept while the query is deferred, so the same alias is chosen again. */
   public long seed;
 
   boolean keepAlive;
@@ -112,7 +112,7 @@ public final class DnsQuery {
     return nameBytes > 0;
   }
 
-  /** The source prefix length of the client subnet option; 0 if there is none. */
+  /** Returns the source prefix length of the client subnet option; 0 if there is none. */
   public int subnetSource() {
     return subnetBytes == 0 ? 0 : u8(subnetAt + 2);
   }
@@ -128,7 +128,7 @@ public final class DnsQuery {
     return Arrays.copyOf(known, length);
   }
 
-  /** Length of the question with type and class. */
+  /** Returns the length of the question, including its type and class. */
   public int questionBytes() {
     return hasQuestion() ? nameBytes + 4 : 0;
   }
@@ -167,7 +167,7 @@ public final class DnsQuery {
     return u8(at) << 8 | u8(at + 1);
   }
 
-  /** The question's name in its original letter case. */
+  /** Returns the question's name in its original letter case. */
   public Name name() {
     return Labels.fromWire(Arrays.copyOfRange(bytes, HEADER_BYTES, HEADER_BYTES + nameBytes));
   }

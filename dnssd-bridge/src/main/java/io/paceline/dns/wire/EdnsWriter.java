@@ -34,7 +34,7 @@ public final class EdnsWriter {
     this.keepAliveTenths = (int) Math.min(0xffff, idleTimeout.toMillis() / 100);
   }
 
-  /** The space that {@link #write} needs. */
+  /** Returns the number of bytes that {@link #write} needs. */
   public int bytes(DnsQuery query, @Nullable ExtendedError extendedError) {
     if (!query.edns) {
       return 0;
@@ -84,10 +84,7 @@ public final class EdnsWriter {
     out.u16(0);
   }
 
-  /**
-   * Returns whether the client has shown that it receives what is sent to its address (RFC 7873
-   * 5.2.4).
-   */
+  /** Returns whether the cookie proves that the source address is genuine (RFC 7873 5.2.4). */
   public boolean hasValidCookie(DnsQuery query, long nowSeconds) {
     return query.cookieBytes == ServerCookies.FULL_BYTES
         && cookies.isValid(cookie(query), query.client.getAddress(), nowSeconds);
@@ -105,7 +102,7 @@ public final class EdnsWriter {
     }
   }
 
-  /** Scope 0 if the response is the same for every client (RFC 7871 section 7.2.1). */
+  /** Echoes the client subnet. Scope 0 means that it had no effect (RFC 7871 section 7.2.1). */
   private static void writeSubnet(DnsQuery query, WireBuffer out) {
     if (query.subnetBytes > 0) {
       out.u16(OPTION_SUBNET).u16(query.subnetBytes);
@@ -115,7 +112,9 @@ public final class EdnsWriter {
     }
   }
 
-  /** RFC 7828 section 3.3.2: only over TCP, and only on request. */
+  /**
+   * Returns whether to send the keepalive option: on request, over TCP (RFC 7828 section 3.3.2).
+   */
   private static boolean keepsAlive(DnsQuery query) {
     return query.keepAlive && query.overTcp;
   }

@@ -7,14 +7,14 @@ import org.xbill.DNS.Type;
 
 /**
  * Reads a query straight from the received bytes and decides whether to drop, reject or answer it.
- * It never throws, allocates nothing and looks at each byte once. It does not know zones.
+ * It never throws, allocates nothing and looks at each byte once. It knows nothing about zones.
  * Stateless.
  *
- * <p>A library's parser does not suffice: a message that is malformed in a later section must still
- * be answered with FORMERR under the right id and with the question that was readable.
+ * <p>We can't use a library parser, because a message that is malformed in a later section must
+ * still be answered with FORMERR, the right ID and the readable question.
  */
 public final class QueryParser {
-  /** Send no response: responding to a response could start an endless loop between servers. */
+  /** Means that the message is dropped. Answering a response could start a loop between servers. */
   public static final int DROP = -1;
 
   private static final int NAME_BYTES_MAX = 255;
@@ -33,7 +33,7 @@ public final class QueryParser {
   private QueryParser() {}
 
   /**
-   * Fills in the query.
+   * Parses the message into the query's fields.
    *
    * @return {@link #DROP}, NOERROR for a valid query, or the rcode of the error
    */
@@ -67,7 +67,7 @@ public final class QueryParser {
       at = readQuestion(query);
     }
     if (authorities > 0) {
-      // only IXFR carries a record there, the client's SOA (RFC 1995 section 3)
+      // Only an IXFR query has an authority record: the client's SOA (RFC 1995 section 3).
       at = authorities == 1 && query.type == Type.IXFR ? skipRecord(query, at) : BROKEN;
     }
     for (int i = 0; i < additionals && at != BROKEN; i++) {
@@ -85,7 +85,7 @@ public final class QueryParser {
       return Rcode.BADVERS;
     }
     if (!query.hasQuestion()) {
-      // a client may ask for nothing but a cookie (RFC 7873 section 5.4)
+      // A query with no question may still request a cookie (RFC 7873 section 5.4).
       return query.cookieBytes > 0 ? Rcode.NOERROR : Rcode.FORMERR;
     }
     return switch (query.type) {
@@ -133,7 +133,7 @@ public final class QueryParser {
     return at + 4;
   }
 
-  /** ASCII only: names are compared without the case of A to Z and nothing else (RFC 4343). */
+  /** Lowercases an ASCII letter. DNS ignores case only for A to Z (RFC 4343). */
   static int lowerCase(byte b) {
     return b >= 'A' && b <= 'Z' ? b + ('a' - 'A') : b;
   }
@@ -191,8 +191,8 @@ public final class QueryParser {
   }
 
   /**
-   * Family, source and scope prefix length, and as many bytes as the source needs, the bits beyond
-   * it zero (RFC 7871 section 6).
+   * Validates a client subnet option. The address must be just long enough for the source prefix,
+   * and the remaining bits must be zero (RFC 7871 section 6).
    */
   private static boolean isLegalSubnet(DnsQuery in, int at, int length) {
     if (length < 4) {
@@ -220,7 +220,9 @@ public final class QueryParser {
     return next > size ? BROKEN : next;
   }
 
-  /** Skips an owner name, which ends with the root label or with a pointer; follows nothing. */
+  /**
+   * Skips an owner name, which ends with the root label or a pointer. Pointers are not followed.
+   */
   private static int skipName(DnsQuery query, int from) {
     int size = query.size;
     int at = from;

@@ -8,21 +8,22 @@ import java.util.List;
  * ResponseWriter} appends them to the question. Immutable.
  *
  * <p>A block is one record of the answer or authority section, or one whole RRset of the additional
- * section. Names are compressed against the question only, whose place is the same in each message,
- * so a block is valid at any offset. There is one exception: the owner of an additional RRset is
- * usually the target of a record before it, and points there. Such pointers are patched later.
+ * section. Names are compressed against the question only, whose position is the same in each
+ * message, so a block is valid at any offset. There is one exception: the owner of an additional
+ * RRset is usually the target of a record before it, and points there. Such pointers are patched
+ * later.
  *
  * <p>The metadata of all blocks is in one array. An object per block would add a CPU cache miss
  * each, which is the main cost with thousands of cached responses.
  */
 public final class ResponseBlocks {
   /**
-   * One block, while the response is encoded.
+   * A block that is being encoded.
    *
    * @param start the block's offset among the bytes
    * @param records the number of its records
-   * @param owner the name that its open pointers lead to
-   * @param open the offsets of the open pointers within the block
+   * @param owner the name that its unpatched compression pointers refer to
+   * @param open the offsets of those pointers within the block
    */
   record Block(int start, int records, Owner owner, List<Integer> open) {}
 
@@ -34,11 +35,11 @@ public final class ResponseBlocks {
    * @param length the name's length in that block
    */
   record Owner(int block, int offset, int length) {
-    /** The owner's name is uncompressed in each record. */
+    /** Marks a block whose records already contain their owner name and need no patching. */
     static final Owner SPELLED = new Owner(0, 0, 0);
   }
 
-  // The fields that the index has for each block.
+  // The fields of each block's entry in the index.
   private static final int START = 0;
   private static final int RECORDS = 1;
   private static final int OWNER_BLOCK = 2;
@@ -52,7 +53,7 @@ public final class ResponseBlocks {
    */
   final int questionBytes;
 
-  /** All blocks. */
+  /** The encoded blocks, concatenated. */
   final byte[] bytes;
 
   /** The number of leading alias blocks, which come first in every order. */
@@ -65,20 +66,20 @@ public final class ResponseBlocks {
   final int authorities;
 
   /**
-   * Additional blocks by the answer that they belong to, -1 for none: all of the first array come
-   * before those of the second, in the order of the answers.
+   * The additional blocks for each answer, or -1 for none. They are written one array at a time, in
+   * answer order.
    */
   final int[][] phases;
 
-  /** The other additional blocks, which come last. */
+  /** Additional blocks that don't belong to any answer. They are written last. */
   final int[] loose;
 
   /** The offset of the SOA serial (the catalog's version); -1 without a SOA. */
   final int serialAt;
 
   /**
-   * The fields of each block and of a sentinel after the last, followed by the open pointers of all
-   * blocks.
+   * The fields of each block and of a sentinel after the last, followed by the unpatched pointers
+   * of all blocks.
    */
   private final int[] index;
 
@@ -128,17 +129,17 @@ public final class ResponseBlocks {
     return index[FIRST_OPEN] / FIELDS - 1;
   }
 
-  /** The offset of a block, which is also the end of the previous one. */
+  /** Returns the offset of a block, which is also the end of the previous one. */
   int start(int block) {
     return index[block * FIELDS + START];
   }
 
-  /** How many records a block has. */
+  /** Returns the number of records in a block. */
   int records(int block) {
     return index[block * FIELDS + RECORDS];
   }
 
-  /** The block with the name that the open pointers of a block lead to. */
+  /** Returns the block containing the name that a block's unpatched pointers refer to. */
   int ownerBlock(int block) {
     return index[block * FIELDS + OWNER_BLOCK];
   }
@@ -154,14 +155,14 @@ public final class ResponseBlocks {
   }
 
   /**
-   * Returns the index of a block's first open pointer, which is also the end of the previous
+   * Returns the index of a block's first unpatched pointer, which is also the end of the previous
    * block's.
    */
   int firstOpen(int block) {
     return index[block * FIELDS + FIRST_OPEN];
   }
 
-  /** Returns the offset of an open pointer within its block. */
+  /** Returns the offset of an unpatched pointer within its block. */
   int openAt(int open) {
     return index[open];
   }
@@ -180,12 +181,12 @@ public final class ResponseBlocks {
     return sum;
   }
 
-  /** The total length of the answer and authority sections. */
+  /** Returns the total length of the answer and authority sections. */
   int answerBytes() {
     return start(aliases + answers + authorities);
   }
 
-  /** The total length of all sections; an upper bound if pointers cannot reach every owner. */
+  /** Returns the length of all sections, or an upper bound if some names cannot be compressed. */
   int sectionBytes() {
     int bytes = answerBytes();
     int spelled = 0;
@@ -212,7 +213,7 @@ public final class ResponseBlocks {
     return (firstOpen(block + 1) - firstOpen(block)) * (ownerLength(block) - 2);
   }
 
-  /** The approximate heap size. */
+  /** Returns the approximate heap size. */
   int memoryBytes() {
     return 100 + bytes.length + 4 * (index.length + answers * phases.length + loose.length);
   }

@@ -86,7 +86,7 @@ public final class ResponseEncoder {
         serialAt);
   }
 
-  /** RRsets are kept together, because clients would treat a partial one as complete. */
+  /** Finds the end of an RRset. It is never split, as clients would treat a part as complete. */
   private static int endOfSet(List<Record> records, int from) {
     int to = from + 1;
     while (to < records.size() && records.get(from).sameRRset(records.get(to))) {
@@ -102,7 +102,7 @@ public final class ResponseEncoder {
     blocks.add(new Block(start, 1, Owner.SPELLED, List.of()));
   }
 
-  /** Each target gets its own block, because a subset may have any of them without the others. */
+  /** Encodes an RRset once per target, because a subset may include any one without the others. */
   private void set(List<Record> set, int answers) {
     List<Target> owners = targets.get(set.get(0).getName());
     if (owners == null) {
@@ -163,7 +163,7 @@ public final class ResponseEncoder {
     out.setU16(lengthAt, out.size() - lengthAt - 2);
   }
 
-  /** Names in the data are compressed in the types of RFC 1035 only (RFC 3597 section 4). */
+  /** Writes record data. Names are only compressed for RFC 1035 types (RFC 3597 section 4). */
   private void writeData(Record each, int root) {
     if (each instanceof PTRRecord pointer) {
       int at = out.size();
@@ -192,9 +192,9 @@ public final class ResponseEncoder {
   /**
    * Remembers the name that has just been written.
    *
-   * <p>As Consul does, the addresses of a host are repeated for each SRV answer that names it. RFC
+   * <p>As in Consul, the addresses of a host are repeated for each SRV answer that names it. RFC
    * 2181 section 5.2 calls that superfluous, but HAProxy gives each address record to one server,
-   * and leaves a third instance at the same host without an address.
+   * and leaves a third instance on the same host without an address.
    */
   private void target(Name name, int at, int root) {
     List<Target> known = targets.computeIfAbsent(name, n -> new ArrayList<>());

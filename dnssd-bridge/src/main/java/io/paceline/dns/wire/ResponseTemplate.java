@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * query is therefore here, in one array; the rest is in {@link #blocks}.
  */
 public class ResponseTemplate {
-  /** Shared by all responses, so it stays in the CPU cache. */
+  /** Represents equal weights. All responses share it, so it stays in the CPU cache. */
   private static final long[] EQUALS = {};
 
   /** The response code. */
@@ -34,7 +34,7 @@ public class ResponseTemplate {
   /** The number of records in each section of an untruncated response. Aliases are not counted. */
   final int answers;
 
-  /** The aliases before the answers. */
+  /** The number of CNAME records that precede the answers. */
   final int aliases;
 
   /** How many answers a response may have. */
@@ -60,10 +60,10 @@ public class ResponseTemplate {
 
   final int arrangementsAt;
 
-  /** The length of each arrangement, or 0 if there are none. */
+  /** The length of each precomputed ordering, or 0 if there are none. */
   final int arrangementBytes;
 
-  /** The records, for any other order or size. */
+  /** The encoded records, used when no precomputed ordering applies. */
   final ResponseBlocks blocks;
 
   public ResponseTemplate(DnsResponse response, ResponseBlocks blocks) {
@@ -71,7 +71,7 @@ public class ResponseTemplate {
   }
 
   /**
-   * Stores a prefix before the arrangements.
+   * Creates a template that stores a prefix ahead of the precomputed orderings.
    *
    * @param before data that is always read together with them
    */
@@ -110,10 +110,7 @@ public class ResponseTemplate {
     return at(random.nextLong(cumulativeWeights[answers - 1]));
   }
 
-  /**
-   * Returns the answer at a point from 0 (inclusive) to 1, on a line that the answers divide by
-   * weight.
-   */
+  /** Maps a point in the range [0, 1) to an answer, in proportion to the answers' weights. */
   int at(double point) {
     return cumulativeWeights.length == 0
         ? (int) (point * answers)
@@ -138,8 +135,8 @@ public class ResponseTemplate {
   }
 
   /**
-   * Returns how many answers have a weight above 0; they come before the others. If none has, it
-   * returns the number of all answers.
+   * Returns the number of answers with a positive weight, which are sorted first. If all weights
+   * are 0, returns the total number of answers.
    */
   int weighted() {
     return cumulativeWeights.length == 0 ? answers : firstOf(answers - 1) + 1;
@@ -165,7 +162,7 @@ public class ResponseTemplate {
     return (at((before + random.nextLong(end - before)) % total) - from + weighted) % weighted;
   }
 
-  /** The approximate heap size. */
+  /** Returns the approximate heap size. */
   public int memoryBytes() {
     return 100 + arrangements.length + 8 * cumulativeWeights.length + blocks.memoryBytes();
   }

@@ -11,9 +11,9 @@ import java.util.random.RandomGenerator;
  * <p>Records are shuffled for each response. The first is drawn by weight, and the rest follow at a
  * stride coprime to their count. This visits each once and needs only two random numbers.
  *
- * <p>The set of records is stable. If a response cannot hold all, a client gets those that follow
- * its {@code SubsetOffset}, in any order. HAProxy, for instance, removes a server that the next
- * response does not name.
+ * <p>The set of records is stable. If a response cannot hold them all, a client gets those that
+ * follow its {@code SubsetOffset}, in any order. This matters for clients such as HAProxy, which
+ * removes any server that is missing from a response.
  */
 public final class ResponseWriter {
   private static final int POINTER = 0xc000;
@@ -39,7 +39,7 @@ public final class ResponseWriter {
   /** The {@link #copy}, or the blocks themselves if a response needs only a few of them. */
   private byte[] source = copy;
 
-  /** The answer at which this client's subset begins, and how many of them have a weight. */
+  /** The first answer in this client's subset. Answers from {@link #weighted} on have weight 0. */
   private int from;
 
   private int weighted;
@@ -54,14 +54,14 @@ public final class ResponseWriter {
   }
 
   /**
-   * Appends the sections, if one response can have all answers; additional records are left out
-   * where there is no room for them.
+   * Appends the sections if all answers fit in one response. Additional records that don't fit are
+   * omitted.
    *
    * @param out holds a header and a question
    * @param start where the header begins: offsets in a message count from there
-   * @param bytesMax how long header, question and sections may become
-   * @param answersMax how many answers there may be
-   * @param serial of the SOA, if there is one
+   * @param bytesMax the size limit for the header, question and sections
+   * @param answersMax the maximum number of answers
+   * @param serial the serial number for the SOA record, if there is one
    * @return whether the answers fit; if not, nothing is written
    */
   public boolean write(
@@ -93,14 +93,14 @@ public final class ResponseWriter {
     from = 0;
     weighted = count;
     arrange(blocks, out, start, end, count, first, step);
-    // in a fixed order where some are left out, so that it is the same ones each time
+    // If some additional records don't fit, use a fixed order so the same ones are always omitted.
     writeAdditionals(blocks, out, start, end, count, all ? first : 0, all ? step : 1);
     writeSerial(blocks, out, start, serial);
     return true;
   }
 
   /**
-   * Writes as many of the answers as one response can have.
+   * Writes as many answers as fit in one response.
    *
    * @param subsetOffset the start of this client's subset: {@code SubsetOffset}
    */
@@ -141,7 +141,7 @@ public final class ResponseWriter {
     return wanted;
   }
 
-  /** The answer record at a position in the client's subset; those without a weight come last. */
+  /** Returns the answer at a position in the client's subset. Zero-weight answers come last. */
   private int answerAt(int position) {
     if (position >= weighted) {
       return position;
@@ -192,7 +192,7 @@ public final class ResponseWriter {
     return count > 2 ? STEPS[index] % count : 1;
   }
 
-  /** How many orders there are at most: one for each first answer and each step. */
+  /** Returns the maximum number of orderings: one per combination of first answer and stride. */
   static int orders(int count) {
     return Math.max(1, count) * Math.max(1, count - 1);
   }

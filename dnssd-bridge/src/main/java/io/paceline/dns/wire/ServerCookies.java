@@ -25,7 +25,7 @@ public final class ServerCookies {
 
   private static final int AHEAD_SECONDS_MAX = 300;
 
-  /** A secret lives for a day, and one day longer as the previous one (RFC 9018 section 5). */
+  /** Secrets rotate daily, and the previous one stays valid for a day (RFC 9018 section 5). */
   static final long ROTATION_SECONDS = 86_400;
 
   private record Secret(long key0, long key1) {}
@@ -41,13 +41,13 @@ public final class ServerCookies {
     this.secrets = new Secrets(first, first, nowSeconds);
   }
 
-  /** A client cookie alone, or one followed by a server cookie (RFC 7873 section 4). */
+  /** Returns whether the length fits a client cookie plus an optional server cookie (RFC 7873). */
   static boolean isLegalLength(int bytes) {
     return bytes == CLIENT_BYTES
         || (bytes >= CLIENT_BYTES + SERVER_BYTES_MIN && bytes <= CLIENT_BYTES + SERVER_BYTES_MAX);
   }
 
-  /** The full cookie of a response: the client's part, then ours. */
+  /** Returns the cookie for a response: the client cookie followed by a new server cookie. */
   byte[] issue(byte[] received, byte[] clientAddress, long nowSeconds) {
     byte[] cookie = Arrays.copyOf(received, FULL_BYTES);
     Arrays.fill(cookie, CLIENT_BYTES, FULL_BYTES, (byte) 0);
@@ -57,7 +57,7 @@ public final class ServerCookies {
     return cookie;
   }
 
-  /** Returns whether the server's part is ours, is fresh and was made for this client address. */
+  /** Returns whether we issued the server cookie to this client address and it has not expired. */
   boolean isValid(byte[] cookie, byte[] clientAddress, long nowSeconds) {
     if (cookie.length != FULL_BYTES || cookie[CLIENT_BYTES] != VERSION) {
       return false;
@@ -113,7 +113,7 @@ public final class ServerCookies {
     return time;
   }
 
-  /** Little-endian, as the reference code of SipHash and BIND, Knot and unbound write it. */
+  /** Writes the hash little-endian, like the SipHash reference code, BIND, Knot and Unbound. */
   private static void write(byte[] target, int at, long hash) {
     for (int i = 0; i < 8; i++) {
       target[at + i] = (byte) (hash >>> (8 * i));

@@ -1,8 +1,8 @@
 package io.paceline.dns.wire;
 
 /**
- * SipHash-2-4, a keyed hash of 64 bits (Aumasson and Bernstein, "SipHash: a fast short-input PRF",
- * 2012). Not for passwords and not a signature. Stateless.
+ * SipHash-2-4, a 64-bit keyed hash (Aumasson and Bernstein, "SipHash: a fast short-input PRF",
+ * 2012). Not suitable for passwords or signatures. Stateless.
  */
 public final class SipHash {
   private SipHash() {}

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.Arrays;
 
-/** A growing, reusable buffer for building a message. Not thread-safe. */
+/** A growable, reusable buffer for building a message. Not thread-safe. */
 public final class WireBuffer {
   private byte[] bytes;
   private int size;
@@ -22,7 +22,7 @@ public final class WireBuffer {
     return Arrays.copyOf(bytes, size);
   }
 
-  /** A copy that the caller owns. */
+  /** Returns a copy that the caller owns. */
   public ByteBuf toByteBuf(ByteBufAllocator allocator) {
     return allocator.directBuffer(size).writeBytes(bytes, 0, size);
   }
@@ -31,7 +31,6 @@ public final class WireBuffer {
     return size;
   }
 
-  /** Truncates the buffer. */
   public void truncate(int length) {
     size = length;
   }

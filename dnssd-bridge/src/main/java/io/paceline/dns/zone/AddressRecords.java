@@ -14,7 +14,7 @@ import org.xbill.DNS.TextParseException;
  *
  * @param owner the host's name
  * @param ip its address
- * @param ttl of the records, in seconds
+ * @param ttl the record TTL, in seconds
  * @param addsOtherFamily whether a query for the other family gets this address as an additional
  *     record, as Consul does at {@code addr} names
  */
@@ -47,7 +47,7 @@ record AddressRecords(Name owner, IpAddress ip, long ttl, boolean addsOtherFamil
     return alias == null ? List.of() : List.of(new CNAMERecord(owner, DClass.IN, ttl, alias));
   }
 
-  /** Parses a host name that is registered as an address; null if it is invalid. */
+  /** Parses a host name that is registered as an address. Returns null if it is invalid. */
   static @Nullable Name hostName(String text) {
     if (text.isEmpty() || IpAddress.parse(text) != null) {
       return null;

@@ -28,8 +28,8 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
 
 /**
- * The names of DNS service discovery (RFC 6763) below a domain: service types, instances, subtypes
- * and domain enumeration. Immutable.
+ * Resolves DNS-SD names (RFC 6763) under a domain: service types, instances, subtypes and domain
+ * enumeration. Immutable.
  */
 final class BrowsingNames {
   private static final String DNS_SD = "_dns-sd";
@@ -45,9 +45,9 @@ final class BrowsingNames {
     this.policy = policy;
   }
 
-  /** The domain that one lookup browses. It tells the lookup the freshness of what it reads. */
+  /** The domain being browsed. It reports the freshness of the data it reads to the lookup. */
   interface Domain {
-    /** The domain's name, in the letter case of the query. */
+    /** Returns the domain's name, in the letter case of the query. */
     Name name();
 
     Candidates instances(String service);
@@ -55,7 +55,7 @@ final class BrowsingNames {
     Stream<ServiceEntry> allInstances();
   }
 
-  /** Returns whether the last label is {@code _tcp} or {@code _udp}, as in all of these names. */
+  /** Returns whether the last label is {@code _tcp} or {@code _udp}, as in all DNS-SD names. */
   static boolean endsInTransport(List<String> labels) {
     String last = labels.get(labels.size() - 1);
     return Names.equal(last, "_tcp") || Names.equal(last, "_udp");
@@ -73,7 +73,9 @@ final class BrowsingNames {
     return Names.equal(labels.get(size - 2), DNS_SD) && Names.equal(labels.get(size - 1), "_udp");
   }
 
-  /** The records of a name that {@link #endsInTransport}; null if there is no such name. */
+  /**
+   * Returns the records of a name that {@link #endsInTransport}, or null if there is no such name.
+   */
   @Nullable NameRecords find(Domain domain, Lookup lookup) {
     List<String> labels = Labels.before(lookup.name(), domain.name());
     int size = labels.size();
@@ -87,7 +89,7 @@ final class BrowsingNames {
     return type == null ? null : service(labels, type, domain, lookup);
   }
 
-  /** Below {@code _dns-sd._udp}: all types (section 9), and the domains to browse (section 11). */
+  /** Resolves {@code _dns-sd._udp} names, which list types (section 9) and domains (section 11). */
   private @Nullable NameRecords meta(String label, Domain domain, Lookup lookup) {
     return switch (Names.lowerCase(label)) {
       case "" -> NameRecords.NONE;
@@ -137,7 +139,7 @@ final class BrowsingNames {
     };
   }
 
-  /** Lists only the selected instances. The others resolve by name only. */
+  /** Returns PTR records for the selected instances. Others can still be resolved by name. */
   private @Nullable NameRecords pointers(
       ServiceType type, Domain domain, Lookup lookup, Predicate<ServiceEntry> wanted) {
     Candidates candidates = domain.instances(type.service());
@@ -168,7 +170,7 @@ final class BrowsingNames {
         : new PointerRecords(new RecordSet(pointers, weights, additional(instances)), dependency);
   }
 
-  /** The instances in good enough health, by their names, in the order of the view. */
+  /** Returns the records of each sufficiently healthy instance, in catalog order. */
   private Map<ServiceEntry, InstanceRecords> instances(
       ServiceType type, Domain domain, Lookup lookup) {
     Name parent = type.in(domain.name());
@@ -189,7 +191,7 @@ final class BrowsingNames {
     return instances;
   }
 
-  /** SRV and TXT of each instance, then the addresses of the targets (section 12.1). */
+  /** Returns each instance's SRV and TXT records, then the target addresses (section 12.1). */
   private static List<Record> additional(List<InstanceRecords> instances) {
     Set<Record> records = new LinkedHashSet<>();
     instances.forEach(i -> records.addAll(i.srv()));
@@ -212,7 +214,9 @@ final class BrowsingNames {
     return aboveSubtypes ? NameRecords.NONE : null;
   }
 
-  /** Section 7.1: each tag is a subtype, with or without an underscore before it. */
+  /**
+   * Returns whether a tag matches a subtype, whose leading underscore is optional (section 7.1).
+   */
   private static boolean hasSubtype(ServiceEntry entry, String label) {
     String tag = label.startsWith("_") ? label.substring(1) : label;
     return entry.instance().tags().stream()
@@ -228,10 +232,10 @@ final class BrowsingNames {
    * 5 and 6).
    *
    * @param owner the instance name
-   * @param lookup its target is named in this domain
+   * @param lookup provides the domain for the SRV target
    * @param entry the instance
-   * @param ttl in seconds
-   * @param hosts names the target
+   * @param ttl the TTL in seconds
+   * @param hosts generates the target name
    * @param dependency the service's view
    */
   private record InstanceRecords(
@@ -262,7 +266,7 @@ final class BrowsingNames {
       return new InstanceRecords(queryName, lookup, entry, ttl, hosts, dependency);
     }
 
-    /** Returns the SRV record, or an empty list if no legal name leads to the instance. */
+    /** Returns the SRV record, or an empty list if the instance has no valid target name. */
     List<Record> srv() {
       Name target = hosts.target(entry, lookup);
       return target == null ? List.of() : List.of(SrvRecords.of(owner, ttl, entry, target));

@@ -8,10 +8,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
 
-/**
- * A zone that has only the names of DNS service discovery (RFC 6763), and the hosts that their SRV
- * records point at. Immutable.
- */
+/** A zone that contains only DNS-SD names (RFC 6763) and their SRV targets. Immutable. */
 final class BrowsingZone implements Zone {
   private final Name origin;
   private final HostNames hosts;

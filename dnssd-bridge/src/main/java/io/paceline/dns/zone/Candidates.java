@@ -7,9 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The instances of a service that a name refers to, before health and policy select among them.
+ * The instances of a service that a name refers to, before filtering by health and policy.
  *
- * @param entries in any state of health
+ * @param entries the instances, regardless of health
  * @param context the client, as seen from the datacenter of the instances
  * @param distance 0, or the position of a linked datacenter in the failover order, from 1
  * @param dependency the catalog data behind the entries; null if they must not be cached
@@ -20,7 +20,7 @@ record Candidates(
     int distance,
     @Nullable CacheDependency dependency) {
 
-  /** Returns the dependency of a selection, which a drain or a warm-up can also end. */
+  /** Returns a selection's cache dependency, which draining or warm-up can also invalidate. */
   @Nullable CacheDependency dependencyOf(SelectedInstances selected) {
     return dependency == null
         ? null

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class CatalogIndex {
-  /** A service at an address, as PTR records name it. */
+  /** The node or service that a reverse lookup returns for an address. */
   record Located(String name, String datacenter) {}
 
   /** Separates the parts of a key. */
@@ -64,14 +64,14 @@ final class CatalogIndex {
     return !indexes.byReversedName.find(catalog.nodes(), reverse("." + suffix)).isEmpty();
   }
 
-  /** The nodes with an address, by its {@link IpAddress#hex}. */
+  /** Returns the nodes at an address, given in {@link IpAddress#hex} form. */
   List<Located> nodesAt(String hex) {
     return nodes(hex, hex.length()).stream()
         .map(node -> new Located(node.name(), node.datacenter()))
         .toList();
   }
 
-  /** The services with an instance that has this address of its own. */
+  /** Returns the services that have an instance explicitly registered with this address. */
   List<Located> servicesAt(String hex) {
     return instances(hex, hex.length()).stream().map(this::service).distinct().toList();
   }
@@ -82,7 +82,7 @@ final class CatalogIndex {
   }
 
   /**
-   * The first node with an address in a network; null if there is none.
+   * Returns the first node with an address in a network, or null if there is none.
    *
    * @param hex the network's address
    * @param bits the length of its prefix, at least 1
@@ -101,10 +101,7 @@ final class CatalogIndex {
     return null;
   }
 
-  /**
-   * Returns whether an address is known whose hexadecimal form has as many digits and begins like
-   * this.
-   */
+  /** Returns whether any known address with this many hex digits starts with the given prefix. */
   boolean hasAddressBelow(String hexPrefix, int digits) {
     return !nodes(hexPrefix, digits).isEmpty() || !instances(hexPrefix, digits).isEmpty();
   }
@@ -127,7 +124,7 @@ final class CatalogIndex {
         END, Names.lowerCase(instance.service()), entry.node().name(), instance.id());
   }
 
-  /** The number of digits separates IPv4 from IPv6. A host name has no key. */
+  /** Returns an index key prefixed with the address length, or an empty string for a host name. */
   private static String addressKey(String text, String owner) {
     IpAddress address = text.isEmpty() ? null : IpAddress.parse(text);
     return address == null ? "" : address.hex().length() + END + address.hex() + END + owner;
@@ -138,8 +135,8 @@ final class CatalogIndex {
   }
 
   /**
-   * Finds elements of a catalog by the beginning of a key. It is built at the first lookup, and
-   * later lookups apply only what has changed. Thread-safe; two threads may apply the same changes.
+   * Finds catalog elements by key prefix. The index is built on the first lookup, and later lookups
+   * apply only what has changed. Thread-safe; two threads may apply the same changes.
    *
    * @param <S> the snapshot's nodes or services
    * @param <T> the indexed elements
@@ -162,7 +159,7 @@ final class CatalogIndex {
       this.key = key;
     }
 
-    /** The elements of a source whose key has this prefix, ordered by key. */
+    /** Returns the elements of a source whose key has this prefix, ordered by key. */
     @SuppressWarnings("ReferenceEquality") // an equal source merely has no differences
     List<T> find(Collection<S> source, String prefix) {
       Version<S, T> version = last;
@@ -175,7 +172,7 @@ final class CatalogIndex {
     }
 
     /**
-     * Removes first: a catalog with another collation may report an element as added and removed.
+     * Applies removals first, as a different sort order may report an element as added and removed.
      */
     private SortedTree<String, T> apply(List<Difference<T>> changes, SortedTree<String, T> old) {
       SortedTree<String, T> tree = old;

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A parsed name in Consul's grammar: {@code LABELS.KIND[.DATACENTER[.dc]]}. The kind is the
  * rightmost label that names one. Only the syntax is checked.
  *
- * @param kind what the name is about
+ * @param kind the type of lookup
  * @param labels the labels before the kind, leftmost first; none for the kind's own name
  * @param datacenter empty if the name has none
  */
@@ -24,7 +24,7 @@ record ConsulName(Kind kind, List<String> labels, String datacenter) {
     NODE,
     /** {@code HEX.addr}. */
     ADDRESS,
-    /** {@code DATACENTER} or {@code DATACENTER.dc}: above the other names, without records. */
+    /** {@code DATACENTER} or {@code DATACENTER.dc}, which is an empty non-terminal. */
     DATACENTER
   }
 
@@ -84,7 +84,7 @@ record ConsulName(Kind kind, List<String> labels, String datacenter) {
     };
   }
 
-  /** Returns whether it has the form of RFC 2782, {@code _NAME._TAG}. */
+  /** Returns whether the name has the RFC 2782 form {@code _NAME._TAG}. */
   boolean isUnderscored() {
     return labels.size() == 2 && underscored(labels.get(0)) && underscored(labels.get(1));
   }

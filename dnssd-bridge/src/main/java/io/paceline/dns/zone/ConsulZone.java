@@ -24,9 +24,9 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.Type;
 
 /**
- * The zone with Consul's names: services, tags, nodes and addresses. Each domain that has SRV
- * records for service types can also be browsed (RFC 6763). What differs from Consul, and which
- * standard requires it, is listed in the tests' {@code ConsulDifference}. Immutable.
+ * The zone for Consul-style names: services, tags, nodes and addresses. Each domain that has SRV
+ * records for service types can also be browsed (RFC 6763). The {@code ConsulDifference} test class
+ * lists each difference from Consul and the standard that requires it. Immutable.
  */
 final class ConsulZone implements Zone {
   private static final String ANY_TRANSPORT = "_tcp";
@@ -95,14 +95,14 @@ final class ConsulZone implements Zone {
     return tagged(name, lookup, labels.get(last), tag);
   }
 
-  /** {@code _web._tcp.consul}: has no addresses, but exists for every type (RFC 2308). */
+  /** Resolves names like {@code _web._tcp.consul}, where address queries get NODATA (RFC 2308). */
   private @Nullable NameRecords impliedService(ConsulName name, Lookup lookup) {
     boolean valid = name.isUnderscored() || BrowsingNames.endsInTransport(name.labels());
     NameRecords found = valid ? service(name, lookup) : null;
     return found == null ? null : new WithoutAddresses(found);
   }
 
-  /** A name of DNS-SD. Only a service type, such as {@code _web._tcp}, is also one of Consul's. */
+  /** Resolves a DNS-SD name. A service type such as {@code _web._tcp} is also a Consul name. */
   private @Nullable NameRecords browsable(ConsulName name, Lookup lookup) {
     var domain = new ServiceDomain(name, lookup);
     if (!BrowsingNames.isServiceType(name.labels())) {
@@ -129,7 +129,9 @@ final class ConsulZone implements Zone {
         .orElse(null);
   }
 
-  /** The result of a forwarded lookup is not cached, because no snapshot shows when it changes. */
+  /**
+   * Wraps a forwarded result. It is not cached, because the catalog cannot tell when it changes.
+   */
   private static Candidates forwarded(Lookup lookup, List<ServiceEntry> entries) {
     return new Candidates(entries, withoutRoundTrips(lookup), 0, null);
   }
@@ -152,7 +154,9 @@ final class ConsulZone implements Zone {
         lookup, selected, priority, hosts, settings, seconds, candidates.dependencyOf(selected));
   }
 
-  /** RFC 2782: {@code _tcp} takes all instances, {@code _udp} those by UDP, others are tags. */
+  /**
+   * Resolves RFC 2782 names. {@code _tcp} matches all, {@code _udp} UDP, and other labels a tag.
+   */
   private @Nullable NameRecords underscored(ConsulName name, Lookup lookup) {
     String service = name.labels().get(0).substring(1);
     String tag = name.labels().get(1).substring(1);
@@ -174,7 +178,7 @@ final class ConsulZone implements Zone {
     if (found != null) {
       return found;
     }
-    // below b.web.service lies a.b.web.service, if a tag "a.b" exists
+    // If there is a tag "a.b", then b.web.service exists as the parent of a.b.web.service.
     boolean above = select(name, lookup, service, entry -> hasTagBelow(entry, tag)) != null;
     return lookup.withoutRecords(above);
   }
@@ -189,14 +193,14 @@ final class ConsulZone implements Zone {
     return found;
   }
 
-  /** A name that can fail over is absent only if it is absent in every datacenter. */
+  /** Makes a negative result depend on every datacenter that the name could fail over to. */
   private static void dependOnFailover(ConsulName name, Lookup lookup, String service) {
     if (name.datacenter().isEmpty()) {
       lookup.read().add(lookup.catalog().freshness(service));
     }
   }
 
-  /** The wanted instances in the datacenter that the name has, or that it fails over to. */
+  /** Returns the matching instances in the queried datacenter or its failover target. */
   private Candidates candidates(
       ConsulName name, Lookup lookup, String service, Predicate<ServiceEntry> wanted) {
     if (hosts.isForeign(name, lookup) && lookup.forwarded().isFederated(name.datacenter())) {

@@ -6,13 +6,13 @@ import org.xbill.DNS.Name;
 /**
  * A valid question of class IN.
  *
- * @param name in its original letter case
+ * @param name the query name, in its original letter case
  * @param type the QTYPE
  * @param overTcp whether the query arrived over TCP
  * @param source the client, if responses depend on it
- * @param hosts what is known of host names outside our zones
- * @param loads asks the sources of the catalog for what the query needs
- * @param seed decides the random choices among the records
+ * @param hosts the cached records for host names outside our zones
+ * @param loads loads the catalog data that the query needs
+ * @param seed the seed for random record selection
  * @param nowEpochMillis the time of the query
  */
 public record DnsQuestion(

@@ -31,7 +31,7 @@ import org.xbill.DNS.Type;
  * Thread-safe.
  */
 public final class DnsResponder {
-  /** The longest origin comes first. */
+  /** The zones, sorted with the longest origin first. */
   private final List<Zone> zones;
 
   private final ZoneAuthority authority;
@@ -40,7 +40,7 @@ public final class DnsResponder {
   private final String node;
   private final Name domain;
 
-  /** Derived from the newest snapshot that was queried; another one replaces it. */
+  /** The index of the most recently queried snapshot. */
   private volatile @Nullable CatalogIndex index;
 
   public DnsResponder(DnsConfig config) {
@@ -70,12 +70,12 @@ public final class DnsResponder {
   /**
    * A name in one of our zones.
    *
-   * @param origin the topmost name of that zone
+   * @param origin the zone apex
    * @param records null if the catalog has no such name
-   * @param freshness of the data that the name was looked up in
+   * @param freshness the freshness of the data that the name was looked up in
    */
   private record Located(Name origin, @Nullable NameRecords records, Freshness freshness) {
-    /** Returns whether the name may exist although the catalog lacks it. */
+    /** Returns whether the name may exist even though it is missing from the catalog. */
     boolean isUnknown() {
       return records == null && !freshness.isCurrent();
     }
@@ -96,9 +96,7 @@ public final class DnsResponder {
         : positive(question, found, located.freshness(), origin, catalog);
   }
 
-  /**
-   * Locates a name that a question asks for or leads to. Returns null if it is outside our zones.
-   */
+  /** Looks up a query name or target name. Returns null if it is outside our zones. */
   private @Nullable Located locate(Name name, DnsQuestion question, CatalogSnapshot catalog) {
     Zone zone = zoneOf(name);
     if (zone == null) {
@@ -123,7 +121,7 @@ public final class DnsResponder {
         new Zone.DataRead());
   }
 
-  /** The zone with the longest matching origin; null if the name is in none of ours. */
+  /** Returns the zone with the longest matching origin, or null if the name is in none of ours. */
   private @Nullable Zone zoneOf(Name name) {
     for (Zone zone : zones) {
       if (name.subdomain(zone.origin())) {
@@ -162,8 +160,8 @@ public final class DnsResponder {
   }
 
   /**
-   * The response for a name that the catalog has. A type that it lacks is NODATA even if the data
-   * is not current: musl fails a whole lookup if the query for AAAA gets SERVFAIL.
+   * Builds the response for an existing name. A missing record type gets NODATA even if the data is
+   * not current, because musl fails the whole lookup if its AAAA query gets SERVFAIL.
    */
   private DnsResponse positive(
       DnsQuestion question,
@@ -176,11 +174,11 @@ public final class DnsResponder {
     RecordSet set =
         type == Type.ANY ? RecordSet.of(any(question, found)) : all.withOneAlias(question.seed());
     List<Record> records = set.records();
-    // ANY differs from transport to transport
+    // ANY responses are not cached, because they differ between UDP and TCP.
     CacheDependency dependency =
         type == Type.ANY || all.hasSeveralAliases() ? null : found.dependency();
     if (dependency != null && (type == Type.SRV || type == Type.PTR || type == Type.TXT)) {
-      // These name SRV targets, and a target changes if another node takes its name.
+      // These records contain SRV targets, which change if another node takes the same name.
       dependency = dependency.and(CacheDependency.ofNodes(catalog));
     }
     var targets = new Targets(question, catalog, dependency, freshness);
@@ -195,7 +193,7 @@ public final class DnsResponder {
       return negative(
           Rcode.NOERROR, question.name(), origin, catalog, additional, freshness, dependency);
     }
-    // Consul and most servers show the name servers beside the SOA
+    // Like Consul and most other servers, include the NS record in an SOA response.
     List<Record> beside = type == Type.SOA ? List.of(authority.ns(origin)) : List.of();
     return new DnsResponse(
         Rcode.NOERROR,
@@ -212,7 +210,7 @@ public final class DnsResponder {
         targets.dependency());
   }
 
-  /** One RRset over UDP, to limit amplification; all RRsets over TCP (RFC 8482). */
+  /** Answers ANY with all RRsets over TCP, but one over UDP to limit amplification (RFC 8482). */
   private List<Record> any(DnsQuestion question, NameRecords found) {
     List<Record> records = new ArrayList<>();
     for (int type : found.types()) {
@@ -227,7 +225,7 @@ public final class DnsResponder {
   }
 
   /**
-   * The SOA of a zone for a negative response.
+   * Returns the SOA of a zone for a negative response.
    *
    * @param owner the owner name of the record. If the queried name exists, it is the owner, because
    *     a forwarder for a part of the zone rejects an SOA from above that part, and BIND rejects a
@@ -289,13 +287,12 @@ public final class DnsResponder {
   }
 
   /**
-   * Completes one response with the records of the names that it leads to: an alias with those of
-   * its target (RFC 1034 section 4.3.2), and SRV records with the addresses of theirs (RFC 2782).
-   * Stub resolvers do not look further. The names may lie in our zones or outside, and one may lead
-   * to the other. Used by one query.
+   * Adds the records of CNAME targets (RFC 1034 section 4.3.2) and the addresses of SRV targets
+   * (RFC 2782) to a response, because stub resolvers don't follow them. A chain of names may enter
+   * and leave our zones. Used by one query.
    */
   private final class Targets {
-    /** The limit of host names resolved for an SRV response; clients look the others up. */
+    /** The most host names to resolve for an SRV response. Clients look up the rest themselves. */
     private static final int SERVERS_MAX = 100;
 
     /** TTLs count down, so a response with upstream records is valid for a second. */
@@ -307,7 +304,7 @@ public final class DnsResponder {
     private @Nullable CacheDependency dependency;
     private Freshness freshness;
 
-    // where the last alias led to
+    // The result of following the most recent alias.
     private final List<Record> aliases = new ArrayList<>();
     private int rcode;
     private List<Record> records = List.of();
@@ -315,7 +312,7 @@ public final class DnsResponder {
     private List<Record> authority = List.of();
 
     /**
-     * Starts a completion.
+     * Prepares to resolve the targets of one response.
      *
      * @param dependency the dependency of the incomplete response
      * @param freshness the freshness of its records
@@ -331,12 +328,12 @@ public final class DnsResponder {
       this.freshness = freshness;
     }
 
-    /** The dependency of the completed response; null if it must not be cached. */
+    /** Returns the dependency of the completed response, or null if it must not be cached. */
     @Nullable CacheDependency dependency() {
       return dependency;
     }
 
-    /** The response that begins with an alias of the question's name. */
+    /** Follows a CNAME record for the query name and returns the complete response. */
     DnsResponse follow(CNAMERecord alias, int limit, int originBytes) {
       follow(alias.getTarget(), question.type(), question.name());
       if (rcode == Rcode.SERVFAIL) {
@@ -359,7 +356,7 @@ public final class DnsResponder {
     }
 
     /**
-     * The addresses of SRV targets that have none among the additional records yet.
+     * Returns the addresses of SRV targets that have none among the additional records yet.
      *
      * @param servers records of any type
      */
@@ -376,7 +373,7 @@ public final class DnsResponder {
             && resolved < SERVERS_MAX
             && done.add(server.getTarget())) {
           resolved++;
-          // at the target's own name, even if that is an alias: clients look for nothing else
+          // Use the target as the owner even if it is an alias, since clients only match that name.
           for (int type : new int[] {Type.A, Type.AAAA}) {
             follow(server.getTarget(), type, Name.root);
             records.stream()

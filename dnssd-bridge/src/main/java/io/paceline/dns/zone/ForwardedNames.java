@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * The {@link ForwardedLookups} of one DNS lookup. A result that has not arrived is empty here, and
- * makes the lookup unknown; the query waits for it and is then looked up again.
+ * The {@link ForwardedLookups} of one DNS lookup. A pending result is returned as empty and marks
+ * the lookup's freshness as unknown. The query then waits for the result and is retried.
  */
 record ForwardedNames(Zone.Lookup lookup) {
   private static final Freshness NO_RESULT = Cause.NOT_LOADED.unknown("no result from Consul");

@@ -21,7 +21,7 @@ import org.xbill.DNS.Record;
  * returned it. Immutable.
  */
 final class HostNames {
-  /** Letters, digits and hyphens in each label (RFC 1123 section 2.1). */
+  /** Matches host names, whose labels have only letters, digits and hyphens (RFC 1123, 2.1). */
   private static final java.util.regex.Pattern HOST_NAME =
       java.util.regex.Pattern.compile(
           "[a-zA-Z0-9]([a-zA-Z0-9-]*[a-zA-Z0-9])?(\\.[a-zA-Z0-9]([a-zA-Z0-9-]*[a-zA-Z0-9])?)*");
@@ -34,12 +34,12 @@ final class HostNames {
     this.ttl = config.nodeTtl().toSeconds();
   }
 
-  /** The datacenter of a node; the local one where the catalog names none. */
+  /** Returns a node's datacenter, which defaults to the local one. */
   String datacenterOf(NodeEntry node) {
     return node.datacenter().isEmpty() ? datacenter : node.datacenter();
   }
 
-  /** Returns whether a name may carry this datacenter; a name without one means our own. */
+  /** Returns whether a datacenter is local or in the gossip pool. An empty name means local. */
   boolean isDatacenter(String name, CatalogIndex index) {
     return isLocal(name) || index.hasDatacenter(name);
   }
@@ -53,7 +53,7 @@ final class HostNames {
     return !isDatacenter(name.datacenter(), lookup.index()) && linked(name, lookup) == null;
   }
 
-  /** The linked datacenter in a name; null if there is none. A datacenter in the pool wins. */
+  /** Returns the linked datacenter in a name, or null. One in the gossip pool takes precedence. */
   @Nullable RemoteDatacenter linked(ConsulName name, Zone.Lookup lookup) {
     return linked(name.datacenter(), lookup);
   }
@@ -62,20 +62,20 @@ final class HostNames {
     return isDatacenter(name, lookup.index()) ? null : lookup.catalog().remote(name).orElse(null);
   }
 
-  /** Returns whether a node lies in the datacenter that a name carries. */
+  /** Returns whether a node is in the given datacenter. An empty name means the local one. */
   boolean isIn(NodeEntry node, String wanted) {
     return Names.equal(datacenterOf(node), wanted.isEmpty() ? datacenter : wanted);
   }
 
   /**
-   * The host name that an SRV record of this instance points at: its address's, else its node's. It
-   * is never an alias (RFC 2782).
+   * Returns an instance's SRV target, based on its own address if it has one and otherwise on its
+   * node. The target is never an alias (RFC 2782).
    *
-   * <p>Unlike Consul, it uses a node's name only if that is a host name: Go's resolver fails for
-   * the whole service otherwise. Nor does it use a name that resolves to another address, because
-   * another node has the same name in DNS.
+   * <p>Unlike Consul, it uses a node's name only if that is a valid host name: Go's resolver fails
+   * for the whole service otherwise. Nor does it use a name that resolves to another address,
+   * because another node has the same name in DNS.
    *
-   * @return null if the instance cannot be reached by any legal name
+   * @return null if the instance has no valid target name
    */
   @Nullable Name target(ServiceEntry entry, Zone.Lookup lookup) {
     Name origin = lookup.origin();
@@ -105,19 +105,19 @@ final class HostNames {
         .isPresent();
   }
 
-  /** The name of a node; null where it does not fit into a DNS name. */
+  /** Returns a node's DNS name, or null if it would be too long. */
   @Nullable Name nodeName(NodeEntry node, Name origin) {
     Name below = Labels.prepend(List.of("node", datacenterOf(node)), origin);
     return below == null ? null : Labels.prependDotted(node.name(), below);
   }
 
-  /** The address records of a target that {@link #target} made. */
+  /** Returns the address records for a name returned by {@link #target}. */
   List<Record> addresses(Name target, ServiceEntry entry) {
     IpAddress ip = IpAddress.parse(entry.address());
     return ip == null ? List.of() : List.of(ip.record(target, ttl));
   }
 
-  /** The records of a name of kind {@code node}; null if there is no such node. */
+  /** Returns the records of a name of kind {@code node}, or null if there is no such node. */
   @Nullable NameRecords node(ConsulName name, Zone.Lookup lookup) {
     if (name.labels().isEmpty()) {
       return NameRecords.NONE;
@@ -148,9 +148,9 @@ final class HostNames {
   }
 
   /**
-   * Looks a single node up in Consul, which costs far less than fetching the list of nodes.
+   * Looks up a single node in Consul, which costs far less than fetching the node list.
    *
-   * @param member the member of this name, which counts only if Consul has no such node
+   * @param member the member with this name, which is used only if Consul has no such node
    */
   private @Nullable NameRecords unlistedNode(
       String name, Optional<NodeEntry> member, Zone.Lookup lookup) {
@@ -174,7 +174,7 @@ final class HostNames {
 
     Optional<NodeEntry> node = remote.catalog().node(name);
     if (node.isPresent()) {
-      // The list of nodes is unknown unless all services are imported, but this node is not.
+      // Use the datacenter's freshness, since this node is known even if the full node list isn't.
       lookup.read().add(remote.freshness());
       return new NodeRecords(lookup.name(), node.get(), ttl, CacheDependency.of(remote));
     }
@@ -187,7 +187,7 @@ final class HostNames {
     return lookup.withoutRecords(above);
   }
 
-  /** The records of a name of kind {@code addr}, which encodes the address. */
+  /** Returns the records of a name of kind {@code addr}, which encodes the address. */
   @Nullable NameRecords address(ConsulName name, Zone.Lookup lookup) {
     if (name.labels().isEmpty()) {
       return NameRecords.NONE;

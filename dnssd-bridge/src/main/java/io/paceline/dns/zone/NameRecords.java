@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The records of an existing name, created on demand for each type. */
 interface NameRecords {
-  /** A name without records of its own: there are names below it (RFC 8020). */
+  /** An empty non-terminal: a name that has subdomains but no records (RFC 8020). */
   NameRecords NONE =
       new NameRecords() {
         @Override
@@ -20,13 +20,13 @@ interface NameRecords {
         }
       };
 
-  /** The records that answer a question of this type: that type's, or a CNAME in its place. */
+  /** Returns the records of the given type, or a CNAME record if the name is an alias. */
   RecordSet of(int type);
 
-  /** The types that may have records here, for ANY; the most useful one comes first. */
+  /** Returns the record types to consider for an ANY query, most useful first. */
   List<Integer> types();
 
-  /** The catalog data behind the records; null if they should not be cached. */
+  /** Returns the catalog data behind the records, or null if they should not be cached. */
   default @Nullable CacheDependency dependency() {
     return null;
   }

@@ -7,10 +7,10 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
 
 /**
- * A name that has nothing but PTR records.
+ * A name that has only PTR records.
  *
  * @param pointers the records
- * @param dependency what they were made from, if that is known
+ * @param dependency the catalog data behind the records, if known
  */
 record PointerRecords(RecordSet pointers, @Nullable CacheDependency dependency)
     implements NameRecords {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * else a plain address. It is looked up only if responses depend on the client.
  *
  * @param name the member's name, or the address or subnet as digits; empty for this host itself
- * @param isMember whether it is a name
+ * @param isMember whether {@code name} is a member name
  */
 public record QuerySource(String name, boolean isMember) {
   /** This host, or an unspecified client. */

@@ -7,8 +7,7 @@ import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.Record;
 
 /**
- * The records of one name and type (RFC 2181 section 5: RRset), with what a response needs beside
- * them.
+ * An RRset (RFC 2181 section 5), together with its weights and additional records.
  *
  * @param records those of the requested type, or in their place the CNAME records to choose one
  *     from
@@ -40,7 +39,7 @@ record RecordSet(List<Record> records, List<Integer> weights, List<Record> addit
     if (!hasSeveralAliases()) {
       return this;
     }
-    // The name makes the draws along a chain of aliases independent.
+    // Mix in the name, so that the random choices along a CNAME chain are independent.
     var random = new SplittableRandom(seed + records.get(0).getName().hashCode());
     int drawn = weights.isEmpty() ? random.nextInt(records.size()) : drawByWeight(random);
     return of(List.of(records.get(drawn)));

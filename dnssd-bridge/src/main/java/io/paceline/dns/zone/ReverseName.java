@@ -10,8 +10,8 @@ import org.xbill.DNS.Name;
  * A name under {@code in-addr.arpa} or {@code ip6.arpa} (RFC 1035 section 3.5, RFC 3596 section
  * 2.5), decoded: the hexadecimal digits of an address, or of a prefix.
  *
- * @param hex as many digits as the name has
- * @param digits as many as an address of this family has
+ * @param hex the hex digits encoded in the name
+ * @param digits the number of hex digits in a full address of this family
  */
 record ReverseName(String hex, int digits) {
   private static final Name IPV4 = Name.fromConstantString("in-addr.arpa.");
@@ -47,13 +47,13 @@ record ReverseName(String hex, int digits) {
     return legal ? Names.lowerCase(label) : "";
   }
 
-  /** Decimal without leading zeros: 010 would be a second name of the same address. */
+  /** Converts a decimal octet to hex. Leading zeros are rejected, so each address has one name. */
   private static String octet(String label) {
     boolean legal = label.matches("0|[1-9][0-9]{0,2}") && Integer.parseInt(label) <= 255;
     return legal ? String.format("%02x", Integer.parseInt(label)) : "";
   }
 
-  /** Returns whether a name lies in the part of the name space that holds reverse names. */
+  /** Returns whether a name is under {@code in-addr.arpa} or {@code ip6.arpa}. */
   static boolean isBelowArpa(Name name) {
     return name.subdomain(IPV4) || name.subdomain(IPV6);
   }

@@ -67,8 +67,8 @@ final class ReverseZone implements Zone {
   }
 
   /**
-   * The nodes at an address, or else the services, named in the primary domain and not to be cached
-   * (as in Consul).
+   * Returns PTR records for the nodes at an address or, if there are none, for the services. As in
+   * Consul, the records use the primary domain and are not cacheable.
    */
   static @Nullable NameRecords pointers(
       Name owner, ReverseName reverse, Name domain, CatalogIndex index) {

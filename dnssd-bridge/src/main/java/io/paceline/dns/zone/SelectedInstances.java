@@ -14,25 +14,25 @@ import java.util.stream.IntStream;
 /**
  * The instances that a response contains, and the weight of each in SRV records (RFC 2782).
  * Configured weights are used unchanged, as in Consul. If warm-up or zone preference reduces one,
- * all are scaled so that the greatest is 65,535: a weight of 1 cannot be halved, and HAProxy tells
- * weights apart by the upper byte only.
+ * all are scaled so that the greatest is 65,535: a weight of 1 cannot be halved, and HAProxy only
+ * looks at the high byte.
  *
  * <p>Weight 0 is RFC 2782's last resort: such instances are returned with the others, with that
- * weight, so that clients decide; they are never the first. Immutable.
+ * weight, so that clients decide; they are never listed first. Immutable.
  *
- * <p>The order is by a hash of the instance: a client that gets only a subset of a large service
+ * <p>Instances are ordered by hash, because a client that gets only a subset of a large service
  * gets adjacent entries, and those should not all be in one rack. An instance that is added or
  * removed moves the others by one place at most.
  *
- * @param entries those of weight 0 come last
- * @param weights one for each, 0 to 65,535
- * @param validUntilEpochMillis when drain or warm-up changes it though no view has changed
+ * @param entries the instances, with zero-weight ones last
+ * @param weights the weight of each entry, from 0 to 65,535
+ * @param validUntilEpochMillis when draining or warm-up will next change the selection
  */
 record SelectedInstances(
     List<ServiceEntry> entries, List<Integer> weights, long validUntilEpochMillis) {
   private static final int WEIGHT_MAX = 65_535;
 
-  /** Shares are sums of floating-point numbers. */
+  /** The threshold for treating a ratio as 1, which allows for floating-point rounding. */
   private static final double EXACT = 1 - 1e-9;
 
   static SelectedInstances of(
@@ -61,7 +61,7 @@ record SelectedInstances(
     return entries.isEmpty();
   }
 
-  /** Returns the indexes in the order of the hashes. A key has the hash above the index. */
+  /** Returns the indexes sorted by hash. Each sort key packs the hash and index into a long. */
   private static int[] order(List<ServiceEntry> entries) {
     return IntStream.range(0, entries.size())
         .mapToLong(i -> (long) hash(entries.get(i)) << Integer.SIZE | i)

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Used by one query.
  */
 public final class ServiceLoads {
-  /** Stub resolvers give up after 5 s (resolv.conf), and should get a SERVFAIL before that. */
+  /** The load timeout. Stub resolvers time out after 5 s and should get SERVFAIL before then. */
   private static final Duration DEADLINE = Duration.ofSeconds(4);
 
   private final long startNanos = System.nanoTime();
@@ -36,7 +36,7 @@ public final class ServiceLoads {
   /**
    * Loads a service.
    *
-   * @param needed whether the response depends on it; otherwise it prepares a failover
+   * @param needed whether the response depends on it; otherwise it is prefetched for failover
    */
   void start(String service, boolean needed) {
     await(service, catalog.load(service, Scope.EVERYWHERE, timeout(needed)), needed);
@@ -86,7 +86,7 @@ public final class ServiceLoads {
     }
   }
 
-  /** The loads that were started since the last call; null if the query need not wait. */
+  /** Returns the loads started since the last call, or null if there is nothing to wait for. */
   public @Nullable CompletableFuture<Void> takePending() {
     CompletableFuture<Void> taken = pending;
     pending = null;

@@ -89,8 +89,9 @@ final class ServiceRecords implements NameRecords {
   }
 
   /**
-   * A dual-stack instance, such as a pod, has both addresses as tagged ones. They do not count if
-   * its address is neither of them, as after the translation for another datacenter.
+   * Returns an instance's IPv4 or IPv6 address. Dual-stack instances, such as pods, have both as
+   * tagged addresses. These are ignored if the main address matches neither, as happens after
+   * address translation for another datacenter.
    */
   private static String address(ServiceEntry entry, int type) {
     Map<String, HostAndPort> tagged = entry.instance().taggedAddresses();
@@ -148,9 +149,9 @@ final class ServiceRecords implements NameRecords {
   }
 
   /**
-   * A client's subset of a large service is chosen by position and weight. So where a limit
-   * applies, the TXT records must match the SRV records one to one, and instances that share an SRV
-   * record cannot each have their own.
+   * Returns the TXT records. Subsets of a large service are chosen by position and weight, so when
+   * the record limit applies, TXT and SRV records must match one to one. Instances that share an
+   * SRV record then also share a TXT record.
    */
   private RecordSet txtRecords() {
     List<Server> all = servers();
@@ -164,7 +165,7 @@ final class ServiceRecords implements NameRecords {
     return new RecordSet(List.copyOf(records.keySet()), List.copyOf(records.values()), List.of());
   }
 
-  /** The instances that a legal name leads to. */
+  /** Returns the instances that have a valid SRV target. */
   private List<Server> servers() {
     List<Server> servers = new ArrayList<>(entries.size());
     for (int i = 0; i < entries.size(); i++) {
@@ -180,7 +181,7 @@ final class ServiceRecords implements NameRecords {
     return servers;
   }
 
-  /** Instances with the same target and port share the SRV record of the first. */
+  /** Removes duplicates, keeping the first instance for each target and port. */
   private static List<Server> onePerEndpoint(List<Server> servers) {
     Map<Endpoint, Server> first = new LinkedHashMap<>(2 * servers.size());
     servers.forEach(server -> first.putIfAbsent(server.endpoint(), server));
@@ -194,7 +195,7 @@ final class ServiceRecords implements NameRecords {
     }
   }
 
-  /** Records are poor keys, because dnsjava encodes them for each hash and each comparison. */
+  /** A cheap map key for a record. dnsjava re-encodes a record for every hash and comparison. */
   private record RecordKey(Bytes data, Name owner) {
     RecordKey(Record of) {
       this(Bytes.wrap(of.rdataToWireCanonical()), of.getName());

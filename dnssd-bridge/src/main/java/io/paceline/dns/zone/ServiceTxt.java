@@ -21,8 +21,8 @@ import org.xbill.DNS.SRVRecord;
  * "srv-target=n1.node.dc1.consul." "srv-port=8080" "path=/cart" "tag.0=v2" "meta.owner=shop"
  * </pre>
  *
- * <p>The strings follow RFC 6763 section 6. Of several with the same key, only the first is
- * written, so an attribute cannot pose as the target or port, however a client parses the record.
+ * <p>The strings follow RFC 6763 section 6. If a key is duplicated, only the first value is
+ * written, so an attribute cannot spoof the target or port, however a client parses the record.
  */
 final class ServiceTxt {
   private static final String TARGET = "srv-target";
@@ -36,7 +36,9 @@ final class ServiceTxt {
 
   private ServiceTxt() {}
 
-  /** The record that accompanies an SRV record of this instance, with the same name and TTL. */
+  /**
+   * Returns the record that accompanies an SRV record of this instance, with the same name and TTL.
+   */
   static Record of(SRVRecord srv, ServiceInstance instance, boolean withTagsAndMeta) {
     ServiceTxt txt = new ServiceTxt();
     txt.addTargetAndPort(srv);
@@ -48,8 +50,8 @@ final class ServiceTxt {
   }
 
   /**
-   * The target is in lower case: it repeats the query's domain, whose case some resolvers
-   * randomize. The longest names exceed one string, and continue under the same key.
+   * Adds the target and port. The target is lowercased because it echoes the query's domain, whose
+   * case some resolvers randomize. A long name is split across strings with the same key.
    */
   private void addTargetAndPort(SRVRecord srv) {
     String target = Names.lowerCase(srv.getTarget().toString()); // ASCII, with escapes
@@ -69,7 +71,7 @@ final class ServiceTxt {
     }
   }
 
-  /** Tags are values, because they may contain any text. Meta is sorted: all servers agree. */
+  /** Adds tags as values, since they may contain any text. Meta is sorted so all servers agree. */
   private void addTagsAndMeta(ServiceInstance instance) {
     List<String> tags = instance.tags();
     for (int i = 0; i < tags.size(); i++) {
@@ -78,10 +80,7 @@ final class ServiceTxt {
     new TreeMap<>(instance.meta()).forEach((key, value) -> addIfItFits(META_PREFIX + key, value));
   }
 
-  /**
-   * Adds a pair if it fits. It is omitted and not cut, because a client would mistake a part of the
-   * value for all of it.
-   */
+  /** Adds a pair if it fits. It is never truncated, because a client could not detect that. */
   private void addIfItFits(String key, String value) {
     Bytes string = string(key, value);
     if (isKey(key)
@@ -106,7 +105,7 @@ final class ServiceTxt {
     return Bytes.utf8(key + "=" + value);
   }
 
-  /** RFC 6763 section 6.4: printable ASCII without an equals sign. */
+  /** Returns whether a key is printable ASCII without an equals sign (RFC 6763 section 6.4). */
   private static boolean isKey(String text) {
     return text.chars().allMatch(c -> c >= 0x20 && c <= 0x7e && c != '=');
   }

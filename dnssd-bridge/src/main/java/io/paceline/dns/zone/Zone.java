@@ -8,28 +8,28 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
 
-/** A part of the name space that this server answers for. Immutable. */
+/** A DNS zone for which this server is authoritative. Immutable. */
 interface Zone {
-  /** The zone apex. */
+  /** Returns the zone apex. */
   Name origin();
 
   /**
-   * The records of a name below the apex; null if the catalog has no such name. A zone tells the
-   * lookup the freshness of all data that it has read.
+   * Returns the records for a name below the apex, or null if the catalog has no such name. The
+   * zone reports the freshness of all data that it reads to the lookup.
    */
   @Nullable NameRecords find(Lookup lookup);
 
   /**
-   * A name to be found.
+   * The context for looking up one name.
    *
-   * @param name as in the query
+   * @param name the name as it appears in the query
    * @param origin the zone's apex in the letter case of the question, which the targets in the
    *     response repeat
    * @param labels the labels before the origin, leftmost first
-   * @param catalog the state to answer from
-   * @param index what this server has derived from that state
+   * @param catalog the snapshot to answer from
+   * @param index the index of that snapshot
    * @param context the client and the time of the query
-   * @param loads asks the sources of the catalog for what the query needs
+   * @param loads loads the catalog data that the query needs
    * @param read collects the freshness of the data that the result depends on
    */
   record Lookup(
@@ -42,7 +42,7 @@ interface Zone {
       ServiceLoads loads,
       DataRead read) {
 
-    /** The view of a service in the local catalog, on which the result now depends. */
+    /** Returns a service's view in the local catalog, and makes the result depend on it. */
     ServiceView service(String service) {
       ServiceView view = catalog.service(service);
       loads.startLocal(service, view.freshness().isUnknown());
@@ -69,8 +69,8 @@ interface Zone {
     }
 
     /**
-     * The result for a name that could have records, but has none in the catalog. Only current data
-     * shows that it is an empty non-terminal.
+     * Returns the result for a name that could have records, but has none in the catalog. Only
+     * current data shows that it is an empty non-terminal.
      *
      * @param hasNamesBelow whether the catalog has names below it
      */

@@ -16,8 +16,8 @@ import org.xbill.DNS.SOARecord;
 import org.xbill.DNS.Type;
 
 /**
- * The SOA and NS records of every zone. No file holds them: the serial is the catalog's version,
- * the name server is {@code ns} below the zone, and that name resolves. Immutable.
+ * Synthesizes the SOA and NS records for every zone. The serial is the catalog version, and the
+ * name server is {@code ns.ZONE}, which this server also resolves. Immutable.
  */
 final class ZoneAuthority {
   // Consul's SOA timers. Only secondaries use them, and this server has no zone transfer.
@@ -45,8 +45,8 @@ final class ZoneAuthority {
   }
 
   /**
-   * The SOA of a zone. Its TTL is its minimum field: that of negative responses (RFC 2308 section
-   * 5).
+   * Returns a zone's SOA record. Both its TTL and its minimum field are set to the negative caching
+   * TTL (RFC 2308 section 5).
    *
    * @param owner the owner name of the record
    */
@@ -69,14 +69,14 @@ final class ZoneAuthority {
     return new NSRecord(origin, DClass.IN, nodeTtl, below(NAME_SERVER, serverDomain(origin)));
   }
 
-  /** The address of the name server, which is this one; none where it is not known. */
+  /** Returns the glue record for this name server, or an empty list if its address is unknown. */
   List<Record> glue(Name origin, CatalogSnapshot catalog) {
     IpAddress address = address(catalog);
     Name owner = below(NAME_SERVER, serverDomain(origin));
     return address == null ? List.of() : List.of(address.record(owner, nodeTtl));
   }
 
-  /** The name server's own name. */
+  /** Returns the records for the name server's own name. */
   @Nullable NameRecords server(Zone.Lookup lookup) {
     IpAddress address = address(lookup.catalog());
     if (address != null) {
@@ -86,7 +86,7 @@ final class ZoneAuthority {
     return lookup.withoutRecords(true);
   }
 
-  /** The records at the zone apex. */
+  /** Returns the records at the zone apex. */
   NameRecords apex(Name origin, CatalogSnapshot catalog) {
     return new Apex(origin, catalog);
   }

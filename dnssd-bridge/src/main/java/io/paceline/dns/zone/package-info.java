@@ -1,5 +1,5 @@
 /**
- * Computes the records for a question from a catalog snapshot: Consul's names, DNS service
+ * Computes the records for a question from a catalog snapshot: Consul-style names, DNS service
  * discovery and reverse names. Start with {@link io.paceline.dns.zone.DnsResponder}.
  */
 @NullMarked

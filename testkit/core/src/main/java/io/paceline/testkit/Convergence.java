@@ -18,7 +18,7 @@ import java.util.function.Function;
 
 /** Compares what each node sees with the state of the cluster, and describes the differences. */
 final class Convergence {
-  /** The output of checks is left out: it may change with every run. */
+  /** The instance fields to compare. Check output is omitted because it may change on every run. */
   private static final Map<String, Function<ServiceInstance, Object>> FIELDS =
       new TreeMap<>(
           Map.of(
@@ -41,7 +41,7 @@ final class Convergence {
     this.differences = differences;
   }
 
-  /** One sentence for each difference; none if the cluster has converged. */
+  /** Returns a description of each difference, or an empty list if the cluster has converged. */
   static List<String> differences(List<TestNode> nodes, TestNetwork network) {
     List<String> differences = new ArrayList<>();
     for (TestNode observer : nodes) {
@@ -64,7 +64,7 @@ final class Convergence {
         expectAlive(node);
       }
     }
-    // The engine's thread publishes the members first, and then the catalog that goes with them.
+    // Wait for the engine thread, which publishes the member list before the matching catalog.
     TestNode.driverOf(observer.paceline()).execute(() -> {}).join();
     Freshness freshness =
         observer.paceline().gossip().orElseThrow().catalog().snapshot().freshness();
@@ -120,7 +120,7 @@ final class Convergence {
         });
   }
 
-  /** The instances of one node in the catalog of another, by their ids. */
+  /** Returns the owner's instances as they appear in the reader's catalog, keyed by ID. */
   private static Map<String, ServiceInstance> instances(TestNode reader, TestNode owner) {
     return reader.paceline().gossip().orElseThrow().catalog().snapshot().services().stream()
         .flatMap(service -> service.entries().stream())

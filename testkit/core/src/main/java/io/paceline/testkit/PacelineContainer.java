@@ -7,22 +7,22 @@ import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.utility.DockerImageName;
 
 /**
- * The agent's image in Testcontainers, for an application that uses Consul's HTTP API or DNS. It
- * needs {@code org.testcontainers:testcontainers} on the class path, and Docker.
+ * Runs the agent in Testcontainers, for applications that use the Consul HTTP API or DNS. It needs
+ * {@code org.testcontainers:testcontainers} on the class path, and Docker.
  *
- * <p>{@code start()} blocks until the agent is ready, for at most a minute. The agent has the
- * timers of the profile {@code local}. <b>It has no key and asks for no token</b>, so every client
- * that reaches the mapped ports can change it. Every option can be set or replaced by its variable,
- * such as {@code withEnv("PACELINE_DC", "paris")}. Not thread-safe.
+ * <p>{@code start()} blocks until the agent is ready, for at most a minute. The agent uses the
+ * {@code local} timing profile. <b>It has no gossip key and requires no token</b>, so any client
+ * that can reach the mapped ports can modify it. Every option can be set or overridden with an
+ * environment variable, such as {@code withEnv("PACELINE_DC", "paris")}. Not thread-safe.
  */
 public final class PacelineContainer extends GenericContainer<PacelineContainer> {
   private static final int HTTP_PORT = 8500;
   private static final int DNS_PORT = 8600;
 
   /**
-   * Configures a cluster of one, without starting it.
+   * Configures a single-node cluster, without starting it.
    *
-   * @param image as {@code docker run} names it, built from {@code deploy/docker/Dockerfile}
+   * @param image the name of an image built from {@code deploy/docker/Dockerfile}
    */
   public PacelineContainer(String image) {
     super(DockerImageName.parse(image));
@@ -47,7 +47,7 @@ public final class PacelineContainer extends GenericContainer<PacelineContainer>
   }
 
   /**
-   * Returns where the test reaches Consul's HTTP API: {@code http://HOST:PORT}.
+   * Returns the mapped address of the Consul HTTP API: {@code http://HOST:PORT}.
    *
    * @throws IllegalStateException if the container is not started
    */
@@ -56,8 +56,8 @@ public final class PacelineContainer extends GenericContainer<PacelineContainer>
   }
 
   /**
-   * Returns where the test reaches DNS <b>over TCP</b>; Testcontainers maps no UDP port. Containers
-   * in the same network use port 8600 with both protocols.
+   * Returns the mapped address for DNS <b>over TCP</b>; Testcontainers does not map UDP ports.
+   * Containers in the same network use port 8600 with both protocols.
    *
    * @throws IllegalStateException if the container is not started
    */

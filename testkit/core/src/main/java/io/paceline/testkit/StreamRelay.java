@@ -16,9 +16,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Forwards the TCP connections of one node to one peer. While they are partitioned, it holds back
- * new connections, bytes and the end of a connection, as TCP does while its segments are lost.
- * Thread-safe.
+ * Forwards TCP connections from one node to one peer. During a partition, it holds back new
+ * connections, data and closes, which is how TCP behaves under total packet loss. Thread-safe.
  */
 final class StreamRelay implements AutoCloseable {
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
@@ -62,7 +61,7 @@ final class StreamRelay implements AutoCloseable {
         }
       }
     } catch (IOException closed) {
-      // The relay has ended.
+      // The relay has been closed.
     }
   }
 
@@ -89,7 +88,7 @@ final class StreamRelay implements AutoCloseable {
     }
   }
 
-  /** Gossip never half-closes a stream, so the end of one direction ends both. */
+  /** Copies data in one direction. Gossip never half-closes a stream, so EOF closes both. */
   private void forward(Socket from, Socket to) {
     byte[] buffer = new byte[BUFFER_BYTES];
     try (to) {
@@ -104,7 +103,7 @@ final class StreamRelay implements AutoCloseable {
     }
   }
 
-  /** A reset is an end too, and must not cross a partition either. */
+  /** Reads from a socket. A reset is treated as EOF, so that a partition holds it back too. */
   private static int read(Socket from, byte[] buffer) {
     try {
       return from.getInputStream().read(buffer);

@@ -59,7 +59,7 @@ final class StubServer implements AutoCloseable {
     return server.getAddress().getPort();
   }
 
-  /** Requests that arrive from now on wait for this future. */
+  /** Holds new requests until the given future completes. */
   void holdUntil(CompletableFuture<?> end) {
     hold = end;
   }

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster of real nodes in this JVM, for an application's tests. The nodes gossip over UDP and
- * TCP on free ports of 127.0.0.1, and declare a member dead in about a second. A random label keeps
- * them apart from all other clusters.
+ * TCP on free ports of 127.0.0.1, and declare a member dead in about a second. A random label
+ * isolates them from all other clusters.
  *
  * <pre>{@code
  * try (TestCluster cluster = new TestCluster()) {
@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>With JUnit, {@link TestClusterExtension} creates and closes it. Starting a node waits until
- * the cluster has converged. A fault does not wait, so that a test can make calls before the fault
- * is detected.
+ * the cluster has converged. Injecting a fault does not wait, so that a test can send requests
+ * before the fault is detected.
  *
  * <p>The cluster and its {@link TestNode}s must be used by one thread at a time. Their {@link
  * Paceline}s are thread-safe, and tests with different clusters may run in parallel.
@@ -49,7 +49,7 @@ public final class TestCluster implements AutoCloseable {
   private static final Duration CONVERGENCE_TIMEOUT = Duration.ofSeconds(30);
   private static final long POLL_MILLIS = 5;
 
-  /** A node on a busy host has 800 ms to refute a suspicion. */
+  /** Fast timers that still give a node on a busy host 800 ms to refute a suspicion. */
   private static final SwimConfig FAST =
       SwimConfig.local()
           .withProbe(
@@ -64,7 +64,7 @@ public final class TestCluster implements AutoCloseable {
   private @Nullable TestNode application;
   private boolean closed;
 
-  /** Creates a cluster without nodes. It opens no socket and starts no thread yet. */
+  /** Creates an empty cluster, without opening any sockets or starting any threads. */
   public TestCluster() {
     this(newLabel());
   }
@@ -85,8 +85,8 @@ public final class TestCluster implements AutoCloseable {
 
   /**
    * Creates a cluster whose first node is already running. The node outlives the cluster, and may
-   * join another cluster afterwards. This serves frameworks that keep an application running
-   * between tests. Thread-safe.
+   * join another cluster afterwards. This is intended for frameworks that keep an application
+   * running between tests. Thread-safe.
    *
    * @throws IllegalArgumentException if its builder was not passed to {@link #isolate}, if it is
    *     closed, or if it has peers
@@ -131,14 +131,14 @@ public final class TestCluster implements AutoCloseable {
 
   /**
    * Starts a node, and blocks as {@link #awaitConverged()} does. During a partition, the new node
-   * is on the side of the nodes that were not passed to {@link #partition}. The name of a stopped
-   * node may be used again, which is a restart at another port.
+   * is on the side of the nodes that were not passed to {@link #partition}. Reusing the name of a
+   * stopped node simulates a restart on another port.
    *
    * @param settings adds to the cluster's settings, for example {@code builder -> builder.dns(0)}.
    *     It runs on the calling thread
    * @throws IllegalArgumentException if a running node has the name, or a setting is invalid
    * @throws IllegalStateException if the cluster is closed
-   * @throws UncheckedIOException if a port or a file of the settings is unusable
+   * @throws UncheckedIOException if a configured port or file is unusable
    * @throws AssertionError if the cluster does not converge
    */
   public TestNode start(String name, UnaryOperator<Paceline.Builder> settings) {
@@ -158,11 +158,11 @@ public final class TestCluster implements AutoCloseable {
 
   /**
    * Starts a stub service: an HTTP/1.1 server on a free port, and a node that registers it. The
-   * nodes of the service "orders" are named "orders-1", "orders-2" and so on. It blocks and fails
+   * nodes of the "orders" service are named "orders-1", "orders-2" and so on. It blocks and fails
    * as {@link #start(String, UnaryOperator)} does.
    *
-   * @param handler answers the requests for all paths, on several threads. The exchange is closed
-   *     when it returns
+   * @param handler handles requests for all paths, on several threads. The exchange is closed when
+   *     it returns
    */
   public TestNode startStub(String service, HttpHandler handler) {
     return startStub(nextName(service), service, requireNonNull(handler, "handler"));
@@ -228,7 +228,7 @@ public final class TestCluster implements AutoCloseable {
     return node;
   }
 
-  /** All nodes, so that a node that starts during a fault finds the others afterwards. */
+  /** Returns all running nodes, so that a node started during a fault can find the others later. */
   private List<String> seeds() {
     return nodes.stream()
         .filter(TestNode::isRunning)
@@ -239,7 +239,7 @@ public final class TestCluster implements AutoCloseable {
   /**
    * Returns the node that was passed to {@link #around}, such as that of a Spring application.
    *
-   * @throws IllegalStateException if the cluster was created otherwise
+   * @throws IllegalStateException if the cluster was not created with that method
    */
   public TestNode application() {
     if (application == null) {
@@ -251,16 +251,16 @@ public final class TestCluster implements AutoCloseable {
   // ---- faults ----
 
   /**
-   * Cuts the gossip between the given nodes and all others, in both directions. The given nodes
-   * still reach each other. Datagrams are lost, and connections hang without being closed, so a
-   * crash on the other side is not noticed sooner. Each call creates another side of the partition.
-   * This method does not block.
+   * Blocks gossip traffic between the given nodes and all others, in both directions. The given
+   * nodes can still reach each other. Datagrams are lost, and connections hang without being
+   * closed, so a crash on the other side is not noticed sooner. Each call creates another side of
+   * the partition. This method does not block.
    *
-   * <p><b>Stub services keep answering</b>, because a call comes from the test and not from a node.
-   * Health checks, DNS and links to other datacenters are not cut either. Use {@link
+   * <p><b>Stub services keep answering</b>, because requests come from the test and not from a
+   * node. Health checks, DNS and links to other datacenters are not affected either. Use {@link
    * TestNode#pause} for a service that does not answer.
    *
-   * @throws IllegalArgumentException if no node is given, or one is not of this cluster
+   * @throws IllegalArgumentException if no node is given, or one belongs to another cluster
    * @throws IllegalStateException if the cluster is closed
    */
   public void partition(TestNode... side) {
@@ -274,8 +274,8 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Ends all partitions and resumes all paused nodes. It does not block: the nodes find each other
-   * again by themselves. Crashed nodes stay down.
+   * Heals all partitions and resumes all paused nodes. It does not block: the nodes reconnect on
+   * their own. Crashed nodes stay down.
    */
   public void heal() {
     network.heal();
@@ -284,18 +284,18 @@ public final class TestCluster implements AutoCloseable {
 
   // ---- waiting ----
 
-  /** Like {@link #awaitConverged(Duration)}, for at most 30 seconds. */
+  /** Like {@link #awaitConverged(Duration)}, with a 30-second timeout. */
   public void awaitConverged() {
     awaitConverged(CONVERGENCE_TIMEOUT);
   }
 
   /**
-   * Blocks until every running node that is not paused sees the cluster as it is:
+   * Blocks until every running node that is not paused has an accurate view of the cluster:
    *
    * <ul>
    *   <li>The nodes that it can reach are alive and not suspect. Its catalog has their instances,
    *       with the health and the other fields that they have published, and is not loading.
-   *   <li>It has declared dead, or has seen leave, the nodes that are stopped, paused or cut off.
+   *   <li>It sees nodes that are stopped, paused or partitioned from it as dead or left.
    * </ul>
    *
    * <p>Lookups and choosers show that state afterwards; listeners may get it a little later. A node
@@ -335,8 +335,8 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Stops all nodes and stubs without a leave, and blocks until their ports are free and their
-   * threads have ended. Idempotent.
+   * Stops all nodes and stubs without a graceful leave, and blocks until their ports are free and
+   * their threads have exited. Idempotent.
    *
    * <p>The {@link #application} keeps running. This method then takes about a second, until that
    * node has declared the others dead and has forgotten them.
@@ -352,7 +352,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private void stopNodes() {
-    // Without a lease, the last node would wait in vain for the threads of the network to end.
+    // Hold a lease, or the last node would wait for the test network's threads and time out.
     SharedThreads.Lease lease = SharedThreads.lease();
     try (lease) {
       for (TestNode node : nodes) {

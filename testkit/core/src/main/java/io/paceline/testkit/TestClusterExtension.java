@@ -9,8 +9,8 @@ import org.junit.jupiter.api.extension.ParameterResolutionException;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Gives each test of JUnit 5 or 6 its own {@link TestCluster} as a parameter, and closes it after
- * the test. The test's {@code @BeforeEach} and {@code @AfterEach} methods get the same cluster. Add
+ * Gives each JUnit 5 or 6 test its own {@link TestCluster} as a parameter, and closes it after the
+ * test. The test's {@code @BeforeEach} and {@code @AfterEach} methods get the same cluster. Add
  * {@code @ExtendWith(TestClusterExtension.class)} to the class or the method. Thread-safe.
  */
 public class TestClusterExtension implements ParameterResolver, AfterEachCallback {
@@ -20,8 +20,8 @@ public class TestClusterExtension implements ParameterResolver, AfterEachCallbac
   public TestClusterExtension() {}
 
   /**
-   * Creates the cluster of one test, on the thread of the first method that asks for it. The
-   * extension for a framework overrides it with {@link TestCluster#around}.
+   * Creates the cluster for one test, on the thread of the first method that asks for it. Framework
+   * extensions override this to call {@link TestCluster#around}.
    */
   protected TestCluster create(ExtensionContext test) {
     return new TestCluster();
@@ -49,7 +49,7 @@ public class TestClusterExtension implements ParameterResolver, AfterEachCallbac
     return cluster;
   }
 
-  /** JUnit closes the values of its store by itself only since 5.13. */
+  /** Closes the cluster, because JUnit versions before 5.13 don't close stored values. */
   @Override
   public void afterEach(ExtensionContext context) {
     TestCluster cluster = context.getStore(NAMESPACE).remove(TestCluster.class, TestCluster.class);

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The network between the nodes of a cluster. All share one IP address, so only the sender of a
- * packet or the opener of a stream knows both ends. It drops its packets for another side, and
- * opens each stream through the {@link StreamRelay} for that peer. Thread-safe.
+ * Simulates partitions between test nodes. The nodes share one IP address, so only the sender knows
+ * both ends of a packet or stream. The sender therefore drops packets that would cross a partition,
+ * and opens each stream through the {@link StreamRelay} for that peer. Thread-safe.
  */
 final class TestNetwork implements AutoCloseable {
   private static final int MAIN_SIDE = 0;
@@ -21,7 +21,7 @@ final class TestNetwork implements AutoCloseable {
   private int lastSide = MAIN_SIDE;
   private boolean closed;
 
-  /** The routing for a new node. After {@link #close}, it is direct. */
+  /** Returns the routing for a new node. After {@link #close}, traffic bypasses the relays. */
   synchronized PeerRouting attach(PeerAddress node) {
     sides.remove(node); // a stopped node may have had the port
     return new PeerRouting() {

@@ -10,9 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of a {@link TestCluster}, with its stub service if it has one. The faults treat both as
- * one process. They do not affect servers that the test has started itself. Like the cluster, a
- * node must be used by one thread at a time.
+ * A member of a {@link TestCluster}, with its stub service if it has one. Injected faults treat
+ * both as one process. They do not affect servers that the test has started itself. Like the
+ * cluster, a node must be used by one thread at a time.
  */
 public final class TestNode {
   private final Paceline paceline;
@@ -56,9 +56,9 @@ public final class TestNode {
   }
 
   /**
-   * Stops the node as {@code kill -9} would, even if it is paused. The connections of gossip and of
-   * the stub are closed, requests in progress get no response, and new connections are refused. It
-   * blocks until the ports are free, but not until peers have noticed. Idempotent.
+   * Stops the node as {@code kill -9} would, even if it is paused. Gossip and stub connections are
+   * closed, requests in progress get no response, and new connections are refused. It blocks until
+   * the ports are free, but not until peers have noticed. Idempotent.
    */
   public void crash() {
     closeStub();
@@ -78,10 +78,10 @@ public final class TestNode {
   }
 
   /**
-   * Freezes the node as SIGSTOP or a long garbage collection would. Its gossip threads stand still,
-   * with their timers, while the kernel keeps its connections and queues what arrives. The stub
-   * accepts requests, but begins to handle them only after {@link #resume}, so callers need a
-   * timeout. It blocks until the threads have stopped. Idempotent.
+   * Freezes the node as SIGSTOP or a long garbage collection would. Its gossip threads and timers
+   * stop, while the kernel keeps its connections open and buffers incoming data. The stub accepts
+   * requests, but begins to handle them only after {@link #resume}, so callers need a timeout. It
+   * blocks until the threads have stopped. Idempotent.
    *
    * <p>Lookups and DNS on a paused node answer from its last catalog. Its other operations, such as
    * a registration or {@link Paceline#close}, wait until it resumes.
@@ -122,8 +122,8 @@ public final class TestNode {
   }
 
   /**
-   * Ends a pause, if there is one. The stub then responds to the waiting requests. This method does
-   * not block.
+   * Resumes the node if it is paused. The stub then responds to the waiting requests. This method
+   * does not block.
    */
   public void resume() {
     endPause(true);

@@ -1,5 +1,5 @@
 /**
- * For the tests of an application: a {@link io.paceline.testkit.TestCluster} of real nodes in the
+ * Test support for applications: a {@link io.paceline.testkit.TestCluster} of real nodes in the
  * test's JVM, and the agent as a {@link io.paceline.testkit.PacelineContainer}.
  */
 @NullMarked

@@ -13,7 +13,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.test.context.TestPropertySource;
 
 /**
- * Gives each test of a {@code @SpringBootTest} a {@link TestCluster} as a parameter. The
+ * Gives each test in a {@code @SpringBootTest} a {@link TestCluster} as a parameter. The
  * application's node is its first member, {@link TestCluster#application}, so the application finds
  * the stub services that the test starts.
  *

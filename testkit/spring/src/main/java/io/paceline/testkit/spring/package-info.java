@@ -1,4 +1,4 @@
-/** The test kit in a Spring Boot test: {@link io.paceline.testkit.spring.WithTestCluster}. */
+/** Test kit support for Spring Boot. See {@link io.paceline.testkit.spring.WithTestCluster}. */
 @NullMarked
 package io.paceline.testkit.spring;
 
