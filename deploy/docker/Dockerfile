@@ -20,7 +20,7 @@ RUN ldd /opt/paceline/bin/java /opt/paceline/lib/*.so /opt/paceline/lib/server/l
  && install -d -m 1777 /root-of-image/tmp \
  && install -d -m 0700 -o 65532 -g 65532 /root-of-image/var/lib/paceline
 
-# No shell, no package manager, nothing to patch but the JVM and the C library.
+# The final image has no shell or package manager, so only the JVM and the C library need patching.
 FROM scratch
 COPY --from=build /root-of-image /
 COPY --from=build /opt/paceline /opt/paceline

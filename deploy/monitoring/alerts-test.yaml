@@ -1,6 +1,6 @@
 # promtool test rules alerts-test.yaml
 #
-# Each test has series that must not fire the alert, beside those that must.
+# Each test includes series that must fire the alert and series that must not.
 rule_files: [../helm/paceline/files/alerts.yaml]
 tests:
   - name: a service fails its checks, and another loses its hosts, of which Prometheus still reaches one
@@ -31,7 +31,7 @@ tests:
               summary: mail has no healthy instance in east.
               runbook_url: docs/how-to/troubleshoot.md#pacelineservicedown
 
-  - name: a restart, a scale-down to zero, a maintenance, and an agent that is cut off alone
+  - name: a restart, a scale-down to zero, maintenance mode, and a single isolated agent
     interval: 1m
     input_series:
       - {series: 'paceline_service_instances{job="east", instance="a", service="restarted", status="passing"}', values: 1 0 0 1x5}
@@ -74,7 +74,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: east}
             exp_annotations:
-              summary: 33.33% of the members of east have failed.
+              summary: 33.33% of the members in east have failed.
               runbook_url: docs/how-to/troubleshoot.md#pacelinemanymembersfailed
 
   - name: a file stays invalid, and another is corrected at once
@@ -89,7 +89,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, node: a}
             exp_annotations:
-              summary: a cannot apply a file of services, tokens or options.
+              summary: a cannot apply a service, token or configuration file.
               runbook_url: docs/how-to/troubleshoot.md#pacelineinvalidfile
 
   - name: an agent is down, not a restarted one or another program
@@ -120,7 +120,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning}
             exp_annotations:
-              summary: Prometheus has no metrics of any Paceline member.
+              summary: Prometheus has no metrics from any Paceline member.
               runbook_url: docs/how-to/troubleshoot.md#pacelinemetricsmissing
 
   - name: a certificate enters its last 14 days (1,209,600 s)
@@ -135,7 +135,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, node: a, use: wan, certificate: own}
             exp_annotations:
-              summary: The own certificate of a for wan is valid for less than 14 more days.
+              summary: The TLS certificate (own) for wan on a has less than 14 days of validity left.
               runbook_url: docs/how-to/troubleshoot.md#pacelinecertificateexpiring
 
   - name: each limit counts for 15 minutes, and traffic does not
@@ -191,7 +191,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, node: a, share: replicas}
             exp_annotations:
-              summary: The share replicas of a is at 75 % of its limit.
+              summary: The replicas heap share on a is at 75% of its limit.
               runbook_url: docs/how-to/troubleshoot.md#pacelinelimitalmostreached
 
   - name: the first bug counts, and the fault of a peer does not
@@ -252,7 +252,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: east}
             exp_annotations:
-              summary: An agent of east sees fewer alive members (1) than there are running agents.
+              summary: An agent in east sees fewer alive members (1) than there are running agents.
               runbook_url: docs/how-to/troubleshoot.md#pacelineclustersplit
 
   - name: a member refutes every minute, not just once
@@ -282,7 +282,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, node: a}
             exp_annotations:
-              summary: a misses acks, because its process or its network is slow.
+              summary: a is missing acks because its process or network is slow.
               runbook_url: docs/how-to/troubleshoot.md#pacelinememberslow
 
   - name: probes keep needing TCP, not just once
@@ -297,7 +297,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, node: a, event: probes_acked_by_tcp}
             exp_annotations:
-              summary: a reaches a member only over TCP.
+              summary: a can only reach a member over TCP.
               runbook_url: docs/how-to/troubleshoot.md#pacelineudpblocked
 
   - name: a peer keeps using another key, not just during a rotation
@@ -329,10 +329,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, node: a, queue: events}
             exp_annotations:
-              summary: a has 1500 broadcasts in its queue for events.
+              summary: a has 1500 broadcasts in its events queue.
               runbook_url: docs/how-to/troubleshoot.md#pacelinebroadcastbacklog
 
-  - name: a catalog stays stale or unknown, not just during a start
+  - name: a catalog stays stale or unknown, not just during startup
     interval: 1m
     input_series:
       - {series: 'paceline_catalog_freshness{node="a", state="stale"}', values: 1x3}
@@ -346,14 +346,14 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, node: a, state: stale}
             exp_annotations:
-              summary: The catalog of a is stale.
+              summary: The catalog on a is stale.
               runbook_url: docs/how-to/troubleshoot.md#pacelinecatalognotcurrent
           - exp_labels: {severity: critical, node: b, state: unknown}
             exp_annotations:
-              summary: The catalog of b is unknown.
+              summary: The catalog on b is unknown.
               runbook_url: docs/how-to/troubleshoot.md#pacelinecatalognotcurrent
 
-  - name: many queries get SERVFAIL, not a few, and NXDOMAIN is no failure
+  - name: many queries get SERVFAIL, not a few, and NXDOMAIN is not a failure
     interval: 1m
     input_series:
       - {series: 'paceline_dns_queries_total{node="a", transport="udp"}', values: 0+60x12}
@@ -387,7 +387,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: east, datacenter: west}
             exp_annotations:
-              summary: "Agents of east without current data from west: 2."
+              summary: "Agents in east with stale data from west: 2."
               runbook_url: docs/how-to/troubleshoot.md#pacelinedatacenterstale
 
   - name: a problem lasts
@@ -432,7 +432,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, node: a}
             exp_annotations:
-              summary: a answers with data from Consul that is 3m 0s old.
+              summary: a is serving Consul data that is 3m 0s old.
               runbook_url: docs/how-to/troubleshoot.md#pacelineconsulstale
 
   - name: the API server has been lost for more than two minutes
@@ -447,7 +447,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, node: a}
             exp_annotations:
-              summary: a lost the Kubernetes API server 3m 0s ago.
+              summary: a lost contact with the Kubernetes API server 3m 0s ago.
               runbook_url: docs/how-to/troubleshoot.md#pacelinepodsstale
 
   - name: pods stay invalid or refused

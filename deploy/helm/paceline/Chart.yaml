@@ -4,5 +4,5 @@ description: Peer-to-peer service discovery for pods and for machines outside th
 type: application
 version: 0.1.0
 appVersion: 0.1.0
-# For the preStop action "sleep", and for sidecar containers.
+# The preStop sleep action and native sidecar containers require this version.
 kubeVersion: ">=1.30.0-0"

@@ -1,37 +1,37 @@
-# `NAME` stands for the name that `fullnameOverride` describes. values.schema.json rejects unknown keys.
+# In these comments, `NAME` is the name described under `fullnameOverride`. values.schema.json rejects unknown keys.
 
-# For a parent chart, whose dependency may have `condition: paceline.enabled`. This chart itself ignores it.
+# Lets a parent chart use `condition: paceline.enabled`. This chart itself ignores the value.
 enabled: true
-# The name of the DaemonSet, with which all other names begin. With `""`, it is the release's name, followed by `-paceline` unless it contains that word.
+# The DaemonSet name, which prefixes all other names. Defaults to the release name, plus `-paceline` unless it already contains that word.
 fullnameOverride: ""
-# Labels for all objects, and for the pods of the agents.
+# Labels to add to all objects and to the agent pods.
 commonLabels: {}
 
-# Required. The name and tag under which you pushed the image of `deploy/docker/Dockerfile`.
+# Required. The name and tag of the image that you built from `deploy/docker/Dockerfile` and pushed.
 image: ""
 # An image with a shell. It prepares the data directory on the nodes, and runs `helm test`.
 busyboxImage: busybox:1.37
-# When Kubernetes pulls the two images.
+# The pull policy for both images.
 imagePullPolicy: IfNotPresent
-# The names of secrets for a private registry. Create them in the release's namespace, and in each of `sidecar.namespaces`.
+# Pull secrets for a private registry. Create them in the release namespace and in each of `sidecar.namespaces`.
 imagePullSecrets: []
 
-# How long the members remember a member that has failed or left, such as the agent of a removed node.
+# How long a member that has failed or left, such as the agent on a removed node, stays in the member list.
 reconnectTimeout: 1h
-# More options for the agents and the sidecars, such as `--dc=paris` or `--join=vm1.example.com`.
+# Extra flags for the agents and sidecars, such as `--dc=paris` or `--join=vm1.example.com`.
 extraArgs: []
 
 ports:
-  # The port for gossip, over UDP and TCP. A change splits the cluster until all members have been replaced.
+  # The gossip port (UDP and TCP). Changing it partitions the cluster until all members have been replaced.
   gossip: 7946
-  # The port of the agents' HTTP API. The service `NAME-agent` keeps port 8500.
+  # The HTTP API port. The `NAME-agent` Service always uses port 8500.
   http: 8500
-  # The port for DNS. The service `NAME-dns` keeps port 53.
+  # The DNS port. The `NAME-dns` Service always uses port 53.
   dns: 8600
 
-# The security context of the agents and the sidecars. The defaults pass the Pod Security level `restricted`.
+# The security context for the agents and sidecars. The defaults meet the `restricted` Pod Security Standard.
 securityContext:
-  # The user, who owns the data directory.
+  # The user ID that runs the agent and owns the data directory.
   runAsUser: 65532
   # Refuses to run as root.
   runAsNonRoot: true
@@ -39,61 +39,61 @@ securityContext:
   allowPrivilegeEscalation: false
   # The agent writes only to its data directory.
   readOnlyRootFilesystem: true
-  # The agent needs none.
+  # The agent does not need any Linux capabilities.
   capabilities: {drop: [ALL]}
-  # The filter for system calls.
+  # The seccomp profile, which filters system calls.
   seccompProfile: {type: RuntimeDefault}
 
 agent:
   # Runs one agent on each node, as a DaemonSet.
   enabled: true
-  # The folder on each node that keeps the agent's data while its pod is replaced. Two releases in one cluster need different folders.
-  # With `""`, the pods pass the Pod Security level `restricted`.
+  # The directory on each node that preserves the agent's data when its pod is replaced. Each release in a cluster needs its own.
+  # Set it to `""` to meet the `restricted` Pod Security Standard.
   hostPath: /var/lib/paceline-kubernetes
   # Replaces the agents with pods that delete the data, which includes the gossip key. Set it before `helm uninstall`.
   erase: false
   updateStrategy:
     # `RollingUpdate`, or `OnDelete` to replace the agents by hand.
     type: RollingUpdate
-    # How many agents may be away during an upgrade. The agents of nodes that are down count too.
+    # How many agents may be unavailable during an upgrade, including those on nodes that are down.
     rollingUpdate: {maxUnavailable: 25%}
-  # How long the members keep the services that were registered by HTTP at an agent whose pod is replaced, at most `1m`.
+  # How long services registered over HTTP stay in the catalog while their agent's pod is replaced. The maximum is `1m`.
   restartGrace: 45s
-  # Uses the nodes' addresses, so that agents outside the cluster can join. The agents then use the three `ports` of each node.
+  # Uses the host network, so that agents outside the cluster can join. The agents then bind all three `ports` on each node.
   hostNetwork: false
-  # The address blocks of the pods, such as `10.244.0.0/16`. Health checks that are registered through the HTTP API may connect only to these.
+  # The pod CIDR ranges, such as `10.244.0.0/16`. Health checks registered through the HTTP API may connect only to these.
   podNetworks: []
   pods:
-    # Registers the pods that have the annotation `paceline.io/service`.
+    # Registers pods that have the `paceline.io/service` annotation. This feature is experimental.
     enabled: true
     # Which namespace may register which service, as `NAMESPACE:SERVICE`. Each side may end in `*`.
     allow: ["*:*"]
-    # Lets the agents open the readiness gate `paceline.io/registered`. They get the right to change the status of every pod.
+    # Lets the agents set the `paceline.io/registered` readiness gate. This grants them permission to patch the status of any pod.
     readinessGates: false
   # A secret with `tls.crt`, `tls.key` and `ca.crt`, which turns on HTTPS. The certificate must also be valid for `localhost`.
   tlsSecret: ""
-  # More options for the agents only, such as those that name the files of `extraVolumes`.
+  # Extra flags for the agents but not the sidecars, such as paths to files in `extraVolumes`.
   extraArgs: []
-  # More environment variables (`EnvVar`).
+  # Extra environment variables (`EnvVar`).
   extraEnv: []
-  # More volumes (`Volume`), such as a secret with certificates or with Consul's token.
+  # Extra volumes (`Volume`), such as a Secret with certificates or a Consul token.
   extraVolumes: []
-  # Where the agent's container gets those volumes (`VolumeMount`).
+  # Extra volume mounts (`VolumeMount`) for the agent container.
   extraVolumeMounts: []
-  # More labels for the agents' pods.
+  # Extra labels for the agent pods.
   podLabels: {}
-  # More annotations for the agents' pods, for example to keep the proxy of a service mesh out.
+  # Extra annotations for the agent pods, for example to disable service mesh proxy injection.
   podAnnotations: {}
   # The priority of the agents. With the default, Kubernetes evicts applications from a full node to make room for the agent.
   priorityClassName: system-node-critical
   resources:
     # The CPU and memory that Kubernetes reserves for an agent.
     requests: {cpu: 50m, memory: 128Mi}
-    # The most that an agent may use.
+    # The resource limits for an agent.
     limits: {memory: 256Mi}
-  # The nodes that get an agent.
+  # Selects the nodes that run an agent.
   nodeSelector: {kubernetes.io/os: linux}
-  # Further rules for those nodes (`Affinity`), for example to avoid virtual nodes.
+  # Affinity rules (`Affinity`) for the agent pods, for example to avoid virtual nodes.
   affinity: {}
   # The taints that the agents tolerate. Every node that may run an application needs an agent.
   tolerations: [{operator: Exists}]
@@ -104,34 +104,34 @@ sidecar:
   resources:
     # The CPU and memory that Kubernetes reserves for a sidecar.
     requests: {cpu: 20m, memory: 96Mi}
-    # The most that a sidecar may use.
+    # The resource limits for a sidecar.
     limits: {memory: 192Mi}
 
 dns:
-  # The domain of the services' names, such as `consul` in `web.service.consul`.
+  # The DNS domain for service names, such as `consul` in `web.service.consul`.
   domain: consul
-  # The address of the DNS service, to which CoreDNS forwards. An upgrade cannot change it.
-  # With `""`, Kubernetes chooses an address, which lasts until you uninstall.
+  # The cluster IP of the DNS Service that CoreDNS forwards to. It cannot be changed in an upgrade.
+  # If empty, Kubernetes assigns an address, which stays the same until you uninstall.
   clusterIP: ""
 
-# Creates the gossip key and the tokens. `helm template` and Argo CD could not keep them, so the chart requires `false` there.
-# An upgrade that turns it off deletes them and the ConfigMap `NAME-tokens`, unless they have the annotation `helm.sh/resource-policy=keep`.
+# Generates the gossip key and tokens. Must be `false` with `helm template` and Argo CD, which would regenerate them on every render.
+# Turning it off in an upgrade deletes them and the `NAME-tokens` ConfigMap, unless they are annotated with `helm.sh/resource-policy=keep`.
 createSecrets: true
 existingSecrets:
-  # With `createSecrets=false`, your secret with the gossip key in `keyring.json`, also in each of `sidecar.namespaces`. The default is `NAME-key`.
+  # With `createSecrets=false`, the Secret that holds the gossip key in `keyring.json`. It must also exist in each of `sidecar.namespaces`. Defaults to `NAME-key`.
   key: ""
-  # Your ConfigMap with the hashes of the tokens in `tokens`. The default is `NAME-tokens`.
+  # The ConfigMap that holds the token hashes under the `tokens` key. Defaults to `NAME-tokens`.
   tokens: ""
-  # Your secret with Prometheus's token in `token`, for the PodMonitor. The default is `NAME-token-prometheus`.
+  # The Secret that holds the PodMonitor's token under the `token` key. Defaults to `NAME-token-prometheus`.
   prometheusToken: ""
-# Tokens for the agents' HTTP API, by name. Each has `rights`, and may have a `namespace` for its secret `NAME-token-HOLDER`.
-# The default is the release's namespace. An example is `cart: {rights: "read,register:cart", namespace: shop}`.
+# HTTP API tokens, by name. Each has `rights` (its permissions) and an optional `namespace` for its `NAME-token-HOLDER` Secret,
+# which defaults to the release namespace. For example: `cart: {rights: "read,register:cart", namespace: shop}`.
 tokens:
-  # For applications that only look services up.
+  # A read-only token for applications that look up services.
   application: {rights: read}
-  # For Prometheus.
+  # A read-only token that Prometheus uses to scrape metrics.
   prometheus: {rights: read}
-  # For operators. It allows everything.
+  # A token with full access, for operators.
   operator: {rights: operate}
 
 networkPolicy:
@@ -143,13 +143,13 @@ networkPolicy:
   clientsFrom: [{namespaceSelector: {}}]
 
 podMonitor:
-  # Creates a PodMonitor for the Prometheus Operator. It scrapes the agents with the token `prometheus`.
+  # Creates a PodMonitor for the Prometheus Operator. It scrapes the agents with the `prometheus` token.
   enabled: false
-  # The labels by which your Prometheus selects the PodMonitor.
+  # The labels that your Prometheus uses to select the PodMonitor.
   labels: {}
 
 prometheusRule:
   # Creates a PrometheusRule with Paceline's alerts, for the Prometheus Operator.
   enabled: false
-  # The labels by which your Prometheus selects the PrometheusRule.
+  # The labels that your Prometheus uses to select the PrometheusRule.
   labels: {}

@@ -1,13 +1,13 @@
-# Prometheus alert rules for Paceline. docs/how-to/monitor.md says how to install them.
+# Prometheus alert rules for Paceline. docs/how-to/monitor.md explains how to install them.
 #
 # The rules assume one scrape job for each cluster (datacenter), with "paceline" in its name.
-# Each runbook_url is a path in Paceline's repository: put the address of your copy in front of it.
+# Each runbook_url is a path in the Paceline repository. Prefix it with the URL of your copy.
 groups:
   - name: paceline-services
     rules:
       # Several agents report each service. Instances that were deregistered, that are in maintenance, or whose member has left
-      # are out on purpose, so a deployment or a scale-down does not fire this. An agent that is cut off still counts its own
-      # instances, which no other host finds, so only agents with a current catalog are asked.
+      # are ignored, so a deployment or scale-down does not fire this alert. An isolated agent still counts its own instances,
+      # which no other host can discover, so only agents with an up-to-date catalog are considered.
       - alert: PacelineServiceDown
         expr: |
           max by (job, service) (
@@ -31,13 +31,13 @@ groups:
           summary: Prometheus cannot scrape the agent at {{ $labels.instance }}.
           runbook_url: docs/how-to/troubleshoot.md#pacelineagentdown
 
-      # A target that is no longer discovered has no series "up", and all other rules then stay silent.
+      # A target that is no longer discovered has no "up" series, so none of the other rules would fire.
       - alert: PacelineMetricsMissing
         expr: absent(paceline_gossip_health)
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: Prometheus has no metrics of any Paceline member.
+          summary: Prometheus has no metrics from any Paceline member.
           runbook_url: docs/how-to/troubleshoot.md#pacelinemetricsmissing
 
       - alert: PacelineInvalidFile
@@ -45,14 +45,14 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.node }} cannot apply a file of services, tokens or options."
+          summary: "{{ $labels.node }} cannot apply a service, token or configuration file."
           runbook_url: docs/how-to/troubleshoot.md#pacelineinvalidfile
 
       - alert: PacelineCertificateExpiring
         expr: paceline_tls_expiry_timestamp_seconds - time() < 14 * 86400
         labels: {severity: warning}
         annotations:
-          summary: The {{ $labels.certificate }} certificate of {{ $labels.node }} for {{ $labels.use }} is valid for less than 14 more days.
+          summary: The TLS certificate ({{ $labels.certificate }}) for {{ $labels.use }} on {{ $labels.node }} has less than 14 days of validity left.
           runbook_url: docs/how-to/troubleshoot.md#pacelinecertificateexpiring
 
       - alert: PacelineLimitAlmostReached
@@ -60,7 +60,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The share {{ $labels.share }} of {{ $labels.node }} is at {{ $value }} % of its limit."
+          summary: "The {{ $labels.share }} heap share on {{ $labels.node }} is at {{ $value }}% of its limit."
           runbook_url: docs/how-to/troubleshoot.md#pacelinelimitalmostreached
 
       - alert: PacelineLimitReached
@@ -77,7 +77,7 @@ groups:
           summary: "{{ $labels.node }} has rejected members or instances because of a limit."
           runbook_url: docs/how-to/troubleshoot.md#pacelinelimitreached
 
-      # A kind of fault has no series until it first occurs, so increase() would miss the first bug.
+      # A fault counter has no series until its first increment, so increase() would miss the first bug.
       - alert: PacelineInternalError
         expr: |
           max by (job, instance, node) (
@@ -100,7 +100,7 @@ groups:
           summary: "Failed members in {{ $labels.job }}: {{ $value }}."
           runbook_url: docs/how-to/troubleshoot.md#pacelinemembersfailed
 
-      # A lost zone or switch, also if Prometheus cannot reach the lost side. The median ignores an agent that is cut off alone.
+      # Detects a zone or switch outage, even if Prometheus cannot reach the affected hosts. The median ignores a single isolated agent.
       - alert: PacelineManyMembersFailed
         expr: |
           quantile by (job) (0.5,
@@ -110,7 +110,7 @@ groups:
         for: 3m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the members of {{ $labels.job }} have failed."
+          summary: "{{ $value | humanizePercentage }} of the members in {{ $labels.job }} have failed."
           runbook_url: docs/how-to/troubleshoot.md#pacelinemanymembersfailed
 
       - alert: PacelineClusterSplit
@@ -120,7 +120,7 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: An agent of {{ $labels.job }} sees fewer alive members ({{ $value }}) than there are running agents.
+          summary: An agent in {{ $labels.job }} sees fewer alive members ({{ $value }}) than there are running agents.
           runbook_url: docs/how-to/troubleshoot.md#pacelineclustersplit
 
       - alert: PacelineMemberFlapping
@@ -135,7 +135,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.node }} misses acks, because its process or its network is slow."
+          summary: "{{ $labels.node }} is missing acks because its process or network is slow."
           runbook_url: docs/how-to/troubleshoot.md#pacelinememberslow
 
       - alert: PacelineUdpBlocked
@@ -143,7 +143,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.node }} reaches a member only over TCP."
+          summary: "{{ $labels.node }} can only reach a member over TCP."
           runbook_url: docs/how-to/troubleshoot.md#pacelineudpblocked
 
       - alert: PacelineUndecryptableGossip
@@ -162,7 +162,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.node }} has {{ $value }} broadcasts in its queue for {{ $labels.queue }}."
+          summary: "{{ $labels.node }} has {{ $value }} broadcasts in its {{ $labels.queue }} queue."
           runbook_url: docs/how-to/troubleshoot.md#pacelinebroadcastbacklog
 
   - name: paceline-catalog
@@ -172,7 +172,7 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: The catalog of {{ $labels.node }} is {{ $labels.state }}.
+          summary: The catalog on {{ $labels.node }} is {{ $labels.state }}.
           runbook_url: docs/how-to/troubleshoot.md#pacelinecatalognotcurrent
 
       - alert: PacelineDnsFailing
@@ -192,7 +192,7 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "Agents of {{ $labels.job }} without current data from {{ $labels.datacenter }}: {{ $value }}."
+          summary: "Agents in {{ $labels.job }} with stale data from {{ $labels.datacenter }}: {{ $value }}."
           runbook_url: docs/how-to/troubleshoot.md#pacelinedatacenterstale
 
       - alert: PacelineDatacenterLinkProblem
@@ -217,7 +217,7 @@ groups:
         expr: paceline_consul_staleness_seconds > 120
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.node }} answers with data from Consul that is {{ $value | humanizeDuration }} old."
+          summary: "{{ $labels.node }} is serving Consul data that is {{ $value | humanizeDuration }} old."
           runbook_url: docs/how-to/troubleshoot.md#pacelineconsulstale
 
   - name: paceline-kubernetes
@@ -226,7 +226,7 @@ groups:
         expr: paceline_kubernetes_staleness_seconds > 120
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.node }} lost the Kubernetes API server {{ $value | humanizeDuration }} ago."
+          summary: "{{ $labels.node }} lost contact with the Kubernetes API server {{ $value | humanizeDuration }} ago."
           runbook_url: docs/how-to/troubleshoot.md#pacelinepodsstale
 
       - alert: PacelinePodsNotRegistered

@@ -1,4 +1,4 @@
-{{/* The name of the DaemonSet, with which the names of all other objects begin. */}}
+{{/* The name of the DaemonSet, which is also the prefix of all other object names. */}}
 {{- define "paceline.name" -}}
 {{- $release := .Release.Name -}}
 {{- .Values.fullnameOverride | default (ternary $release (print $release "-paceline") (contains "paceline" $release)) -}}
@@ -29,7 +29,7 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 app.kubernetes.io/component: agent
 {{- end }}
 
-{{/* The labels and annotations that the user adds to the pods on the nodes. It continues a map of labels. */}}
+{{/* User-defined labels and annotations for the DaemonSet pods. Include this at the end of a label map. */}}
 {{- define "paceline.podMetadata" }}
 {{- with merge (dict) .Values.agent.podLabels .Values.commonLabels }}
   {{- toYaml . | nindent 2 }}
@@ -65,7 +65,7 @@ image: {{ required "name the agent's image: --set image=REGISTRY/paceline:TAG" .
 imagePullPolicy: {{ .Values.imagePullPolicy }}
 {{- end }}
 
-{{/* A container with a shell. A namespace with a quota admits it only with resources; it runs before an agent, in its place or briefly. */}}
+{{/* A container with a shell. It reuses the agent's resource settings, because a namespace with a quota requires some. */}}
 {{- define "paceline.busybox" -}}
 image: {{ .Values.busyboxImage | quote }}
 imagePullPolicy: {{ .Values.imagePullPolicy }}
@@ -80,7 +80,7 @@ imagePullSecrets: [{{ range $i, $name := .Values.imagePullSecrets }}{{ if $i }},
 securityContext: {{ toJson .Values.securityContext }}
 {{- end }}
 
-{{/* A container that changes the folder on the node, which the kubelet creates for root. */}}
+{{/* The security context for containers that modify the hostPath directory, which the kubelet creates as root. */}}
 {{- define "paceline.asRoot" -}}
 securityContext:
   runAsUser: 0
@@ -90,7 +90,7 @@ securityContext:
   seccompProfile: {type: RuntimeDefault}
 {{- end }}
 
-{{/* The arguments of every member. All users may write to an emptyDir, so the data directory is a folder in the volume. */}}
+{{/* Arguments shared by all members. An emptyDir is world-writable, so the data directory is a subdirectory of the volume. */}}
 {{- define "paceline.args" -}}
 - agent
 - "--bind=[$(POD_IP)]:{{ .Values.ports.gossip }}"

@@ -9,7 +9,7 @@ spec:
   selector:
     matchLabels:
       {{- include "paceline.agentLabels" . | nindent 6 }}
-  # The DNS service routes to a new agent before the next one is replaced.
+  # Give the DNS Service time to route to a new agent before the next one is replaced.
   minReadySeconds: 2
   updateStrategy:
     {{- if eq $agent.updateStrategy.type "OnDelete" }}
@@ -74,7 +74,7 @@ spec:
           env:
             - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
             - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
-            # For the commands that operators run in this pod.
+            # These variables configure CLI commands that operators run in this pod.
             {{- if $agent.tlsSecret }}
             - {name: PACELINE_HTTP_ADDR, value: "https://localhost:{{ $ports.http }}"}
             - {name: PACELINE_HTTP_CA_FILE, value: /etc/paceline/tls/ca.crt}
@@ -98,12 +98,12 @@ spec:
           livenessProbe:
             httpGet: {path: /healthz, port: http, scheme: {{ $scheme }}}
             timeoutSeconds: 5
-          # Ready once the agent has the catalog of its cluster, and has registered the pods of its node.
+          # The agent is ready once it has synced the catalog and registered its node's pods.
           readinessProbe:
             httpGet: {path: /readyz, port: http, scheme: {{ $scheme }}}
             periodSeconds: 2
             timeoutSeconds: 5
-          # The agent answers until every node has removed it from the DNS service.
+          # Keep serving until every node has removed this agent from the DNS Service.
           lifecycle:
             preStop: {sleep: {seconds: 3}}
           resources: {{ toJson $agent.resources }}
@@ -138,7 +138,7 @@ spec:
         {{- end }}
 {{- if hasPrefix "system-" $agent.priorityClassName }}
 ---
-# Some clusters, such as GKE's, admit a system priority outside kube-system only under a quota.
+# Some clusters, such as GKE, require a quota to use a system priority class outside kube-system.
 apiVersion: v1
 kind: ResourceQuota
 {{ include "paceline.metadata" (list . "-priority") }}

@@ -1,5 +1,5 @@
 {{- if and .Values.agent.enabled .Values.agent.erase }}
-# It has the name of the agents' DaemonSet, so on each node it starts only after the agent has stopped.
+# This DaemonSet replaces the agent DaemonSet of the same name, so each pod starts only after the node's agent has stopped.
 apiVersion: apps/v1
 kind: DaemonSet
 {{ include "paceline.metadata" (list . "") }}

@@ -4,7 +4,7 @@ apiVersion: v1
 kind: ServiceAccount
 {{ include "paceline.metadata" (list . "") }}
 ---
-# An agent reads the pods of its node and of those whose agents are away, and reports invalid annotations.
+# An agent reads the pods on its own node and on nodes whose agents are unavailable, and reports invalid annotations.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

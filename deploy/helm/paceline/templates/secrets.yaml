@@ -1,4 +1,4 @@
-{{- /* One file, because the copies of the key and the hashes of the tokens must come from the same random values. */}}
+{{- /* All secrets are in one template, because the key copies and token hashes must come from the same random values. */}}
 {{- if not .Values.createSecrets }}
 {{- with omit .Values.tokens "application" "prometheus" "operator" }}
 {{- fail (print "createSecrets=false creates no token: add " (keys . | sortAlpha | join ", ") " to your own ConfigMap of tokens") }}
@@ -43,7 +43,7 @@ data:
   token: {{ $secret }}
 {{- end }}
 ---
-# The agents get only the hashes, and follow changes without a restart.
+# The agents get only the hashes, and pick up changes without a restart.
 apiVersion: v1
 kind: ConfigMap
 {{ include "paceline.metadata" (list . "-tokens") }}

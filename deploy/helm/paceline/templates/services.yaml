@@ -1,4 +1,4 @@
-# The members find each other by this name. They join before they are ready.
+# Members discover each other through this Service. It includes unready pods, because members join before they are ready.
 apiVersion: v1
 kind: Service
 {{ include "paceline.metadata" (list . "-seeds") }}

@@ -22,7 +22,7 @@ data:
           initContainers:
             - name: paceline
               {{- include "paceline.image" $ | nindent 14 }}
-              # It starts before the application, and stops after it.
+              # A native sidecar starts before the application and stops after it.
               restartPolicy: Always
               args:
                 {{- include "paceline.args" $ | nindent 16 }}
@@ -33,14 +33,14 @@ data:
                 - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
                 - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
                 - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
-              # The kubelet cannot reach 127.0.0.1. A lookup of any name fails until the agent has the catalog.
+              # Use an exec probe, because the kubelet cannot reach 127.0.0.1. Any lookup fails until the agent has synced the catalog.
               startupProbe:
                 exec: {command: [paceline, services, none]}
                 initialDelaySeconds: 1
                 periodSeconds: 2
                 timeoutSeconds: 20
                 failureThreshold: 60
-              # Runs as soon as the pod terminates, while the application still serves. The drain ends with this agent.
+              # Start draining as soon as the pod is terminating, while the application is still serving. The drain lasts until this agent exits.
               lifecycle:
                 preStop: {exec: {command: [paceline, drain, --all, --stop-time=24h]}}
               resources: {{ toJson $.Values.sidecar.resources }}

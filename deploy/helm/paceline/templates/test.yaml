@@ -1,5 +1,5 @@
 {{- if .Values.agent.enabled }}
-# For `helm test`: the agent of this pod's node has the catalog, and the DNS service knows that node.
+# `helm test` runs this pod to verify that the local agent is ready and that the DNS Service resolves its node.
 apiVersion: v1
 kind: Pod
 {{ include "paceline.metadata" (list . "-test") }}

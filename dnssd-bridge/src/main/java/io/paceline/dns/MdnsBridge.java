@@ -71,7 +71,7 @@ public final class MdnsBridge implements AutoCloseable {
       this.catalog = CatalogFront.of(catalog);
       if (!(requireNonNull(registry, "registry") instanceof ManagedRegistry managed)) {
         throw new IllegalArgumentException(
-            "the registry must be that of a member or an InMemoryCatalog, but is a "
+            "the registry must belong to a member or an InMemoryCatalog, but is a "
                 + registry.getClass().getName());
       }
       this.registry = managed;

@@ -130,7 +130,7 @@ final class ApiServer implements AutoCloseable {
             "namespaces/%s/pods/%s/status".formatted(pod.namespace(), pod.name()),
             request -> request.patch("application/strategic-merge-patch+json", patch));
     if (status != HttpURLConnection.HTTP_OK && status != HttpURLConnection.HTTP_NOT_FOUND) {
-      throw new IOException("the patch of pods/status got the status " + status);
+      throw new IOException("could not patch pods/status: HTTP status " + status);
     }
   }
 

@@ -13,7 +13,7 @@ final class FollowedNode implements AutoCloseable {
   private final Thread thread;
   private volatile List<PodService> assumed = List.of();
 
-  /** Creates a watcher that calls {@code onChange} on every pod change. It must not block. */
+  /** Creates a watcher that calls {@code onChange} (which must not block) on pod changes. */
   FollowedNode(String name, ApiServer server, PodTimes times, Runnable onChange) {
     this.name = name;
     this.times = times;

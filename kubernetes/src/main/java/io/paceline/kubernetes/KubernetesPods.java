@@ -99,7 +99,7 @@ public final class KubernetesPods implements AutoCloseable {
   private volatile @Nullable Target target;
   private volatile boolean stopping;
   private volatile boolean nodeShutdown;
-  private volatile State state = State.atStartup(Set.of()); // written only by that thread
+  private volatile State state = State.atStartup(Set.of()); // written by a single thread
 
   private KubernetesPods(PodsConfig config, PodTimes times, Kubelet kubelets, String bootId)
       throws IOException {
@@ -246,7 +246,7 @@ public final class KubernetesPods implements AutoCloseable {
     }
     for (String node : plan.standIns().start()) {
       if (!thread.isShutdown()) {
-        log.info("standing in for the agent of {}, which is away", node);
+        log.info("standing in for the agent of {}, which is unavailable", node);
         standIns.put(node, new StandIn(node, server, kubelets, times, passes::wake));
       }
     }

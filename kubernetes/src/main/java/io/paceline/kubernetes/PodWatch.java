@@ -52,7 +52,7 @@ final class PodWatch implements Runnable {
   private final Backoff backoff;
   private boolean announceContact = true;
 
-  /** Creates a watch that calls {@code onChange} on every pod change. It must not block. */
+  /** Creates a watch that calls {@code onChange} (which must not block) on pod changes. */
   PodWatch(String node, ApiServer server, PodTimes times, Runnable onChange) {
     this.node = node;
     this.server = server;

@@ -133,7 +133,7 @@ final class HttpProbe {
             Unpooled.wrappedBuffer(body));
     HttpHeaders headers = message.headers();
     headers.set("Host", request.hostHeader());
-    headers.set("User-Agent", "Consul Health Check"); // filters of access logs know this name
+    headers.set("User-Agent", "Consul Health Check"); // access log filters match this name
     headers.set("Accept", "text/plain, text/*, */*");
     int userEnd = uri.getAuthority().lastIndexOf('@');
     if (userEnd >= 0) {
@@ -163,10 +163,10 @@ final class HttpProbe {
     URI reference =
         HttpCheckRequest.parse(location.startsWith("?") ? path(uri) + location : location);
     URI to = (uri.getRawPath().isEmpty() ? uri.resolve("/") : uri).resolve(reference);
-    boolean repeated = status >= 307 || from.method().equals("HEAD");
+    boolean sameMethod = status >= 307 || from.method().equals("HEAD");
     HttpCheckRequest bare =
         new HttpCheckRequest(
-            repeated ? from.method() : "GET", to, Map.of(), repeated ? from.body() : "");
+            sameMethod ? from.method() : "GET", to, Map.of(), sameMethod ? from.body() : "");
     boolean sameOrigin =
         bare.isHttps() == from.isHttps()
             && bare.target().host().equalsIgnoreCase(from.target().host())

@@ -78,7 +78,7 @@ public final class NettyProber implements Prober {
     if (watches.get() >= WATCHES_MAX) {
       if (watchesRefused.getAndIncrement() == 0) {
         LOG.warn(
-            "the limit of {} idle connections for health checks is reached; further checks notice"
+            "the limit of {} idle connections for health checks is reached; further checks will detect"
                 + " a crash only at their next run",
             WATCHES_MAX);
       }

@@ -84,7 +84,7 @@ final class TargetResolver {
         throw new IOException(host + " is not an address that checks may reach");
       }
       addresses.complete(found);
-    } catch (UnknownHostException e) { // from the JVM's cache, its message is only the name
+    } catch (UnknownHostException e) { // a cached failure's message is just the name
       addresses.completeExceptionally(new IOException("could not resolve " + host, e));
     } catch (IOException | RuntimeException | Error e) {
       addresses.completeExceptionally(e);

@@ -14,7 +14,10 @@ import java.net.PortUnreachableException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** A UDP check that sends a zero byte. As in Consul, an ICMP error fails and a timeout passes. */
+/**
+ * A UDP check that sends a zero byte. As in Consul, it fails on an ICMP error, and passes on either
+ * a response or a timeout.
+ */
 final class UdpProbe extends SimpleChannelInboundHandler<Object> {
   /** The longest wait for an ICMP error, which takes only one round trip to arrive. */
   private static final int WAIT_MILLIS_MAX = 1_000;

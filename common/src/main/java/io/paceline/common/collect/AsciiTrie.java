@@ -54,7 +54,7 @@ public final class AsciiTrie<V> {
     this.values = sorted.values();
   }
 
-  @SuppressWarnings("unchecked") // it holds no value of any type
+  @SuppressWarnings("unchecked") // an empty map is valid for any value type
   public static <V> AsciiTrie<V> empty() {
     return (AsciiTrie<V>) EMPTY;
   }

@@ -71,7 +71,7 @@ public final class CoalescedTask {
     if (earlier != null) {
       return earlier;
     }
-    wake(); // the present run may have begun before the last change
+    wake(); // the current run may have started before the last change
     return SharedThreads.completeAfter(FLUSH_MAX, mine, null);
   }
 
@@ -116,7 +116,7 @@ public final class CoalescedTask {
       awaited.complete(null);
     }
     if (wakeUps.addAndGet(-answered) > 0) {
-      submit(); // rather than a loop: other tasks may wait for this executor
+      submit(); // resubmit instead of looping, so that other tasks can run
     }
   }
 }

@@ -20,7 +20,7 @@ public final class ContextLoader {
   public void run(Runnable task) {
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();
-    if (before == loader) { // some threads of the common pool forbid a change
+    if (before == loader) { // some common pool threads don't allow setting the loader
       task.run();
       return;
     }

@@ -57,7 +57,7 @@ public final class Unloading {
         ObjectMethods.bootstrap(
             MethodHandles.lookup(), method, MethodHandle.class, String.class, "value", getter);
       }
-    } catch (Throwable e) { // as declared
+    } catch (Throwable e) { // bootstrap() declares Throwable
       LOG.debug("could not clear the JDK's cache of method handles", e);
     }
   }

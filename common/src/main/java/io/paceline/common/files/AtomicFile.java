@@ -68,10 +68,10 @@ public final class AtomicFile {
    */
   private void syncDirectory() {
     Path directory = path.toAbsolutePath().resolveSibling(".");
-    boolean interrupted = Thread.interrupted(); // it would close the channel
+    boolean interrupted = Thread.interrupted(); // an interrupt would close the channel
     try (FileChannel channel = FileChannel.open(directory)) {
       channel.force(true);
-    } catch (IOException e) { // Windows and some network file systems cannot
+    } catch (IOException e) { // Windows and some network file systems can't sync directories
       LOG.debug("could not sync the directory of {}", path, e);
     } finally {
       if (interrupted) {

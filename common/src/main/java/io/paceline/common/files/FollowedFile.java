@@ -120,7 +120,7 @@ public final class FollowedFile<T> implements Supplier<T> {
   }
 
   /** Rereads the files immediately. Returns an error message if they are unusable. */
-  @SuppressWarnings("ReferenceEquality") // an unchanged content keeps its version
+  @SuppressWarnings("ReferenceEquality") // unchanged content keeps its version
   public synchronized Optional<String> reload() {
     try {
       Version<T> next = nextVersion.parse(version);

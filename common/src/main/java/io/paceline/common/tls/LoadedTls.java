@@ -72,7 +72,7 @@ record LoadedTls(
             .filter(name -> !hasName(chain.get(0), name))
             .map(name -> ownName() + " lacks the DNS name " + name);
     if (CertificateDates.ofChain(ownName(), chain).problem(now).isPresent()) {
-      return unnamed; // the JDK stops at the dates
+      return unnamed; // the JDK would only report the invalid dates
     }
     return rejection(ownName(), chain, true)
         .or(() -> rejection(ownName(), chain, false))

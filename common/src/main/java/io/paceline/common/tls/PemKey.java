@@ -40,7 +40,7 @@ final class PemKey {
   /**
    * Returns the private key in the file.
    *
-   * @throws IOException if there is no valid unencrypted key; the message never includes the key
+   * @throws IOException if there is not a valid unencrypted key; the message never includes the key
    */
   static PrivateKey parse(PemFile file) throws IOException {
     Matcher block = BLOCK.matcher(file.text());
@@ -109,7 +109,7 @@ final class PemKey {
 
   private static int at(byte[] der, int index) {
     if (index < 0 || index >= der.length) {
-      throw new IllegalArgumentException("cut off");
+      throw new IllegalArgumentException("the key is truncated");
     }
     return der[index] & 0xff;
   }
@@ -131,7 +131,7 @@ final class PemKey {
     } else if (content.length >= 0x80) {
       out.write(0x81);
     }
-    out.write(content.length); // the lowest byte of it
+    out.write(content.length); // writes only the low byte
     out.writeBytes(content);
     return out.toByteArray();
   }

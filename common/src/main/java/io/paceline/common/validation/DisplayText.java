@@ -106,7 +106,7 @@ public final class DisplayText {
 
   /** Returns equivalent JSON with unsafe characters escaped. */
   public static String json(String json) {
-    return safe(json, "\n\r\t", true); // outside of strings; inside they are escaped already
+    return safe(json, "\n\r\t", true); // raw whitespace only occurs outside JSON strings
   }
 
   private static String safe(String text, String kept, boolean escaped) {

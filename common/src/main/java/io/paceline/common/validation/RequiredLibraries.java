@@ -67,7 +67,7 @@ public final class RequiredLibraries {
    */
   public RequiredLibraries require(String group, String artifact, String className) {
     if (NativeImage.IS_RUNNING) {
-      return this; // it has no class path, and finds by name only the classes in its metadata
+      return this; // a native image can only look up classes that are listed in its metadata
     }
     String version;
     try {
@@ -75,7 +75,7 @@ public final class RequiredLibraries {
       version = type.getPackage().getImplementationVersion();
     } catch (ClassNotFoundException | LinkageError e) {
       throw new IllegalStateException(
-          "%s needs %s:%s, which is missing or does not fit the other jars (%s); check the application's exclusions and versions"
+          "%s needs %s:%s, which is missing or incompatible with the other jars (%s); check the application's exclusions and versions"
               .formatted(user, group, artifact, e),
           e);
     }

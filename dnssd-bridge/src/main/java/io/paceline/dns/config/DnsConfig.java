@@ -229,7 +229,7 @@ public abstract class DnsConfig {
     int star = value.indexOf('*');
     Arguments.require(
         star < 0 || star == value.length() - 1,
-        "service of a TTL",
+        "service TTL pattern",
         "\"" + value + "\"",
         "have * at its end only");
     return Names.lowerCase(value);

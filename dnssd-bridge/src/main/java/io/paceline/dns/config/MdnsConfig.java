@@ -66,7 +66,7 @@ public abstract class MdnsConfig {
         !address.isAnyLocalAddress() && !address.isMulticastAddress(),
         "mDNS address",
         DisplayText.of(address),
-        "be one of this host's own");
+        "be one of this host's own addresses");
   }
 
   private static void requireType(String type) {

@@ -166,7 +166,7 @@ final class Browser {
     }
     lastUp = now;
     if (completeAt == MdnsResponder.NEVER || !link.equals(subnets)) {
-      complete &= completeAt != MdnsResponder.NEVER; // a new address alone loses nothing
+      complete &= completeAt != MdnsResponder.NEVER; // an address change keeps the cache valid
       completeAt = now + FIRST_RESPONSES_MILLIS;
       subnets = link;
       schedule.restart();
@@ -276,7 +276,7 @@ final class Browser {
           Resolved current = all.remove(id);
           if (current != null) {
             accepted.put(id, current);
-          } else { // after a cut, the next regular query may be an hour away
+          } else { // after a partition, the next regular query may be an hour away
             schedule.restart(new RecordKey(before.instance.type(), TYPE_PTR));
           }
         });

@@ -148,7 +148,8 @@ final class Claims {
     if (backingOff || conflicts.isFull(now)) {
       backoffUntil = now + CONFLICT_PERIOD_MILLIS;
       if (!backingOff) {
-        log.error("too many mDNS name conflicts, the last on {}; probing every 5 s", claim.name());
+        log.error(
+            "too many mDNS name conflicts, most recently for {}; probing every 5 s", claim.name());
       }
     }
     if (claim.isProbing()) {

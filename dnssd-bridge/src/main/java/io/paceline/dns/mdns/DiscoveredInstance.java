@@ -47,7 +47,7 @@ record DiscoveredInstance(
     }
     if (address instanceof Inet4Address) {
       int first = address.getAddress()[0] & 0xff;
-      boolean reserved = first == 0 || first >= 240; // with the wildcard and the broadcast address
+      boolean reserved = first == 0 || first >= 240; // includes wildcard and broadcast addresses
       return !reserved && (!address.isLinkLocalAddress() || isOnLink(address, link));
     }
     // A link-local IPv6 address needs an interface, which differs from member to member.

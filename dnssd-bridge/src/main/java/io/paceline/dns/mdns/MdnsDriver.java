@@ -204,7 +204,7 @@ public final class MdnsDriver implements AutoCloseable {
         }
       }
     } catch (IOException e) {
-      log.error("could not wait for mDNS packets; publishing and browsing end", e);
+      log.error("could not wait for mDNS packets; publishing and browsing have stopped", e);
     } finally {
       links.forEach(MdnsLink::close);
       if (!config.browse().isEmpty()) {
@@ -250,7 +250,7 @@ public final class MdnsDriver implements AutoCloseable {
     }
     nextScan = now() + SCAN_MILLIS;
     if (browser.overflows() > overflows && overflowLogs.tryTake(System.nanoTime())) {
-      log.error("the cache of mDNS records is full; dropped {} records", browser.overflows());
+      log.error("the mDNS record cache is full; dropped {} records", browser.overflows());
     }
     overflows = browser.overflows();
   }

@@ -128,7 +128,7 @@ final class MdnsLink implements AutoCloseable {
       malformed++;
       if (malformedLogs.tryTake(System.nanoTime())) {
         log.warn(
-            "dropped a malformed mDNS packet from {} ({} in all)",
+            "dropped a malformed mDNS packet from {} ({} in total)",
             DisplayText.of(from.address()),
             malformed);
       }

@@ -143,7 +143,10 @@ final class MdnsQueries {
     delayed.values().removeIf(each -> each.deadline <= now);
   }
 
-  /** Sends answers. A record not multicast for a quarter of its TTL is multicast (section 5.4). */
+  /**
+   * Sends answers. Unicast is only used for records that were multicast within the last quarter of
+   * their TTL, so that all caches stay fresh (section 5.4).
+   */
   private void respond(long now, PacketSource to, Map<RecordGroup, Boolean> answers) {
     List<RecordGroup> unicast = new ArrayList<>();
     answers.forEach(

@@ -63,7 +63,7 @@ final class PacketWriter {
       for (LinkRecord record : answer.records()) {
         if (last == null || !last.add(Section.ANSWER, List.of(record))) {
           last = new PacketWriter(kind, bytesMax);
-          last.addUnchecked(Section.ANSWER, record); // section 17: too large a record goes alone
+          last.addUnchecked(Section.ANSWER, record); // section 17: send oversized records alone
           packets.add(last);
         }
       }

@@ -126,14 +126,14 @@ final class Publications {
     ServiceInstance instance = entry.instance();
     String service = Names.lowerCase(instance.service());
     require(instances.size() < INSTANCES_MAX, "the link has " + INSTANCES_MAX + " instances");
-    require(TYPE_LABEL.matcher(service).matches(), "its service name is no valid service type");
+    require(TYPE_LABEL.matcher(service).matches(), "its service name is not a valid service type");
 
     Name type =
         requireNonNull(new ServiceType(service, instance.transport()).in(Publication.LOCAL));
     // RFC 6762 section 16: names are compared by their bytes, so they must be precomposed.
     Name name = Labels.prepend(Normalizer.normalize(label, Normalizer.Form.NFC), type);
     if (name == null) {
-      throw new IllegalArgumentException("its name is too long in Unicode's normal form C");
+      throw new IllegalArgumentException("its name is too long after Unicode normalization (NFC)");
     }
     LinkRecord text = LinkRecord.of(TxtRecords.of(name, 0, instance.attributes()));
     require(
@@ -165,7 +165,7 @@ final class Publications {
       try {
         return Name.fromString(entry.address(), Name.root);
       } catch (TextParseException e) {
-        throw new IllegalArgumentException("its address is no valid host name", e);
+        throw new IllegalArgumentException("its address is not a valid host name", e);
       }
     }
     IpAddress ip = new IpAddress(Bytes.wrap(address.getAddress()));

@@ -17,22 +17,22 @@ final class QuerySchedule<Q> {
   /** Bounds the queries that announcements of incomplete instances can cause. */
   static final int DUE_MAX = 256;
 
-  private record Repetition(long due, long intervalMillis) {}
+  private record Retry(long due, long intervalMillis) {}
 
-  private final Map<Q, Repetition> asked = new HashMap<>();
+  private final Map<Q, Retry> asked = new HashMap<>();
 
   /** Returns the open questions that are due, in order, and forgets those that are now closed. */
   List<Q> due(long now, Set<Q> open) {
     asked.keySet().retainAll(open);
     List<Q> due = new ArrayList<>();
     for (Q question : open) {
-      Repetition last = asked.get(question);
+      Retry last = asked.get(question);
       if (due.size() < DUE_MAX && (last == null || now >= last.due)) {
         long interval =
             last == null
                 ? INTERVAL_MILLIS_MIN
                 : Math.min(2 * last.intervalMillis, INTERVAL_MILLIS_MAX);
-        asked.put(question, new Repetition(now + interval, interval));
+        asked.put(question, new Retry(now + interval, interval));
         due.add(question);
       }
     }

@@ -71,7 +71,7 @@ final class PacketSizes {
           ? socket.getIntOpt(IPPROTO_IP, IP_MTU) - IPV4_HEADERS_BYTES
           : socket.getIntOpt(IPPROTO_IPV6, IPV6_MTU) - IPV6_HEADERS_BYTES;
     } catch (IOException e) {
-      return 0; // no route: the response will not leave, whatever its size
+      return 0; // there is no route, so the size does not matter
     } catch (ChannelException e) {
       return 0; // an emulator such as QEMU lacks these options
     } finally {

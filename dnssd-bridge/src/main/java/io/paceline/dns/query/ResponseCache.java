@@ -37,7 +37,10 @@ public final class ResponseCache {
     /** The length of the lowercase query name, which is stored ahead of the encoded records. */
     final int nameBytes;
 
-    /** The domain's offset. It only matches in lowercase, because targets echo its case. */
+    /**
+     * The offset of the domain in the name. Only queries with a lowercase domain can use this
+     * entry, because target names echo the query's letter case.
+     */
     final int originAt;
 
     final CacheDependency dependency;
@@ -137,7 +140,7 @@ public final class ResponseCache {
       return false;
     }
     if (!entry.used) {
-      entry.used = true; // written once a round only: other cores read this line
+      entry.used = true; // written once per sweep, to avoid cache line contention
     }
     return true;
   }

@@ -79,7 +79,7 @@ public final class ResponseRateLimit {
       counts[counter] = 0;
     }
     int beyond = ++counts[counter] - settings.rateLimit();
-    if (beyond == 1) { // not for each response of a flood
+    if (beyond == 1) { // warn only for the first response over the limit
       warn(client, nowSeconds);
     }
     return beyond <= 0;
@@ -88,7 +88,7 @@ public final class ResponseRateLimit {
   private void warn(InetAddress client, long nowSeconds) {
     if (warnings.tryTake(TimeUnit.SECONDS.toNanos(nowSeconds))) {
       log.warn(
-          "more than {} UDP responses a second to the network of {}; limiting them until it queries"
+          "more than {} UDP responses per second to the network of {}; limiting them until it queries"
               + " less often, over TCP or with DNS cookies",
           settings.rateLimit(),
           DisplayText.of(client));

@@ -46,7 +46,7 @@ public final class InstanceName {
         && replaceDuplicates(entries, names, InstanceName::defaultName)
         && replaceDuplicates(entries, names, InstanceName::exactName)) {
       List<String> before;
-      do { // a further instance may have requested a name that the last round has given out
+      do { // repeat, because a fallback name may collide with another instance's requested name
         before = List.copyOf(names);
         replaceDuplicates(entries, names, InstanceName::uniqueName);
       } while (!names.equals(before));

@@ -101,7 +101,7 @@ final class BatchedUdpHandler extends UdpHandler {
 
     private void respond(int i, long now) {
       if (batch.senderPort(i) == 0) {
-        return; // no client can listen there: the address is forged
+        return; // no client can listen on this port, so the source is spoofed
       }
       QueryOutcome outcome =
           loop.respond(batch.memory(), batch.queryAt(i), batch.queryBytes(i), batch.sender(i), now);

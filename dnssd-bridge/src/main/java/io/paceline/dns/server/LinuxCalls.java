@@ -32,7 +32,10 @@ final class LinuxCalls {
   private static final int SCHED_OTHER = 0;
   private static final long SHORTEST_SLICE_NANOS = 100_000;
 
-  /** False if we can be undeployed: JNA's cleaner thread would leak the class loader (ADR 103). */
+  /**
+   * Whether JNA is usable. It is skipped if the application can be undeployed, because its cleaner
+   * thread would leak the class loader (ADR 103).
+   */
   private static final boolean ARE_AVAILABLE =
       (IS_X86_64 || IS_AARCH64) && !Unloading.isPossible() && bind();
 
@@ -89,7 +92,7 @@ final class LinuxCalls {
       Native.register(LinuxCalls.class, NativeLibrary.getProcess());
       return true;
     } catch (LinkageError e) {
-      log.debug("could not load JNA; Netty reads the DNS datagrams: {}", e.toString());
+      log.debug("could not load JNA; falling back to Netty for DNS datagrams: {}", e.toString());
       return false;
     }
   }

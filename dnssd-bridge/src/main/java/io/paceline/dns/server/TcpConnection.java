@@ -138,7 +138,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    log.debug("TCP connection closed: {}", cause.toString()); // a reset by the client, mostly
+    log.debug("TCP connection closed: {}", cause.toString()); // usually a client reset
     ctx.close();
   }
 
@@ -158,7 +158,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
       more = hasWholeMessage();
     } while (more && ctx.channel().isWritable());
     responding = false;
-    received.discardSomeReadBytes(); // else it grows while each read ends inside a query
+    received.discardSomeReadBytes(); // keeps partial queries from growing the buffer
     if (!more && isTooLong()) {
       counters.dropped.increment();
       ctx.close();
@@ -234,7 +234,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
     waiting--;
     waitsForClient = waiting == 0;
     write(ctx, response);
-    respondToAll(ctx); // which flushes, and closes behind the last one
+    respondToAll(ctx); // flushes, and closes a half-closed connection when done
   }
 
   private void writeBatch(ChannelHandlerContext ctx) {

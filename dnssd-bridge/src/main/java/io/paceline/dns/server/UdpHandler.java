@@ -39,7 +39,7 @@ class UdpHandler extends ChannelInboundHandlerAdapter {
 
   private void respond(ChannelHandlerContext ctx, ByteBuf query, InetSocketAddress sender) {
     if (sender.getPort() == 0) {
-      return; // no client can listen there: the address is forged
+      return; // no client can listen on this port, so the source is spoofed
     }
     QueryOutcome outcome = loop.respond(query, sender.getAddress(), false);
     if (outcome instanceof Answered answered) {

@@ -60,7 +60,7 @@ public final class EdnsWriter {
     out.u16(Type.OPT);
     out.u16(UDP_PAYLOAD_MAX);
     out.u8(rcode >> 4);
-    out.u8(0); // our version, whatever the query's
+    out.u8(0); // always EDNS version 0
     out.u16(query.dnssecOk ? DO_BIT : 0);
     out.u16(bytes - FIXED_BYTES);
     writeCookie(query, nowSeconds, out);
@@ -102,7 +102,10 @@ public final class EdnsWriter {
     }
   }
 
-  /** Echoes the client subnet. Scope 0 means that it had no effect (RFC 7871 section 7.2.1). */
+  /**
+   * Echoes the client subnet option. A scope of 0 means that the response is the same for all
+   * clients (RFC 7871 section 7.2.1).
+   */
   private static void writeSubnet(DnsQuery query, WireBuffer out) {
     if (query.subnetBytes > 0) {
       out.u16(OPTION_SUBNET).u16(query.subnetBytes);

@@ -108,7 +108,7 @@ public final class QueryParser {
       }
       int length = query.u8(at);
       if (length > LABEL_BYTES_MAX || at + 1 + length > size) {
-        return BROKEN; // a pointer, an unknown label type, or a label that is cut off
+        return BROKEN; // a pointer, an unknown label type, or a truncated label
       }
       hash = hash * 31 + length;
       for (int i = at + 1; i <= at + length; i++) {

@@ -36,7 +36,7 @@ public final class WireBuffer {
   }
 
   WireBuffer u8(int value) {
-    int at = reserve(1); // which may replace the array
+    int at = reserve(1); // call this first, because it may replace the array
     bytes[at] = (byte) value;
     return this;
   }

@@ -155,7 +155,8 @@ final class ConsulZone implements Zone {
   }
 
   /**
-   * Resolves RFC 2782 names. {@code _tcp} matches all, {@code _udp} UDP, and other labels a tag.
+   * Resolves RFC 2782 names. {@code _tcp} matches all instances, and {@code _udp} matches UDP
+   * instances. Any other label is treated as a tag.
    */
   private @Nullable NameRecords underscored(ConsulName name, Lookup lookup) {
     String service = name.labels().get(0).substring(1);

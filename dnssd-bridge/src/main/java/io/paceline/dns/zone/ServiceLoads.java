@@ -71,7 +71,7 @@ public final class ServiceLoads {
    */
   <T> CompletableFuture<T> forward(
       List<String> key, Function<ForwardedLookups, CompletableFuture<T>> ask) {
-    @SuppressWarnings("unchecked") // as the caller promises
+    @SuppressWarnings("unchecked") // equal keys have the same result type
     var result =
         (CompletableFuture<T>)
             forwarded.computeIfAbsent(

@@ -103,14 +103,15 @@ class StalenessTest {
     "n1.node.paris.dnssd.consul, A, NXDOMAIN 0"
   })
   @Promise("F1")
-  void only_a_current_catalog_denies_a_name(String name, String type, String denial) {
-    assertThat(summary(resolve(name, type))).isEqualTo(denial);
+  void only_a_current_catalog_returns_a_negative_response(
+      String name, String type, String negative) {
+    assertThat(summary(resolve(name, type))).isEqualTo(negative);
     catalog.freshness(UNKNOWN);
     assertThat(summary(resolve(name, type))).isEqualTo("SERVFAIL 0, 14 no seed has answered");
     catalog.freshness(staleFor(Duration.ofSeconds(1)));
     assertThat(summary(resolve(name, type))).isEqualTo("SERVFAIL 0, 22 Consul is unreachable");
     catalog.freshness(Freshness.CURRENT);
-    assertThat(summary(resolve(name, type))).isEqualTo(denial);
+    assertThat(summary(resolve(name, type))).isEqualTo(negative);
     assertThat(server.counters.failures.sum()).isZero();
   }
 
@@ -200,12 +201,12 @@ class StalenessTest {
     QueryProcessor processor =
         server(DnsConfig.builder().recursors(List.of("192.0.2.53"))).processor;
     String name = "9.0.0.10.in-addr.arpa";
-    Message denial = WireExchange.message(name, Type.PTR, DClass.IN);
-    denial.getHeader().setRcode(Rcode.NXDOMAIN);
+    Message negative = WireExchange.message(name, Type.PTR, DClass.IN);
+    negative.getHeader().setRcode(Rcode.NXDOMAIN);
     catalog.freshness(UNKNOWN);
 
     var forwarded = (Forwarded) processor.respond(query(name, Type.PTR), 0);
-    WireBuffer relayed = processor.relay(forwarded, denial, 0).response();
+    WireBuffer relayed = processor.relay(forwarded, negative, 0).response();
     byte[] response = Arrays.copyOf(relayed.array(), relayed.size());
     assertThat(WireExchange.parse(response).getRcode()).isEqualTo(Rcode.SERVFAIL);
   }

@@ -59,7 +59,7 @@ final class Convergence {
       } else if (node.isPaused()) {
         expectDown(node, "is paused");
       } else if (!network.connects(observer.address(), node.address())) {
-        expectDown(node, "is cut off from it");
+        expectDown(node, "is on the other side of a partition");
       } else if (!node.equals(observer)) {
         expectAlive(node);
       }
@@ -86,7 +86,7 @@ final class Convergence {
     if (member.isEmpty()) {
       add("does not know " + node);
     } else if (member.get().status() != MemberStatus.ALIVE || member.get().suspect()) {
-      add("sees %s as %s, but it runs".formatted(node, state(member.get())));
+      add("sees %s as %s, but it is running".formatted(node, state(member.get())));
     } else if (member.get().address().getPort() != node.address().port()) {
       add("sees %s at the address that it had before its restart".formatted(node));
     } else {

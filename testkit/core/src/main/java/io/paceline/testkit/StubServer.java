@@ -31,7 +31,7 @@ final class StubServer implements AutoCloseable {
     try {
       server = HttpServer.create(address, 0);
     } catch (IOException e) {
-      throw new UncheckedIOException("could not start the stub of " + name, e);
+      throw new UncheckedIOException("could not start the stub for " + name, e);
     }
     threads = new OwnedThreads("paceline-" + name + "-stub");
     executor = Executors.newCachedThreadPool(threads);

@@ -168,7 +168,7 @@ public final class TestCluster implements AutoCloseable {
     return startStub(nextName(service), service, requireNonNull(handler, "handler"));
   }
 
-  @SuppressWarnings("AddressSelection") // the address of the node, also if the JVM prefers IPv6
+  @SuppressWarnings("AddressSelection") // match the node's address, even if IPv6 is preferred
   private TestNode startStub(String name, String service, HttpHandler handler) {
     StubServer stub = new StubServer(name, new InetSocketAddress(LOOPBACK, 0), handler);
     TestNode node = null;
@@ -199,7 +199,7 @@ public final class TestCluster implements AutoCloseable {
       String name, UnaryOperator<Paceline.Builder> settings, @Nullable StubServer stub) {
     requireOpen();
     if (nodes.stream().anyMatch(node -> node.name().equals(name) && node.isRunning())) {
-      throw new IllegalArgumentException("a running node is named " + name + " already");
+      throw new IllegalArgumentException("a node named " + name + " is already running");
     }
     Paceline.Builder builder =
         PacelineInternals.customizeGossip(

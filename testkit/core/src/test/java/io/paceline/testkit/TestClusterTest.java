@@ -81,21 +81,21 @@ class TestClusterTest {
       throws IOException {
     TestNode shop = cluster.start("shop");
     cluster.startStub("orders");
-    TestNode cutOff = cluster.startStub("orders");
+    TestNode isolated = cluster.startStub("orders");
 
-    cluster.partition(cutOff);
+    cluster.partition(isolated);
     cluster.awaitConverged();
     assertThat(owners(shop)).containsExactly("orders-1");
-    assertThat(status(cutOff, shop)).isEqualTo(MemberStatus.FAILED);
-    assertThat(cutOff.paceline().catalog().snapshot().freshness().isStale()).isTrue();
-    assertThat(response(request(stubOf(cutOff)))).endsWith("orders-2");
-    cutOff.paceline().register("billing", 8080);
+    assertThat(status(isolated, shop)).isEqualTo(MemberStatus.FAILED);
+    assertThat(isolated.paceline().catalog().snapshot().freshness().isStale()).isTrue();
+    assertThat(response(request(stubOf(isolated)))).endsWith("orders-2");
+    isolated.paceline().register("billing", 8080);
 
     cluster.heal();
     cluster.awaitConverged();
     assertThat(owners(shop)).containsExactly("orders-1", "orders-2");
     assertThat(shop.paceline().catalog().lookup("billing").entries()).hasSize(1);
-    assertThat(cutOff.paceline().catalog().snapshot().freshness().isCurrent()).isTrue();
+    assertThat(isolated.paceline().catalog().snapshot().freshness().isCurrent()).isTrue();
   }
 
   @Test
@@ -137,8 +137,8 @@ class TestClusterTest {
         .hasMessage(
             """
             the cluster did not converge within 0 ms:
-              shop sees orders as alive, but it is cut off from it
-              orders sees shop as alive, but it is cut off from it\
+              shop sees orders as alive, but it is on the other side of a partition
+              orders sees shop as alive, but it is on the other side of a partition\
             """);
 
     orders.paceline().registry().deregister("old").join();
@@ -178,12 +178,12 @@ class TestClusterTest {
     Socket waiting;
     try (TestCluster cluster = new TestCluster()) {
       TestNode paused = cluster.startStub("orders");
-      TestNode cutOff = cluster.startStub("orders");
+      TestNode isolated = cluster.startStub("orders");
       ports =
           List.of(
-              stubOf(paused), stubOf(cutOff), paused.paceline().gossip().orElseThrow().address());
+              stubOf(paused), stubOf(isolated), paused.paceline().gossip().orElseThrow().address());
       paused.pause();
-      cluster.partition(cutOff);
+      cluster.partition(isolated);
       waiting = request(ports.get(0));
     }
 
