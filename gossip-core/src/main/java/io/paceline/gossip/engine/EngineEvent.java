@@ -8,6 +8,7 @@ import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.serf.KeyResponses;
 import io.paceline.gossip.serf.ReceivedQuery;
+import java.util.Optional;
 
 /** An event that the engine reports to its owner, in order. */
 public sealed interface EngineEvent {
@@ -23,7 +24,7 @@ public sealed interface EngineEvent {
    * @param error empty if the push/pull was merged
    * @param pending how many other addresses of the seed have no result yet
    */
-  record SeedTried(String seed, PeerAddress address, String error, int pending)
+  record SeedTried(String seed, PeerAddress address, Optional<String> error, int pending)
       implements EngineEvent {}
 
   /** A seed's name resolved to nothing; it will be tried again. */

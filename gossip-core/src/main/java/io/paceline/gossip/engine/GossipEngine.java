@@ -38,9 +38,6 @@ public interface GossipEngine {
   /** Records that an outgoing stream is in the middle of a large message, and makes progress. */
   default void onStreamProgress(StreamId stream) {}
 
-  /** Handles a datagram that could not be sent, because the destination is reported unreachable. */
-  void onSendFailed(long nowNanos, PeerAddress to);
-
   /**
    * Executes a command.
    *

@@ -259,11 +259,6 @@ public final class LayeredEngine implements GossipEngine {
   }
 
   @Override
-  public void onSendFailed(long nowNanos, PeerAddress to) {
-    input(nowNanos, () -> swim.onSendFailed(nowNanos, to));
-  }
-
-  @Override
   public void onResolved(long nowNanos, String seed, List<PeerAddress> addresses) {
     input(nowNanos, () -> seeds.onResolved(nowNanos, seed, addresses));
   }
@@ -542,14 +537,13 @@ public final class LayeredEngine implements GossipEngine {
     }
 
     @Override
-    public void onPushPullDone(long nowNanos, PeerAddress peer, boolean join, String error) {
-      if (error.isEmpty()) {
+    public void onPushPullDone(boolean merged) {
+      if (merged) {
         pushPullsMerged++;
       } else {
         pushPullsFailed++;
       }
-      serf.onPushPullDone(nowNanos, peer, join, error);
-      seeds.onPushPullDone(peer, error);
+      serf.onPushPullDone(merged);
     }
   }
 

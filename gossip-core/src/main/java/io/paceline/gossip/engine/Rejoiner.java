@@ -2,8 +2,8 @@ package io.paceline.gossip.engine;
 
 import io.paceline.gossip.engine.PreviousRun.Peer;
 import io.paceline.gossip.serf.SerfProtocol;
-import io.paceline.gossip.swim.CloseReason;
 import io.paceline.gossip.swim.SwimProtocol;
+import io.paceline.gossip.swim.SwimView.PushPullOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -130,13 +130,13 @@ final class Rejoiner {
         nowNanos,
         peer.name(),
         peer.address(),
-        (now, acked) -> {
-          if (acked) {
-            serf.join(now, peer.address());
+        (result, now) -> {
+          if (result.acked()) {
+            serf.join(now, peer.address(), PushPullOutcome.IGNORED);
             return;
           }
           firstTargets.remove(peer);
-          if (swim.streamFailure(peer.address(), nowNanos) == CloseReason.REFUSED) {
+          if (result.refused()) {
             onRefused(now, peer);
           } else if (mayRun(peer)) {
             unaccounted.add(peer);

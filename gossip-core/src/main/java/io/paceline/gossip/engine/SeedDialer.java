@@ -5,13 +5,14 @@ import io.paceline.gossip.message.PushPullNode;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.serf.SerfProtocol;
 import io.paceline.gossip.serf.SerfProtocol.FormerMember;
-import io.paceline.gossip.swim.CloseReason;
+import io.paceline.gossip.swim.StreamFailure;
 import io.paceline.gossip.swim.SwimMember;
 import io.paceline.gossip.swim.SwimProtocol;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -88,8 +89,6 @@ final class SeedDialer {
     /** Dials in progress, including push/pulls. */
     int inProgress;
 
-    int joining;
-
     /** Whether a dial is in progress, and none has completed since the address was last idle. */
     boolean awaited;
 
@@ -113,14 +112,15 @@ final class SeedDialer {
 
   private final SerfProtocol serf;
   private final SwimProtocol swim;
-  private final BiConsumer<PeerAddress, String> tried;
+  private final BiConsumer<PeerAddress, Optional<String>> tried;
   private final Map<PeerAddress, Target> targets = new HashMap<>(); // looked up, never iterated
 
   /**
    * Creates a dialer. {@code tried} receives each dialed address with the error, which is empty if
    * the push/pull succeeded.
    */
-  SeedDialer(SerfProtocol serf, SwimProtocol swim, BiConsumer<PeerAddress, String> tried) {
+  SeedDialer(
+      SerfProtocol serf, SwimProtocol swim, BiConsumer<PeerAddress, Optional<String>> tried) {
     this.serf = serf;
     this.swim = swim;
     this.tried = tried;
@@ -220,8 +220,7 @@ final class SeedDialer {
   }
 
   private void join(long nowNanos, Target target) {
-    target.joining++;
-    serf.join(nowNanos, target.address);
+    serf.join(nowNanos, target.address, (now, failure) -> onPushPullDone(target, failure));
   }
 
   // ---- the address of a member that has failed or left ----
@@ -232,16 +231,20 @@ final class SeedDialer {
             nowNanos,
             former.name(),
             target.address,
-            (now, acked) -> {
-              if (acked) {
-                target.joining++;
-                serf.reconnect(now, target.address);
+            (result, now) -> {
+              if (result.acked()) {
+                swim.pushPull(
+                    now, target.address, true, (then, failure) -> onPushPullDone(target, failure));
               } else if (!isIpAddress && isListedSince(now, former)) {
                 join(now, target);
               } else if (isIpAddress) {
-                swim.inspect(target.address, (nodes, then) -> onInspected(then, target, nodes));
+                swim.inspect(
+                    target.address,
+                    (state, then) -> onInspected(then, target, state.nodes()),
+                    (failure, then) -> onFailed(target, failure));
               } else {
-                finish(target, findingOfPing(target), former.name() + " does not answer there");
+                Finding finding = result.refused() ? Finding.VACANCY : Finding.SILENCE;
+                fail(target, finding, former.name() + " does not answer there");
               }
             });
     if (!pinged) { // another ping of that name is under way: the next dial will tell
@@ -249,26 +252,12 @@ final class SeedDialer {
     }
   }
 
-  private Finding findingOfPing(Target target) {
-    return swim.streamFailure(target.address, target.dialedNanos) == CloseReason.REFUSED
-        ? Finding.VACANCY
-        : Finding.SILENCE;
-  }
-
   private static boolean isListedSince(long nowNanos, FormerMember former) {
     return nowNanos - former.departedAtNanos() >= DNS_CACHED_MAX.toNanos();
   }
 
-  /**
-   * Handles the member list of an inspected process.
-   *
-   * @param nodes the members; empty if there was no response
-   */
+  /** Handles the member list of an inspected process. */
   private void onInspected(long nowNanos, Target target, List<PushPullNode> nodes) {
-    if (nodes.isEmpty()) { // possibly an earlier dial, so a later finding stands
-      fail(target, "no answer");
-      return;
-    }
     List<String> alive =
         nodes.stream()
             .filter(node -> node.state() == SwimState.ALIVE)
@@ -286,6 +275,7 @@ final class SeedDialer {
     }
     fail(
         target,
+        Finding.REJECTION,
         alone
             ? "a process with another name has this address now"
             : "a cluster of " + alive.size() + " other members has this address now");
@@ -293,39 +283,34 @@ final class SeedDialer {
 
   // ---- outcomes ----
 
-  /** Handles the end of a joining push/pull, which this dialer may have started. */
-  void onPushPullDone(PeerAddress address, String error) {
-    Target target = targets.get(address);
-    if (target != null && target.joining > 0) {
-      target.joining--;
-      boolean stillAlone = error.isEmpty() && serf.membersUp() <= 1;
-      target.reached = error.isEmpty() && !stillAlone && memberAt(address) == null;
-      if (stillAlone) {
-        finish(target, Finding.LOCAL, "no other member was found there");
-      } else if (error.isEmpty()) {
-        finish(target, Finding.PEER, "");
-      } else {
-        fail(target, error);
-      }
+  private void onPushPullDone(Target target, Optional<StreamFailure> failure) {
+    if (failure.isPresent()) {
+      onFailed(target, failure.get());
+    } else if (serf.membersUp() <= 1) {
+      fail(target, Finding.LOCAL, "no other member was found there");
+    } else {
+      finish(target, Finding.PEER, Optional.empty());
     }
   }
 
-  private void fail(Target target, String error) {
-    CloseReason reason = swim.streamFailure(target.address, target.dialedNanos);
-    if (reason == CloseReason.REFUSED) {
-      finish(target, Finding.VACANCY, error);
-    } else if (reason == null
-        || reason == CloseReason.MALFORMED
-        || reason == CloseReason.TOO_LARGE) {
-      finish(target, Finding.REJECTION, error);
-    } else { // a dial that times out does not take a rejection back
-      finish(
-          target, target.finding == Finding.REJECTION ? Finding.REJECTION : Finding.SILENCE, error);
-    }
+  private void onFailed(Target target, StreamFailure failure) {
+    Finding finding =
+        switch (failure.reason()) {
+          case REFUSED -> Finding.VACANCY;
+          case MALFORMED, TOO_LARGE -> Finding.REJECTION;
+          // A dial that times out does not take a rejection back.
+          default -> target.finding == Finding.REJECTION ? Finding.REJECTION : Finding.SILENCE;
+        };
+    fail(target, finding, failure.text());
   }
 
-  private void finish(Target target, Finding finding, String error) {
+  private void fail(Target target, Finding finding, String error) {
+    finish(target, finding, Optional.of(error));
+  }
+
+  private void finish(Target target, Finding finding, Optional<String> error) {
     target.finding = finding;
+    target.reached = finding == Finding.PEER && memberAt(target.address) == null;
     target.inProgress--;
     target.awaited = false;
     target.failures = error.isEmpty() ? 0 : target.failures + 1;

@@ -71,7 +71,7 @@ final class SeedJoiner {
     boolean trying;
 
     /** Why the last attempt failed; empty if it did not. */
-    String failure = "";
+    Optional<String> failure = Optional.empty();
 
     long askedNanos;
 
@@ -123,8 +123,7 @@ final class SeedJoiner {
   /** Returns why the first few of the failing seeds could not be joined. */
   List<String> failures() {
     return seeds.values().stream()
-        .map(seed -> seed.failure)
-        .filter(failure -> !failure.isEmpty())
+        .flatMap(seed -> seed.failure.stream())
         .limit(FAILURES_MAX)
         .toList();
   }
@@ -268,7 +267,7 @@ final class SeedJoiner {
     seed.resolving = false;
     if (addresses.isEmpty()) {
       seed.trying = false;
-      seed.failure = "could not resolve seed " + DisplayText.excerpt(name);
+      seed.failure = Optional.of("could not resolve seed " + DisplayText.excerpt(name));
       out.event(new EngineEvent.SeedUnresolved(name));
       return;
     }
@@ -280,7 +279,7 @@ final class SeedJoiner {
     }
     List<PeerAddress> others = withoutLocal(seed.addresses);
     if (others.isEmpty()) {
-      seed.failure = "";
+      seed.failure = Optional.empty();
       out.event(new EngineEvent.SeedIsLocal(name));
     } else {
       dial(nowNanos, name, seed, others);
@@ -292,7 +291,8 @@ final class SeedJoiner {
   private void dial(long nowNanos, String name, Seed seed, List<PeerAddress> others) {
     Optional<PeerAddress> peer =
         others.stream().filter(address -> dialer.isPeer(nowNanos, address)).findFirst();
-    peer.ifPresent(address -> out.event(new EngineEvent.SeedTried(name, address, "", 0)));
+    peer.ifPresent(
+        address -> out.event(new EngineEvent.SeedTried(name, address, Optional.empty(), 0)));
     boolean early = !seed.backoff.hasReachedLongest(); // the first dial may still get a response
     for (PeerAddress address : chosen(seed, others)) {
       boolean urgent = peer.isEmpty() && !isForeign(seed, address);
@@ -314,12 +314,7 @@ final class SeedJoiner {
     return missing;
   }
 
-  /** Handles the end of a joining push/pull, which the dialer may have started. */
-  void onPushPullDone(PeerAddress address, String error) {
-    dialer.onPushPullDone(address, error);
-  }
-
-  private void onTried(PeerAddress address, String error) {
+  private void onTried(PeerAddress address, Optional<String> error) {
     seeds.forEach(
         (name, seed) -> {
           if (seed.addresses.contains(address)) {
@@ -329,9 +324,7 @@ final class SeedJoiner {
             if (dialer.finding(address) == Finding.REJECTION
                 || findings(seed).noneMatch(Finding.REJECTION::equals)) {
               seed.failure =
-                  error.isEmpty()
-                      ? ""
-                      : "could not join " + address + ": " + DisplayText.excerpt(error);
+                  error.map(text -> "could not join " + address + ": " + DisplayText.excerpt(text));
             }
             out.event(new EngineEvent.SeedTried(name, address, error, pending));
           }

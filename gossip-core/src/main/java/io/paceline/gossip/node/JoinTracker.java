@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -20,17 +21,17 @@ public final class JoinTracker {
     final CompletableFuture<Integer> result;
     final Set<String> open;
     int reached;
-    String lastError = "";
+    Optional<String> lastError = Optional.empty();
 
     Join(CompletableFuture<Integer> result, List<String> seeds) {
       this.result = result;
       this.open = new LinkedHashSet<>(seeds);
     }
 
-    void settle(String seed, boolean success, String error) {
+    void settle(String seed, boolean success, Optional<String> error) {
       if (open.remove(seed)) {
         reached += success ? 1 : 0;
-        lastError = error.isEmpty() ? lastError : seed + ": " + error;
+        lastError = error.map(text -> seed + ": " + text).or(() -> lastError);
       }
     }
 
@@ -42,7 +43,7 @@ public final class JoinTracker {
       if (reached > 0 || lastError.isEmpty()) {
         SharedThreads.complete(result, reached);
       } else {
-        fail(new IOException("no seed was reached; last error: " + lastError));
+        fail(new IOException("no seed was reached; last error: " + lastError.get()));
       }
     }
 
@@ -65,15 +66,15 @@ public final class JoinTracker {
   }
 
   void onUnresolved(String seed) {
-    settle(seed, false, "could not resolve its address");
+    settle(seed, false, Optional.of("could not resolve its address"));
   }
 
   /** A seed with only the local address counts as neither reached nor failed. */
   void onLocal(String seed) {
-    settle(seed, false, "");
+    settle(seed, false, Optional.empty());
   }
 
-  private void settle(String seed, boolean success, String error) {
+  private void settle(String seed, boolean success, Optional<String> error) {
     joins.forEach(join -> join.settle(seed, success, error));
     finishSettled();
   }

@@ -88,7 +88,7 @@ public final class SeedLog {
   private void onFailed(SeedTried tried) {
     Seed seed = seeds.get(tried.seed());
     if (seed == null || !seed.shared) {
-      onError(tried.seed(), "could not join " + tried.address(), tried.error());
+      onError(tried.seed(), "could not join " + tried.address(), tried.error().orElseThrow());
     } else if (seed.outcome != Outcome.REACHED && changes(tried.seed(), Outcome.FOREIGN)) {
       log.info(
           "seed {} lists other processes, such as {}, but none has accepted this node's key and"

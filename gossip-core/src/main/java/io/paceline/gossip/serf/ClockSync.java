@@ -2,6 +2,7 @@ package io.paceline.gossip.serf;
 
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.swim.SwimView;
+import io.paceline.gossip.swim.SwimView.PushPullOutcome;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -63,7 +64,8 @@ final class ClockSync {
     onShared();
     directory
         .random(random, PEERS, this::isAlivePeer)
-        .forEach(peer -> swim.pushPull(nowNanos, peer.swim().address(), false));
+        .forEach(
+            peer -> swim.pushPull(nowNanos, peer.swim().address(), false, PushPullOutcome.IGNORED));
   }
 
   private boolean isAlivePeer(MemberEntry entry) {

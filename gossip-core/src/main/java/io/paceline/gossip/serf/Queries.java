@@ -430,7 +430,7 @@ final class Queries {
 
   /** Brings the query clock of a member up to the local one. */
   void shareClock(long nowNanos, PeerAddress member) {
-    swim.pushPull(nowNanos, member, false);
+    swim.pushPull(nowNanos, member, false, SwimView.PushPullOutcome.IGNORED);
   }
 
   long lTime() {

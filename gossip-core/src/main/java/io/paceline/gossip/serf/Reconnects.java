@@ -1,13 +1,11 @@
 package io.paceline.gossip.serf;
 
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.swim.SwimMember;
 import io.paceline.gossip.swim.SwimView;
+import io.paceline.gossip.swim.SwimView.PushPullOutcome;
 import java.time.Duration;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
@@ -32,7 +30,6 @@ final class Reconnects {
   private final SwimView swim;
   private final RandomGenerator random;
   private final long intervalNanos;
-  private final Set<PeerAddress> dialed = new HashSet<>(); // looked up, never iterated
 
   Reconnects(MemberDirectory directory, SwimView swim, RandomGenerator random, Duration interval) {
     this.directory = directory;
@@ -91,24 +88,10 @@ final class Reconnects {
         nowNanos,
         failed.name(),
         failed.address(),
-        (now, acked) -> {
-          if (acked) {
-            reconnect(now, failed.address());
+        (result, now) -> {
+          if (result.acked()) {
+            swim.pushPull(now, failed.address(), true, PushPullOutcome.IGNORED);
           }
         });
-  }
-
-  /** Exchanges states with a former member that has acked a ping addressed to its name. */
-  void reconnect(long nowNanos, PeerAddress address) {
-    dialed.add(address);
-    swim.pushPull(nowNanos, address, true);
-  }
-
-  /**
-   * Handles the end of a push/pull. Returns whether it was a reconnect rather than a requested
-   * join.
-   */
-  boolean onPushPullDone(PeerAddress peer) {
-    return dialed.remove(peer);
   }
 }

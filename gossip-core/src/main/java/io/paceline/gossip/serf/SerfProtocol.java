@@ -23,6 +23,7 @@ import io.paceline.gossip.swim.SwimDelegate;
 import io.paceline.gossip.swim.SwimMath;
 import io.paceline.gossip.swim.SwimMember;
 import io.paceline.gossip.swim.SwimView;
+import io.paceline.gossip.swim.SwimView.PushPullOutcome;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import java.time.Duration;
@@ -153,18 +154,20 @@ public final class SerfProtocol implements SwimDelegate {
     reconnects.start(nowNanos);
   }
 
-  /** Joins through a seed; {@link #onPushPullDone} receives the result. */
-  public void join(long nowNanos, PeerAddress seed) {
+  /** Joins through a seed. Unlike after a reconnect, earlier events are not delivered. */
+  public void join(long nowNanos, PeerAddress seed, PushPullOutcome outcome) {
     joining.add(seed);
-    swim.pushPull(nowNanos, seed, true);
-  }
-
-  /**
-   * Exchanges states with a former member that has acked a ping addressed to its name. Unlike after
-   * a join, events that were sent meanwhile are delivered.
-   */
-  public void reconnect(long nowNanos, PeerAddress address) {
-    reconnects.reconnect(nowNanos, address);
+    swim.pushPull(
+        nowNanos,
+        seed,
+        true,
+        (now, failure) -> {
+          joining.remove(seed);
+          if (failure.isEmpty() && !leaving.isBegun()) {
+            intents.announceJoin(now);
+          }
+          outcome.accept(now, failure);
+        });
   }
 
   /**
@@ -414,14 +417,9 @@ public final class SerfProtocol implements SwimDelegate {
   }
 
   @Override
-  public void onPushPullDone(long nowNanos, PeerAddress peer, boolean join, String error) {
-    boolean reconnect = reconnects.onPushPullDone(peer) && !joining.contains(peer);
-    joining.remove(peer);
-    if (error.isEmpty()) {
+  public void onPushPullDone(boolean merged) {
+    if (merged) {
       clockSync.onShared();
-    }
-    if (join && error.isEmpty() && !reconnect && !leaving.isBegun()) {
-      intents.announceJoin(nowNanos);
     }
   }
 

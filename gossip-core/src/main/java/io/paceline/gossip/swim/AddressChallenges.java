@@ -5,6 +5,7 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.PendingPings.PendingPing;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,17 +22,6 @@ final class AddressChallenges {
 
   private final PendingPings pings;
   private final Set<String> challenged = new HashSet<>(); // looked up, never iterated
-
-  /** Receives the result of a ping, once. */
-  @FunctionalInterface
-  interface Outcome {
-    /**
-     * Called when the ping has ended.
-     *
-     * @param ack the ack, or null if none arrived in time
-     */
-    void accept(long nowNanos, @Nullable Ack ack);
-  }
 
   AddressChallenges(PendingPings pings) {
     this.pings = pings;
@@ -50,7 +40,7 @@ final class AddressChallenges {
       PeerAddress address,
       boolean tcp,
       long waitNanos,
-      Outcome outcome) {
+      ObjLongConsumer<PingResult> outcome) {
     if (challenged.size() >= CHALLENGES_MAX || !challenged.add(name)) {
       return false;
     }
@@ -66,9 +56,10 @@ final class AddressChallenges {
     return true;
   }
 
-  private void end(long nowNanos, PendingPing ping, @Nullable Ack ack, Outcome outcome) {
+  private void end(
+      long nowNanos, PendingPing ping, @Nullable Ack ack, ObjLongConsumer<PingResult> outcome) {
     ping.end();
     challenged.remove(ping.message().node());
-    outcome.accept(nowNanos, ack);
+    outcome.accept(new PingResult(ack, ping.wasRefused()), nowNanos);
   }
 }

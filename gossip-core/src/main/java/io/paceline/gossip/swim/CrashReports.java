@@ -154,7 +154,7 @@ final class CrashReports {
 
     Check(SwimMember member) {
       this.member = member;
-      this.ping = pings.addCrashCheck(member.name(), member.address());
+      this.ping = pings.addUnguessable(member.name(), member.address());
     }
 
     boolean isAbout(SwimMember latest) {

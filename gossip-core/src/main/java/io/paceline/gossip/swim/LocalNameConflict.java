@@ -2,6 +2,7 @@ package io.paceline.gossip.swim;
 
 import io.paceline.gossip.message.Message.Ack;
 import io.paceline.gossip.message.Message.Alive;
+import io.paceline.gossip.message.Message.PushPull;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.PushPullNode;
 import io.paceline.gossip.message.SwimState;
@@ -56,16 +57,10 @@ final class LocalNameConflict {
   private final SwimCore core;
   private final LocalMember local;
   private final AddressChallenges challenges;
-  private final Inspector inspector;
+  private final OutgoingStreams streams;
 
   private @Nullable Round round;
   private DeadlineQueue.@Nullable Timer pause;
-
-  /** Asks a process which members it knows; see {@link SwimProtocol#inspect}. */
-  @FunctionalInterface
-  interface Inspector {
-    void inspect(PeerAddress address, ObjLongConsumer<List<PushPullNode>> shown);
-  }
 
   /** The members' responses in one vote. */
   private static final class Round {
@@ -102,11 +97,11 @@ final class LocalNameConflict {
   }
 
   LocalNameConflict(
-      SwimCore core, LocalMember local, AddressChallenges challenges, Inspector inspector) {
+      SwimCore core, LocalMember local, AddressChallenges challenges, OutgoingStreams streams) {
     this.core = core;
     this.local = local;
     this.challenges = challenges;
-    this.inspector = inspector;
+    this.streams = streams;
   }
 
   /** Handles an alive message that places the local member's name at another address. */
@@ -117,7 +112,8 @@ final class LocalNameConflict {
           nowNanos,
           claim.node(),
           claim.address(),
-          (now, ack) -> {
+          (result, now) -> {
+            Ack ack = result.ack();
             if (ack == null) {
               local.raiseIncarnationAbove(claim.incarnation());
             } else {
@@ -132,7 +128,7 @@ final class LocalNameConflict {
    * way.
    */
   private boolean ping(
-      long nowNanos, String name, PeerAddress other, AddressChallenges.Outcome outcome) {
+      long nowNanos, String name, PeerAddress other, ObjLongConsumer<PingResult> outcome) {
     long waitNanos = core.config.probe().interval().toNanos();
     return challenges.begin(nowNanos, name, other, true, waitNanos, outcome);
   }
@@ -154,7 +150,14 @@ final class LocalNameConflict {
       decide(nowNanos, vote);
       return;
     }
-    members.forEach(m -> inspector.inspect(m.address(), (nodes, now) -> count(now, vote, nodes)));
+    for (SwimMember member : members) {
+      streams.request(
+          member.address(),
+          PushPullExchange.INSPECTION,
+          PushPull.class,
+          (state, now) -> count(now, vote, state.nodes()),
+          (failure, now) -> count(now, vote, List.of()));
+    }
     core.timers.at(nowNanos + VOTE_TIMEOUT_NANOS, now -> decide(now, vote));
   }
 
@@ -226,8 +229,8 @@ final class LocalNameConflict {
             nowNanos,
             vote.otherName,
             vote.other,
-            (now, ack) -> {
-              if (ack == null) {
+            (result, now) -> {
+              if (!result.acked()) {
                 end(now);
               } else {
                 giveUp(now, vote);

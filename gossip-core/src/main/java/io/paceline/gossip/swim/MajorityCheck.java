@@ -48,7 +48,6 @@ public final class MajorityCheck {
 
   private final SwimCore core;
   private final PendingPings pings;
-  private final StreamFailures failures;
   private final PushPullExchange pushPulls;
 
   /** When each peer became suspect, unless a later round has succeeded. */
@@ -62,11 +61,9 @@ public final class MajorityCheck {
   private @Nullable Long lastMajorityNanos;
   private @Nullable Long isolatedSinceNanos;
 
-  MajorityCheck(
-      SwimCore core, PendingPings pings, StreamFailures failures, PushPullExchange pushPulls) {
+  MajorityCheck(SwimCore core, PendingPings pings, PushPullExchange pushPulls) {
     this.core = core;
     this.pings = pings;
-    this.failures = failures;
     this.pushPulls = pushPulls;
   }
 
@@ -252,9 +249,9 @@ public final class MajorityCheck {
       silent.values().forEach(voter -> voter.ping.end());
       silent.clear();
       for (PushPullNode peer : peers) {
-        PendingPing ping = pings.addCrashCheck(peer.name(), peer.address());
+        PendingPing ping = pings.addUnguessable(peer.name(), peer.address());
         ping.whenAcked((now, from, ack) -> onAck(now, peer, from));
-        ping.whenStreamEnded(now -> onStreamEnded(peer));
+        ping.whenStreamEnded(now -> onStreamEnded(peer, ping));
         silent.put(peer.name(), new Voter(ping));
       }
     }
@@ -287,7 +284,7 @@ public final class MajorityCheck {
         count(peer.name());
       } else if (!reconnected) { // the partition has healed, and one push/pull finds all members
         reconnected = true;
-        pushPulls.open(nowNanos, peer.address(), false);
+        pushPulls.open(nowNanos, peer.address());
       }
       if (udpSource == null) {
         pingOverTcp(2);
@@ -295,8 +292,8 @@ public final class MajorityCheck {
     }
 
     /** A refused connection shows that the host is reachable, and that the peer has crashed. */
-    private void onStreamEnded(PushPullNode peer) {
-      if (failures.since(startNanos, peer.address()) == CloseReason.REFUSED) {
+    private void onStreamEnded(PushPullNode peer, PendingPing ping) {
+      if (ping.wasRefused()) {
         forget(peer.name());
         pingOverTcp(2);
       }

@@ -377,7 +377,7 @@ final class Membership {
         known.address(),
         known.versions().protocolMax() >= Versions.TCP_PING,
         challengeNanos(known.state()),
-        (now, ack) -> onOldAddressPinged(now, known, alive, ack != null));
+        (result, now) -> onOldAddressPinged(now, known, alive, result.acked()));
   }
 
   /**

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The table of all pings that await an ack (memberlist: ackHandlers). It numbers them, and hands
- * each ack, nack and ended stream to the ping that it belongs to. Each user of this table limits
- * its own number of pings.
+ * each ack and nack to the ping that it belongs to. Each user of this table limits its own number
+ * of pings.
  */
 final class PendingPings {
   /** Receives the acks of one ping. */
@@ -27,16 +27,9 @@ final class PendingPings {
     void accept(long nowNanos, @Nullable PeerAddress from, Ack ack);
   }
 
-  private enum Purpose {
-    WATCH,
-    CRASH_CHECK,
-    OTHER
-  }
-
   private final SwimCore core;
   private final OutgoingStreams streams;
   private final Map<Long, PendingPing> bySeqNo = new HashMap<>(); // looked up, never iterated
-  private final Map<StreamId, PendingPing> byStream = new HashMap<>(); // looked up, never iterated
   private final PeerRoundTrips roundTrips;
   private int lastSeqNo;
 
@@ -52,7 +45,7 @@ final class PendingPings {
 
   /** Adds a ping that only a process with this name acks. Nothing is sent yet. */
   PendingPing add(String name, PeerAddress address) {
-    return put(freeSeqNo(false), name, address, null, Purpose.OTHER);
+    return put(freeSeqNo(false), name, address, null, false);
   }
 
   /**
@@ -60,7 +53,7 @@ final class PendingPings {
    * contact with the sender (rule M3).
    */
   PendingPing addForAddress(String name, PeerAddress address) {
-    return put(freeSeqNo(false), name, address, address, Purpose.OTHER);
+    return put(freeSeqNo(false), name, address, address, false);
   }
 
   /**
@@ -68,26 +61,12 @@ final class PendingPings {
    * receiver can ack it.
    */
   PendingPing addUnguessable(String name, PeerAddress address) {
-    return put(freeSeqNo(true), name, address, address, Purpose.OTHER);
+    return put(freeSeqNo(true), name, address, address, false);
   }
 
   /** Adds an unguessable ping whose stream becomes a watch. */
   PendingPing addWatch(String name, PeerAddress address) {
-    return put(freeSeqNo(true), name, address, address, Purpose.WATCH);
-  }
-
-  /** Adds an unguessable ping to a member that has probably crashed. */
-  PendingPing addCrashCheck(String name, PeerAddress address) {
-    return put(freeSeqNo(true), name, address, address, Purpose.CRASH_CHECK);
-  }
-
-  /**
-   * Returns whether a failure of this stream suggests a crash, and so says nothing about a
-   * firewall.
-   */
-  boolean detectsCrash(StreamId stream) {
-    PendingPing ping = byStream.get(stream);
-    return ping != null && ping.purpose != Purpose.OTHER;
+    return put(freeSeqNo(true), name, address, address, true);
   }
 
   /**
@@ -103,11 +82,9 @@ final class PendingPings {
   }
 
   private PendingPing put(
-      long seqNo, String name, PeerAddress to, @Nullable PeerAddress target, Purpose purpose) {
-    Ping message =
-        new Ping(
-            seqNo, name, core.localName, core.localAddress(), target, purpose == Purpose.WATCH);
-    PendingPing ping = new PendingPing(message, to, purpose);
+      long seqNo, String name, PeerAddress to, @Nullable PeerAddress target, boolean watch) {
+    Ping message = new Ping(seqNo, name, core.localName, core.localAddress(), target, watch);
+    PendingPing ping = new PendingPing(message, to);
     bySeqNo.put(seqNo, ping);
     return ping;
   }
@@ -119,16 +96,6 @@ final class PendingPings {
     }
   }
 
-  /** Handles an ack over TCP, which counts only on the stream that carried the ping. */
-  void onTcpAck(long nowNanos, StreamId stream, Ack ack) {
-    PendingPing ping = byStream.get(stream);
-    if (ping != null && ping.message.seqNo() == ack.seqNo()) {
-      ping.acked.accept(nowNanos, null, ack);
-    } else {
-      streams.close(stream);
-    }
-  }
-
   void onNack(Nack nack) {
     PendingPing ping = bySeqNo.get(nack.seqNo());
     if (ping != null) {
@@ -136,29 +103,20 @@ final class PendingPings {
     }
   }
 
-  void onStreamEnded(long nowNanos, StreamId stream) {
-    PendingPing ping = byStream.remove(stream);
-    if (ping != null) {
-      ping.stream = null;
-      ping.streamEnded.run(nowNanos);
-    }
-  }
-
   /** One ping, with at most one timer and one stream. It stays in the table until {@link #end}. */
   final class PendingPing {
     private final Ping message;
     private final PeerAddress to;
-    private final Purpose purpose;
 
     private AckHandler acked = (now, from, ack) -> {};
     private DeadlineQueue.Action streamEnded = now -> {};
     private DeadlineQueue.@Nullable Timer timer;
     private @Nullable StreamId stream;
     private int nacks;
+    private boolean refused;
     private boolean ended;
 
-    private PendingPing(Ping message, PeerAddress to, Purpose purpose) {
-      this.purpose = purpose;
+    private PendingPing(Ping message, PeerAddress to) {
       this.message = message;
       this.to = to;
     }
@@ -175,6 +133,11 @@ final class PendingPings {
 
     int nacks() {
       return nacks;
+    }
+
+    /** Returns whether the host has refused the last connection. */
+    boolean wasRefused() {
+      return refused;
     }
 
     void whenAcked(AckHandler handler) {
@@ -199,9 +162,20 @@ final class PendingPings {
     /** Sends the ping over TCP, unless a stream is already open or the ping has ended. */
     void sendTcp() {
       if (stream == null && !ended) {
-        stream = streams.open(to, message);
-        byStream.put(stream, this);
+        stream = streams.request(to, message, Ack.class, this::onTcpAck, this::onStreamEnded);
       }
+    }
+
+    private void onTcpAck(Ack ack, long nowNanos) {
+      if (ack.seqNo() == message.seqNo()) {
+        acked.accept(nowNanos, null, ack);
+      }
+    }
+
+    private void onStreamEnded(StreamFailure failure, long nowNanos) {
+      stream = null;
+      refused = failure.reason() == CloseReason.REFUSED;
+      streamEnded.run(nowNanos);
     }
 
     /** Keeps the stream open until {@link #end}. */
@@ -217,7 +191,6 @@ final class PendingPings {
       bySeqNo.remove(message.seqNo());
       cancelTimer();
       if (stream != null) {
-        byStream.remove(stream);
         streams.close(stream);
       }
     }

@@ -256,14 +256,6 @@ final class ProbeCycle {
     unreachable.onAck(nowNanos, ack);
   }
 
-  /** The operating system reports the target as unreachable, so the direct ack is not awaited. */
-  void onSendFailed(long nowNanos, PeerAddress to) {
-    Round of = round;
-    if (of != null && !of.indirect && of.target.address().equals(to)) {
-      goIndirect(nowNanos, of);
-    }
-  }
-
   /** One probe of a member, from the direct ping until the first ack or the end of the period. */
   private static final class Round {
     final PendingPing ping;

@@ -8,10 +8,9 @@ import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.PushPullNode;
 import io.paceline.gossip.message.SwimState;
-import java.util.HashMap;
+import io.paceline.gossip.swim.SwimView.PushPullOutcome;
 import java.util.List;
-import java.util.Map;
-import java.util.function.ObjLongConsumer;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class PushPullExchange {
   private static final int WAIT_PROBE_INTERVALS = 2;
+
+  /** A request for a peer's member list that reveals no member. */
+  static final PushPull INSPECTION = new PushPull(false, List.of(), Bytes.EMPTY);
 
   /**
    * A node that joins a cluster this many times larger than its own does not broadcast the members
@@ -39,18 +41,13 @@ final class PushPullExchange {
   private final long intervalNanos;
   private DeadlineQueue.@Nullable Timer catchUp;
   private long lastCatchUpNanos;
-  private final Map<StreamId, Opened> opened = new HashMap<>();
+  private int running;
 
   /** Handles an alive entry. Whether it is trusted depends on which side opened the push/pull. */
   @FunctionalInterface
   private interface OnAlive {
     void accept(long nowNanos, Alive alive);
   }
-
-  private record Opened(PeerAddress peer, boolean join, boolean transferring) {}
-
-  /** Streams on which a peer's state is inspected without merging; looked up, never iterated. */
-  private final Map<StreamId, ObjLongConsumer<List<PushPullNode>>> inspected = new HashMap<>();
 
   PushPullExchange(
       SwimCore core,
@@ -91,12 +88,12 @@ final class PushPullExchange {
 
   /** Starts a push/pull with a random alive member, unless a member list is being transferred. */
   void openToRandom(long nowNanos) {
-    if (opened.values().stream().anyMatch(Opened::transferring)) {
+    if (!streams.transferringMemberLists().isEmpty()) {
       return;
     }
     for (SwimMember peer :
         core.table.random(1, MemberTable.othersIn(SwimState.ALIVE, core.localName))) {
-      open(nowNanos, peer.address(), false);
+      open(nowNanos, peer.address());
     }
   }
 
@@ -108,36 +105,42 @@ final class PushPullExchange {
     return new Dead(node.incarnation(), node.name(), node.name());
   }
 
-  void open(long nowNanos, PeerAddress peer, boolean join) {
-    StreamId stream = streams.open(peer, localState(nowNanos, join));
-    opened.put(stream, new Opened(peer, join, false));
+  void open(long nowNanos, PeerAddress peer) {
+    open(nowNanos, peer, false, PushPullOutcome.IGNORED);
+  }
+
+  void open(long nowNanos, PeerAddress peer, boolean join, PushPullOutcome outcome) {
+    running++;
+    StreamId stream =
+        streams.request(
+            peer,
+            localState(nowNanos, join),
+            PushPull.class,
+            (state, now) -> {
+              mergeResponse(now, state, join);
+              finish(now, outcome, Optional.empty());
+            },
+            (failure, now) -> finish(now, outcome, Optional.of(failure)));
     long waitNanos = WAIT_PROBE_INTERVALS * core.config.probe().interval().toNanos();
-    core.timers.at(nowNanos + waitNanos, now -> checkIfOpen(now, stream));
+    core.timers.at(nowNanos + waitNanos, now -> checkIfHanging(now, stream));
   }
 
-  void onProgress(StreamId stream) {
-    opened.computeIfPresent(
-        stream, (id, exchange) -> new Opened(exchange.peer, exchange.join, true));
+  /** Checks the path early, because a blocked connection takes much longer to fail. */
+  private void checkIfHanging(long nowNanos, StreamId stream) {
+    PeerAddress peer = streams.peerOfTransfer(stream);
+    if (peer != null && !streams.transferringMemberLists().contains(peer)) {
+      paths.check(nowNanos, peer);
+    }
   }
 
-  boolean isTransferring(PeerAddress peer) {
-    return opened.values().stream()
-        .anyMatch(exchange -> exchange.transferring && exchange.peer.equals(peer));
+  private void finish(long nowNanos, PushPullOutcome outcome, Optional<StreamFailure> failure) {
+    running--;
+    core.delegate.onPushPullDone(failure.isEmpty());
+    outcome.accept(nowNanos, failure);
   }
 
   boolean isAnyOpen() {
-    return !opened.isEmpty();
-  }
-
-  /**
-   * Checks the path if the stream is still open, because a blocked connection takes much longer to
-   * fail.
-   */
-  private void checkIfOpen(long nowNanos, StreamId stream) {
-    Opened exchange = opened.get(stream);
-    if (exchange != null && !exchange.transferring) {
-      paths.check(nowNanos, exchange.peer);
-    }
+    return running > 0;
   }
 
   /**
@@ -156,7 +159,7 @@ final class PushPullExchange {
     for (PeerAddress address : fallback.takeBehind(core.config.gossip().nodes())) {
       SwimMember peer = core.table.at(address);
       if (peer != null && peer.state() == SwimState.ALIVE) {
-        open(nowNanos, address, false);
+        open(nowNanos, address);
       } else if (peer != null) {
         sendPeerItsState(peer);
       }
@@ -168,43 +171,25 @@ final class PushPullExchange {
    * to another cluster by now, so the response is ignored.
    */
   private void sendPeerItsState(SwimMember peer) {
-    streams.open(peer.address(), new PushPull(false, List.of(peer.shown()), Bytes.EMPTY));
-  }
-
-  /** See {@link SwimProtocol#inspect}. */
-  void inspect(PeerAddress peer, ObjLongConsumer<List<PushPullNode>> shown) {
-    inspected.put(streams.open(peer, new PushPull(false, List.of(), Bytes.EMPTY)), shown);
+    streams.send(peer.address(), new PushPull(false, List.of(peer.shown()), Bytes.EMPTY));
   }
 
   private PushPull localState(long nowNanos, boolean join) {
     return new PushPull(join, core.table.shown(), core.delegate.localState(nowNanos, join));
   }
 
-  /**
-   * Handles a peer's state. If the peer opened the stream, we reply with our state before merging.
-   */
-  void onPushPull(long nowNanos, StreamId stream, PushPull state) {
-    if (!stream.outgoing()) {
-      core.out.reply(stream, localState(nowNanos, state.join()));
-      merge(nowNanos, state, (now, alive) -> membership.onAlive(now, null, alive));
-      return;
+  /** Handles a push/pull that a peer has opened. It gets the local state from before the merge. */
+  void onRequest(long nowNanos, StreamId stream, PushPull state) {
+    core.out.reply(stream, localState(nowNanos, state.join()));
+    merge(nowNanos, state, (now, alive) -> membership.onAlive(now, null, alive));
+  }
+
+  private void mergeResponse(long nowNanos, PushPull state, boolean join) {
+    boolean quiet = join && state.nodes().size() > QUIET_JOIN_FACTOR * core.clusterSize();
+    if (join) {
+      addSuspects(nowNanos, state);
     }
-    streams.close(stream);
-    ObjLongConsumer<List<PushPullNode>> shown = inspected.remove(stream);
-    if (shown != null) {
-      shown.accept(state.nodes(), nowNanos);
-      return;
-    }
-    Opened exchange = opened.remove(stream);
-    if (exchange != null) {
-      boolean quiet =
-          exchange.join && state.nodes().size() > QUIET_JOIN_FACTOR * core.clusterSize();
-      if (exchange.join) {
-        addSuspects(nowNanos, state);
-      }
-      merge(nowNanos, state, quiet ? membership::onEstablishedAlive : membership::onTrustedAlive);
-      core.delegate.onPushPullDone(nowNanos, exchange.peer, exchange.join, "");
-    }
+    merge(nowNanos, state, quiet ? membership::onEstablishedAlive : membership::onTrustedAlive);
   }
 
   /**
@@ -216,18 +201,6 @@ final class PushPullExchange {
       if (node.state() == SwimState.SUSPECT && core.table.get(node.name()) == null) {
         membership.onTrustedAlive(nowNanos, alive(node));
       }
-    }
-  }
-
-  /** Handles a stream that ended before the peer's state arrived. */
-  void onFailed(long nowNanos, StreamId stream, String error) {
-    ObjLongConsumer<List<PushPullNode>> shown = inspected.remove(stream);
-    if (shown != null) {
-      shown.accept(List.of(), nowNanos);
-    }
-    Opened exchange = opened.remove(stream);
-    if (exchange != null) {
-      core.delegate.onPushPullDone(nowNanos, exchange.peer, exchange.join, error);
     }
   }
 

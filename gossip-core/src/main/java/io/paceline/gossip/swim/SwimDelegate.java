@@ -76,12 +76,8 @@ public interface SwimDelegate {
    */
   default void onTransportBlocked(long nowNanos, SwimMember member, Transport transport) {}
 
-  /**
-   * A push/pull that we opened is over.
-   *
-   * @param error empty if it was merged, else why not
-   */
-  void onPushPullDone(long nowNanos, PeerAddress peer, boolean join, String error);
+  /** A push/pull that the local member opened is over. */
+  void onPushPullDone(boolean merged);
 
   /** A new member, or larger tags of a known one, were rejected at a limit. */
   default void onMemberRefused(long nowNanos, String name, PeerAddress address) {}

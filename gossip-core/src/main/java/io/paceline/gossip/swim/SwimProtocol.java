@@ -7,7 +7,6 @@ import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.Message.Ack;
 import io.paceline.gossip.message.Message.Alive;
 import io.paceline.gossip.message.Message.Dead;
-import io.paceline.gossip.message.Message.ErrorMessage;
 import io.paceline.gossip.message.Message.IndirectPing;
 import io.paceline.gossip.message.Message.Nack;
 import io.paceline.gossip.message.Message.Ping;
@@ -15,10 +14,7 @@ import io.paceline.gossip.message.Message.PushPull;
 import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.Message.UserMessage;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.PushPullNode;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.ObjLongConsumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -63,14 +59,12 @@ public final class SwimProtocol implements SwimView {
   private final PushPullExchange pushPulls;
   private final EarlyPushPulls earlyPushPulls;
   private final OutgoingStreams streams;
-  private final StreamFailures failures = new StreamFailures();
   private final TcpFallbackOutbox fallback;
   private final PeerPaths paths;
   private final CrashWatches watches;
   private final AcceptedWatches acceptedWatches;
   private final CrashReports crashes;
   private final MajorityCheck majority;
-  private final Map<StreamId, ObjLongConsumer<Bytes>> userExchanges = new HashMap<>();
 
   public SwimProtocol(
       String localName,
@@ -97,8 +91,7 @@ public final class SwimProtocol implements SwimView {
     formerMembers = new AddressChallenges(pings);
     local = new LocalMember(core, gossip, localAddress);
     EarlyProbes early = new EarlyProbes(core);
-    LocalNameConflict localNameConflict =
-        new LocalNameConflict(core, local, challenges, this::inspect);
+    LocalNameConflict localNameConflict = new LocalNameConflict(core, local, challenges, streams);
     membership =
         new Membership(
             core, local, localNameConflict, gossip, challenges, pings, early, this::onJoined);
@@ -110,7 +103,7 @@ public final class SwimProtocol implements SwimView {
     watches = new CrashWatches(core, pings, this::onWatchBroken);
     acceptedWatches = new AcceptedWatches(core, watches);
     crashes = new CrashReports(core, membership, pings, watches::ring);
-    majority = new MajorityCheck(core, pings, failures, pushPulls);
+    majority = new MajorityCheck(core, pings, pushPulls);
     core.table.onPut(this::onMember);
   }
 
@@ -169,75 +162,38 @@ public final class SwimProtocol implements SwimView {
 
   /** Handles one message of a stream, which either side may have opened. */
   public void onStream(long nowNanos, StreamId stream, Message message) {
-    switch (message.type()) {
-      case PUSH_PULL -> pushPulls.onPushPull(nowNanos, stream, (PushPull) message);
-      case PING -> onTcpPing(nowNanos, stream, (Ping) message);
-      case ACK -> pings.onTcpAck(nowNanos, stream, (Ack) message);
-      case USER -> streams.close(stream); // its body belongs to the layers above
-      case ERROR -> onStreamFailed(nowNanos, stream, ((ErrorMessage) message).error());
-      case INDIRECT_PING, SUSPECT, ALIVE, DEAD, NACK -> streams.close(stream); // packets only
-    }
-    endUserExchange(
-        nowNanos, stream, message instanceof UserMessage user ? user.body() : Bytes.EMPTY);
-  }
-
-  private void onTcpPing(long nowNanos, StreamId stream, Ping ping) {
     if (stream.outgoing()) {
-      streams.close(stream);
-    } else if (ping.watch() && responder.isForUs(ping)) {
+      streams.onMessage(nowNanos, stream, message);
+    } else if (message instanceof PushPull state) {
+      pushPulls.onRequest(nowNanos, stream, state);
+    } else if (message instanceof Ping ping && ping.watch() && responder.isForUs(ping)) {
       acceptedWatches.onPing(nowNanos, stream, ping);
-    } else {
+    } else if (message instanceof Ping ping) {
       responder.onTcpPing(nowNanos, stream, ping);
+    } else {
+      core.out.closeStream(stream);
     }
-  }
-
-  private void onStreamFailed(long nowNanos, StreamId stream, String error) {
-    streams.close(stream);
-    pings.onStreamEnded(nowNanos, stream);
-    pushPulls.onFailed(nowNanos, stream, "peer says: " + error);
   }
 
   /** Handles the end of a stream that the engine did not close itself. */
   public void onStreamClosed(long nowNanos, StreamId stream, CloseReason reason) {
-    boolean suggestsFirewall = reason.isConnectionFailure() && !pings.detectsCrash(stream);
+    // A failed ping suggests a crash, but a failed transfer suggests a firewall.
+    PeerAddress peer = streams.peerOfTransfer(stream);
+    if (peer != null && reason.isConnectionFailure()) {
+      paths.check(nowNanos, peer);
+    }
     acceptedWatches.onStreamEnded(stream);
-    PeerAddress peer = streams.ended(stream);
-    if (peer != null) {
-      failures.add(nowNanos, peer, reason);
-      if (suggestsFirewall) {
-        paths.check(nowNanos, peer);
-      }
-    }
-    pings.onStreamEnded(nowNanos, stream);
-    pushPulls.onFailed(nowNanos, stream, reason.text());
-    endUserExchange(nowNanos, stream, Bytes.EMPTY);
-  }
-
-  private void endUserExchange(long nowNanos, StreamId stream, Bytes body) {
-    ObjLongConsumer<Bytes> response = userExchanges.remove(stream);
-    if (response != null) {
-      response.accept(body, nowNanos);
-    }
+    streams.onClosed(nowNanos, stream, reason);
   }
 
   /** Records that an outgoing stream is in the middle of a large message, and makes progress. */
   public void onStreamProgress(StreamId stream) {
-    pushPulls.onProgress(stream);
+    streams.onProgress(stream);
   }
 
   /** Returns whether a long push/pull with a peer is running, as opposed to hanging. */
   public boolean isTransferring(PeerAddress peer) {
-    return pushPulls.isTransferring(peer);
-  }
-
-  /** Returns why the last stream to an address failed, or null if none has since the given time. */
-  public @Nullable CloseReason streamFailure(PeerAddress address, long sinceNanos) {
-    return failures.since(sinceNanos, address);
-  }
-
-  /** Handles a datagram that could not be sent. */
-  public void onSendFailed(long nowNanos, PeerAddress to) {
-    probes.onSendFailed(nowNanos, to);
+    return streams.transferringMemberLists().contains(peer);
   }
 
   /**
@@ -278,30 +234,26 @@ public final class SwimProtocol implements SwimView {
   // ---- requests from the layer above ----
 
   @Override
-  public void pushPull(long nowNanos, PeerAddress peer, boolean join) {
-    pushPulls.open(nowNanos, peer, join);
+  public void pushPull(long nowNanos, PeerAddress peer, boolean join, PushPullOutcome outcome) {
+    pushPulls.open(nowNanos, peer, join, outcome);
   }
 
   @Override
-  public boolean pingFormer(long nowNanos, String name, PeerAddress address, PingOutcome outcome) {
+  public boolean pingFormer(
+      long nowNanos, String name, PeerAddress address, ObjLongConsumer<PingResult> outcome) {
     long timeoutNanos = core.config.probe().interval().toNanos();
-    return formerMembers.begin(
-        nowNanos,
-        name,
-        address,
-        true,
-        timeoutNanos,
-        (now, ack) -> outcome.accept(now, ack != null));
+    return formerMembers.begin(nowNanos, name, address, true, timeoutNanos, outcome);
   }
 
   /**
    * Fetches the member list of a process without revealing ours: a push/pull with an empty local
    * state, whose response is not merged.
-   *
-   * @param shown receives the members and the time; no members if the process did not respond
    */
-  public void inspect(PeerAddress address, ObjLongConsumer<List<PushPullNode>> shown) {
-    pushPulls.inspect(address, shown);
+  public void inspect(
+      PeerAddress address,
+      ObjLongConsumer<PushPull> onState,
+      ObjLongConsumer<StreamFailure> onFailure) {
+    streams.request(address, PushPullExchange.INSPECTION, PushPull.class, onState, onFailure);
   }
 
   /**
@@ -363,7 +315,7 @@ public final class SwimProtocol implements SwimView {
 
   /** Sends one message of the layer above over a stream, without expecting a response. */
   public void sendUserReliable(PeerAddress to, Bytes body) {
-    streams.open(to, new UserMessage(body));
+    streams.send(to, new UserMessage(body));
   }
 
   /**
@@ -371,13 +323,18 @@ public final class SwimProtocol implements SwimView {
    * time, or an empty body if the stream ends without a response.
    */
   public void exchangeUser(PeerAddress to, Bytes body, ObjLongConsumer<Bytes> response) {
-    userExchanges.put(streams.open(to, new UserMessage(body)), response);
+    streams.request(
+        to,
+        new UserMessage(body),
+        UserMessage.class,
+        (user, now) -> response.accept(user.body(), now),
+        (failure, now) -> response.accept(Bytes.EMPTY, now));
   }
 
   /** Ends a peer's stream with a response of the layer above, or without one if it is empty. */
   public void replyToUser(StreamId stream, Bytes body) {
     if (body.isEmpty()) {
-      streams.close(stream);
+      core.out.closeStream(stream);
     } else {
       core.out.reply(stream, new UserMessage(body));
     }
@@ -388,7 +345,6 @@ public final class SwimProtocol implements SwimView {
     return local.member();
   }
 
-  @Override
   public @Nullable SwimMember member(String name) {
     return core.table.get(name);
   }

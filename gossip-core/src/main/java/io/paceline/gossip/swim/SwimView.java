@@ -2,17 +2,16 @@ package io.paceline.gossip.swim;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.PeerAddress;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.function.ObjLongConsumer;
 
 /** The part of {@link SwimProtocol} that the Serf layer uses. */
 public interface SwimView {
   /** Returns the local member, as advertised. */
   SwimMember local();
 
-  @Nullable SwimMember member(String name);
-
-  /** Starts a push/pull with a peer; {@link SwimDelegate#onPushPullDone} reports the outcome. */
-  void pushPull(long nowNanos, PeerAddress peer, boolean join);
+  /** Starts a push/pull with a peer. */
+  void pushPull(long nowNanos, PeerAddress peer, boolean join, PushPullOutcome outcome);
 
   /**
    * Pings a former member by its name at its last address, over UDP and TCP. The ping names no
@@ -20,7 +19,8 @@ public interface SwimView {
    *
    * @return false if nothing was done, because another ping of that name is under way
    */
-  boolean pingFormer(long nowNanos, String name, PeerAddress address, PingOutcome outcome);
+  boolean pingFormer(
+      long nowNanos, String name, PeerAddress address, ObjLongConsumer<PingResult> outcome);
 
   /** Returns whether a push/pull awaits its response, or an unverified member has yet to ack. */
   boolean isJoinPending();
@@ -39,14 +39,12 @@ public interface SwimView {
   /** Returns the engine's timer queue, which the layer above shares. */
   DeadlineQueue timers();
 
-  /** Called once, to report whether a process acked a ping by its name. */
+  /** Receives the outcome of a push/pull, once. */
   @FunctionalInterface
-  interface PingOutcome {
-    /**
-     * Called when the ping has ended.
-     *
-     * @param acked whether an ack arrived in time
-     */
-    void accept(long nowNanos, boolean acked);
+  interface PushPullOutcome {
+    PushPullOutcome IGNORED = (nowNanos, failure) -> {};
+
+    /** The failure is empty if the peer's state was merged. */
+    void accept(long nowNanos, Optional<StreamFailure> failure);
   }
 }

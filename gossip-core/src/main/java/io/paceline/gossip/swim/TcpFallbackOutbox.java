@@ -100,7 +100,7 @@ final class TcpFallbackOutbox implements SwimOutbox {
    */
   private void userMessage(PeerAddress to, Message message) {
     if (streams.countTo(to) < STREAMS_PER_PEER_MAX) {
-      streams.open(to, message);
+      streams.send(to, message);
     } else {
       behind.add(to);
     }

@@ -183,8 +183,7 @@ public final class NettyDriver implements AutoCloseable {
    */
   public void start(EngineFactory factory) {
     Channel packets = sockets.packets();
-    PacketSender started =
-        new PacketSender(packets, packetCodec, faults, engineLoop, traffic.sent());
+    PacketSender started = new PacketSender(packets, packetCodec, faults, traffic.sent());
     sender = started;
     GossipEngine engine =
         factory.engine(new LoopOutbox(started), new WireSizer(packetCodec.overheadBytes()));

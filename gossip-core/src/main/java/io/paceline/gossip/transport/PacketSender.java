@@ -5,13 +5,9 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.socket.DatagramPacket;
-import io.netty.channel.unix.Errors;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.wire.PacketCodec;
-import java.net.ConnectException;
-import java.net.NoRouteToHostException;
-import java.net.PortUnreachableException;
 import java.util.List;
 
 /**
@@ -20,27 +16,16 @@ import java.util.List;
  */
 final class PacketSender {
 
-  // Linux errno values: epoll is Linux-only
-  private static final int ENETUNREACH = 101;
-  private static final int ECONNREFUSED = 111;
-  private static final int EHOSTUNREACH = 113;
   private final PacketCodec codec;
   private final Faults faults;
-  private final EngineLoop engineLoop;
   private final TrafficCounters sent;
   private Channel channel;
   private boolean pending;
 
-  PacketSender(
-      Channel channel,
-      PacketCodec codec,
-      Faults faults,
-      EngineLoop engineLoop,
-      TrafficCounters sent) {
+  PacketSender(Channel channel, PacketCodec codec, Faults faults, TrafficCounters sent) {
     this.channel = channel;
     this.codec = codec;
     this.faults = faults;
-    this.engineLoop = engineLoop;
     this.sent = sent;
   }
 
@@ -63,9 +48,6 @@ final class PacketSender {
     Throwable cause = written.cause();
     if (cause != null && channel.isOpen()) {
       faults.count("sending a packet failed", to, String.valueOf(cause));
-      if (namesThePeer(cause)) {
-        engineLoop.submit((engine, nowNanos) -> engine.onSendFailed(nowNanos, to));
-      }
     }
   }
 
@@ -80,19 +62,5 @@ final class PacketSender {
       pending = false;
       channel.flush();
     }
-  }
-
-  /**
-   * Returns whether the operating system reports the peer as unreachable: connection refused, or no
-   * route to host. A message that is too long or a forbidden operation says nothing about the peer.
-   */
-  private static boolean namesThePeer(Throwable cause) {
-    if (cause instanceof Errors.NativeIoException failed) {
-      int error = -failed.expectedErr();
-      return error == ECONNREFUSED || error == EHOSTUNREACH || error == ENETUNREACH;
-    }
-    return cause instanceof PortUnreachableException
-        || cause instanceof NoRouteToHostException
-        || cause instanceof ConnectException;
   }
 }

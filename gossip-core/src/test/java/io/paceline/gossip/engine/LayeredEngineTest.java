@@ -11,6 +11,7 @@ import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.message.Message;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -130,7 +131,9 @@ class LayeredEngineTest {
 
   @Test
   void a_seed_that_was_reached_is_reported_to_the_owner() {
-    net.until(() -> b.emitted.contains(new EngineEvent.SeedTried("a", a.address, "", 0)), 1);
+    net.until(
+        () -> b.emitted.contains(new EngineEvent.SeedTried("a", a.address, Optional.empty(), 0)),
+        1);
   }
 
   private static long events(EngineNet.Node node) {

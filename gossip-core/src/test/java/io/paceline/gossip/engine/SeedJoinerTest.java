@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -99,8 +100,8 @@ class SeedJoinerTest {
     a.pass(Duration.ofSeconds(10).plusMillis(10));
     assertThat(a.emitted.stream().filter(SeedTried.class::isInstance))
         .containsExactly(
-            new SeedTried("seed", SEED, "timed out", 1),
-            new SeedTried("seed", address(3), "timed out", 0));
+            new SeedTried("seed", SEED, Optional.of("timed out"), 1),
+            new SeedTried("seed", address(3), Optional.of("timed out"), 0));
   }
 
   @Test
@@ -275,7 +276,10 @@ class SeedJoinerTest {
     assertThat(a.emitted)
         .contains(
             new SeedTried(
-                SEED.toString(), SEED, "a cluster of 3 other members has this address now", 0));
+                SEED.toString(),
+                SEED,
+                Optional.of("a cluster of 3 other members has this address now"),
+                0));
   }
 
   @Test

@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,10 +37,10 @@ class SeedLogTest {
   @Test
   void last_error_of_a_seed_is_reported_until_the_seed_is_reached() {
     log.onUnresolved("seed");
-    log.onTried(new SeedTried("seed", ADDRESS, "no answer", 0));
+    log.onTried(new SeedTried("seed", ADDRESS, Optional.of("no answer"), 0));
     assertThat(log.failures()).containsExactly("could not join 127.0.0.1:1: no answer");
 
-    log.onTried(new SeedTried("seed", ADDRESS, "", 0));
+    log.onTried(new SeedTried("seed", ADDRESS, Optional.empty(), 0));
     assertThat(log.failures()).isEmpty();
   }
 
@@ -55,8 +56,8 @@ class SeedLogTest {
   @Test
   void former_address_of_a_seed_that_leads_to_a_peer_is_no_warning() {
     for (int attempt = 0; attempt < 30; attempt++) {
-      log.onTried(new SeedTried("seed", ADDRESS, "", 0));
-      log.onTried(new SeedTried("seed", ADDRESS, "no route to host", 0));
+      log.onTried(new SeedTried("seed", ADDRESS, Optional.empty(), 0));
+      log.onTried(new SeedTried("seed", ADDRESS, Optional.of("no route to host"), 0));
       nowNanos += Duration.ofSeconds(15).toNanos();
     }
     assertThat(lines).extracting(SubstituteLoggingEvent::getLevel).containsOnly(INFO);

@@ -1,14 +1,15 @@
 package io.paceline.gossip.serf;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.gossip.message.Message.Ack;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.swim.DeadlineQueue;
+import io.paceline.gossip.swim.PingResult;
 import io.paceline.gossip.swim.SwimDelegate;
 import io.paceline.gossip.swim.SwimMember;
 import io.paceline.gossip.swim.SwimView;
-import io.paceline.gossip.swim.SwimView.PingOutcome;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,7 @@ final class FakeSwim implements SwimView {
   final List<String> pinged = new ArrayList<>();
 
   final Set<String> silent = new HashSet<>();
+  PushPullOutcome lastPushPull = PushPullOutcome.IGNORED;
   boolean leaveSpread;
   boolean joinPending;
   boolean left;
@@ -117,19 +120,17 @@ final class FakeSwim implements SwimView {
   }
 
   @Override
-  public @Nullable SwimMember member(String name) {
-    return members.get(name);
-  }
-
-  @Override
-  public void pushPull(long nowNanos, PeerAddress peer, boolean join) {
+  public void pushPull(long nowNanos, PeerAddress peer, boolean join, PushPullOutcome outcome) {
+    lastPushPull = outcome;
     dialed.add(new Dialed(peer, join));
   }
 
   @Override
-  public boolean pingFormer(long nowNanos, String name, PeerAddress address, PingOutcome outcome) {
+  public boolean pingFormer(
+      long nowNanos, String name, PeerAddress address, ObjLongConsumer<PingResult> outcome) {
     pinged.add(name + " at " + address);
-    outcome.accept(nowNanos, !silent.contains(name));
+    outcome.accept(
+        new PingResult(silent.contains(name) ? null : new Ack(1, Bytes.EMPTY), false), nowNanos);
     return true;
   }
 

@@ -8,9 +8,13 @@ import io.paceline.gossip.message.SerfMessage.JoinIntent;
 import io.paceline.gossip.message.SerfMessage.LeaveIntent;
 import io.paceline.gossip.message.SerfMessage.SerfState;
 import io.paceline.gossip.message.SwimState;
+import io.paceline.gossip.swim.CloseReason;
+import io.paceline.gossip.swim.StreamFailure;
+import io.paceline.gossip.swim.SwimView.PushPullOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class IntentsTest {
@@ -101,9 +105,9 @@ class IntentsTest {
 
   @Test
   void a_join_that_succeeded_is_announced() {
-    a.serf.join(a.nowNanos, TestSerf.B);
+    a.serf.join(a.nowNanos, TestSerf.B, PushPullOutcome.IGNORED);
     assertThat(a.swim.dialed).containsExactly(new FakeSwim.Dialed(TestSerf.B, true));
-    a.serf.onPushPullDone(a.nowNanos, TestSerf.B, true, "");
+    a.swim.lastPushPull.accept(a.nowNanos, Optional.empty());
     assertThat(a.spread()).containsExactly(new JoinIntent(1, "a"));
     assertThat(a.localState().statusLTimes()).containsEntry("a", 1L);
     assertThat(a.localState().lTime()).isEqualTo(2);
@@ -111,9 +115,10 @@ class IntentsTest {
 
   @Test
   void a_failed_join_and_a_periodic_push_pull_are_not_announced() {
-    a.serf.join(a.nowNanos, TestSerf.B);
-    a.serf.onPushPullDone(a.nowNanos, TestSerf.B, true, "connection refused");
-    a.serf.onPushPullDone(a.nowNanos, TestSerf.C, false, "");
+    a.serf.join(a.nowNanos, TestSerf.B, PushPullOutcome.IGNORED);
+    a.swim.lastPushPull.accept(
+        a.nowNanos, Optional.of(new StreamFailure(CloseReason.REFUSED, "refused")));
+    a.serf.onPushPullDone(true);
     assertThat(a.spread()).isEmpty();
   }
 
@@ -318,7 +323,7 @@ class IntentsTest {
     a.swim.down(a.nowNanos, "b", SwimState.DEAD);
     a.pass(Duration.ofSeconds(31)); // one of one is failed: the chance is certain
     assertThat(a.swim.dialed).containsExactly(new FakeSwim.Dialed(TestSerf.B, true));
-    a.serf.onPushPullDone(a.nowNanos, TestSerf.B, true, "");
+    a.swim.lastPushPull.accept(a.nowNanos, Optional.empty());
     assertThat(a.spread()).isEmpty();
   }
 

@@ -6,7 +6,9 @@ import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.message.SerfMessage.JoinIntent;
 import io.paceline.gossip.message.SerfMessage.LeaveIntent;
 import io.paceline.gossip.message.SwimState;
+import io.paceline.gossip.swim.SwimView.PushPullOutcome;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class LeaveSequenceTest {
@@ -113,9 +115,9 @@ class LeaveSequenceTest {
 
   @Test
   void a_leaving_node_does_not_announce_a_pending_join() {
-    a.serf.join(a.nowNanos, TestSerf.C);
+    a.serf.join(a.nowNanos, TestSerf.C, PushPullOutcome.IGNORED);
     a.serf.leave(a.nowNanos);
-    a.serf.onPushPullDone(a.nowNanos, TestSerf.C, true, "");
+    a.swim.lastPushPull.accept(a.nowNanos, Optional.empty());
     assertThat(a.spread()).containsExactly(new LeaveIntent(1, "a", false));
   }
 }

@@ -10,10 +10,12 @@ import io.paceline.gossip.message.SerfMessage.SerfState.Event;
 import io.paceline.gossip.message.SerfMessage.SerfState.EventsAt;
 import io.paceline.gossip.message.SerfMessage.UserEventMessage;
 import io.paceline.gossip.swim.SwimConfig;
+import io.paceline.gossip.swim.SwimView.PushPullOutcome;
 import io.paceline.gossip.wire.SerfCodec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class UserEventsTest {
@@ -130,9 +132,9 @@ class UserEventsTest {
 
   @Test
   void events_from_before_the_join_are_ignored() {
-    a.serf.join(a.nowNanos, TestSerf.B);
+    a.serf.join(a.nowNanos, TestSerf.B, PushPullOutcome.IGNORED);
     a.merge(state(10, at(4, "first"), at(9, "second")), true);
-    a.serf.onPushPullDone(a.nowNanos, TestSerf.B, true, "");
+    a.swim.lastPushPull.accept(a.nowNanos, Optional.empty());
     a.receive(event(9, "second"));
     a.receive(event(10, "third"));
     assertThat(a.events.userEventNames()).containsExactly("third");

@@ -34,7 +34,7 @@ class LargeClusterTest {
       nodes.add(
           new PushPullNode("m" + i, address(i), Bytes.EMPTY, 1, SwimState.ALIVE, Versions.SERF));
     }
-    engine.swim.pushPull(0, TestEngine.B, true);
+    engine.pushPull(TestEngine.B, true);
     engine.swim.onStream(
         0, engine.out.opened.get(0).stream(), new PushPull(false, nodes, Bytes.EMPTY));
   }

@@ -169,14 +169,6 @@ class ProbeCycleTest {
   }
 
   @Test
-  void a_refused_datagram_goes_straight_to_the_indirect_stage() {
-    a.knows("b", "c", "d");
-    Ping ping = a.passUntilPing();
-    a.swim.onSendFailed(a.nowNanos, address(ping.node()));
-    assertThat(a.out.messages(IndirectPing.class)).hasSize(2);
-  }
-
-  @Test
   void a_late_deadline_does_not_make_up_for_missed_rounds() {
     a.knows("b");
     a.passUntilPing();

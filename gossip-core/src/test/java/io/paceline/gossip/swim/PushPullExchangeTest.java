@@ -6,6 +6,7 @@ import static io.paceline.gossip.swim.TestEngine.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.gossip.message.Message.Ack;
 import io.paceline.gossip.message.Message.ErrorMessage;
 import io.paceline.gossip.message.Message.PushPull;
 import io.paceline.gossip.message.Message.Suspect;
@@ -25,7 +26,7 @@ class PushPullExchangeTest {
   @Test
   void a_join_sends_the_local_state_and_merges_the_remote_state() {
     a.delegate.state = Bytes.utf8("mine");
-    a.swim.pushPull(a.nowNanos, B, true);
+    a.pushPull(B, true);
     RecordingOutbox.Opened opened = a.out.opened.get(0);
     assertThat(opened.first())
         .isEqualTo(new PushPull(true, List.of(node("a", 1, SwimState.ALIVE)), Bytes.utf8("mine")));
@@ -60,7 +61,7 @@ class PushPullExchangeTest {
   void an_identical_remote_state_still_counts_as_a_confirmation() {
     a.knows("b", "c", "d", "e");
     a.receive(C, new Suspect(1, "b", "c"));
-    a.swim.pushPull(a.nowNanos, C, false);
+    a.pushPull(C, false);
     PushPull ours = (PushPull) a.out.opened.get(0).first();
     a.swim.onStream(a.nowNanos, INCOMING, ours);
     assertThat(a.swim.suspicionHistory("b"))
@@ -89,7 +90,7 @@ class PushPullExchangeTest {
 
   @Test
   void a_restarted_member_gets_past_its_old_incarnation() {
-    a.swim.pushPull(a.nowNanos, B, true);
+    a.pushPull(B, true);
     a.swim.onStream(
         a.nowNanos,
         a.out.opened.get(0).stream(),
@@ -111,8 +112,8 @@ class PushPullExchangeTest {
 
   @Test
   void a_failed_push_pull_is_reported_with_its_reason() {
-    a.swim.pushPull(a.nowNanos, B, true);
-    a.swim.pushPull(a.nowNanos, C, false);
+    a.pushPull(B, true);
+    a.pushPull(C, false);
     a.delegate.callbacks.clear();
     a.swim.onStreamClosed(a.nowNanos, a.out.opened.get(0).stream(), CloseReason.CONNECT_FAILED);
     a.swim.onStream(a.nowNanos, a.out.opened.get(1).stream(), new ErrorMessage("not encrypted"));
@@ -120,6 +121,20 @@ class PushPullExchangeTest {
         .containsExactly(
             "push/pull with " + B + ": connection failed",
             "push/pull with " + C + ": peer says: not encrypted");
+  }
+
+  @Test
+  void a_response_of_the_wrong_type_ends_the_push_pull() {
+    a.pushPull(B, true);
+    StreamId stream = a.out.opened.get(0).stream();
+    a.swim.onStreamProgress(stream);
+    assertThat(a.swim.isTransferring(B)).isTrue();
+
+    a.swim.onStream(a.nowNanos, stream, new Ack(1, Bytes.EMPTY));
+
+    assertThat(a.delegate.callbacks).contains("push/pull with " + B + ": unexpected response");
+    assertThat(a.swim.isTransferring(B)).isFalse();
+    assertThat(a.swim.isJoinPending()).isFalse();
   }
 
   @Test

@@ -74,9 +74,7 @@ final class RecordingDelegate implements SwimDelegate {
   }
 
   @Override
-  public void onPushPullDone(long nowNanos, PeerAddress peer, boolean join, String error) {
-    callbacks.add("push/pull with " + peer + ": " + (error.isEmpty() ? "merged" : error));
-  }
+  public void onPushPullDone(boolean merged) {}
 
   @Override
   public MemberKind kindOf(Bytes meta) {

@@ -179,6 +179,20 @@ final class TestEngine {
     }
   }
 
+  /** Starts a push/pull, whose outcome is recorded with the delegate's calls. */
+  void pushPull(PeerAddress peer, boolean join) {
+    swim.pushPull(
+        nowNanos,
+        peer,
+        join,
+        (now, failure) ->
+            delegate.callbacks.add(
+                "push/pull with "
+                    + peer
+                    + ": "
+                    + failure.map(StreamFailure::text).orElse("merged")));
+  }
+
   void ack(Ping ping) {
     receive(address(ping.node()), new Ack(ping.seqNo(), Bytes.EMPTY));
   }

@@ -270,7 +270,7 @@ class UnverifiedMembersTest {
   @Test
   @Promise({"G7", "M9"})
   void members_from_an_outgoing_push_pull_need_no_verification() {
-    a.swim.pushPull(a.nowNanos, B, true);
+    a.pushPull(B, true);
     a.swim.onStream(a.nowNanos, a.out.opened.get(0).stream(), state(0, 1_000));
     assertThat(a.swim.size()).isEqualTo(1_001);
     assertThat(a.swim.counters().count(SwimCounter.UNVERIFIED_MEMBERS_REFUSED)).isZero();

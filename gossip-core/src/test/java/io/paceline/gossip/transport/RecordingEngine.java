@@ -48,8 +48,6 @@ final class RecordingEngine implements GossipEngine {
 
   record Resolved(String seed, List<PeerAddress> addresses) {}
 
-  record SendFailed(PeerAddress to) {}
-
   record Deadline() {}
 
   RecordingEngine(Outbox out) {
@@ -79,11 +77,6 @@ final class RecordingEngine implements GossipEngine {
   @Override
   public void onStreamClosed(long nowNanos, StreamId stream, CloseReason reason) {
     inputs.add(new Closed(stream, reason));
-  }
-
-  @Override
-  public void onSendFailed(long nowNanos, PeerAddress to) {
-    inputs.add(new SendFailed(to));
   }
 
   @Override

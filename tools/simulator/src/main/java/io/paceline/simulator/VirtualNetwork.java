@@ -91,25 +91,6 @@ final class VirtualNetwork {
     }
   }
 
-  /** Reports "port unreachable" to the sender, as a host does after its process has exited. */
-  private void refuse(VirtualNode by, VirtualNode sender) {
-    if (!sender.isUp()
-        || !reachability.connects(by.index(), sender.index(), Transport.UDP)
-        || random.happens(options.loss())) {
-      return;
-    }
-    VirtualProcess process = sender.process();
-    simulation.after(
-        delay(by, sender),
-        () ->
-            sender.whenAwake(
-                () -> {
-                  if (sender.runs(process)) {
-                    process.onSendFailed(by.address());
-                  }
-                }));
-  }
-
   /** Opens a stream to the node at that address. */
   VirtualStream stream(VirtualNode from, StreamId id, PeerAddress to) {
     VirtualStream.BreakPoint breaks = VirtualStream.BreakPoint.NOWHERE;
@@ -174,8 +155,6 @@ final class VirtualNetwork {
     void fire() {
       if (to.isUp()) {
         to.whenAwake(this);
-      } else if (to.hostAnswers()) {
-        refuse(to, from);
       }
     }
 

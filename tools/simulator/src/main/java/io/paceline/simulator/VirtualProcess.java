@@ -69,11 +69,6 @@ final class VirtualProcess implements Outbox {
     settle();
   }
 
-  void onSendFailed(PeerAddress to) {
-    engine.onSendFailed(begin(), to);
-    settle();
-  }
-
   void onStream(StreamId id, Message message) {
     simulation.receiving(node);
     engine.onStream(begin(), id, message);

@@ -75,11 +75,6 @@ final class FakeEngine implements GossipEngine {
   }
 
   @Override
-  public void onSendFailed(long nowNanos, PeerAddress to) {
-    inputs.add("send failed to " + to);
-  }
-
-  @Override
   public void onCommand(long nowNanos, Command command) {
     inputs.add("command");
     onCommand.accept(out);

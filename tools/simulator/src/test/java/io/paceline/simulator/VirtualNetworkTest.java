@@ -80,21 +80,6 @@ class VirtualNetworkTest {
   }
 
   @Test
-  void a_system_whose_process_is_gone_refuses_packets_and_a_machine_without_power_is_silent() {
-    pair(CALM);
-    node("b").crash(true);
-    send("a", "b", 1);
-    world.simulation.run(Duration.ofSeconds(1));
-    assertThat(world.engine("a").inputs).contains("send failed to " + node("b").address());
-
-    pair(CALM);
-    node("b").crash(false);
-    send("a", "b", 1);
-    world.simulation.run(Duration.ofSeconds(1));
-    assertThat(world.engine("a").inputs).noneMatch(input -> input.startsWith("send failed"));
-  }
-
-  @Test
   void a_seed_resolves_by_the_name_of_its_node() {
     pair(CALM);
     world.act("a", out -> List.of("b", "unknown").forEach(out::resolve));

@@ -1,0 +1,16 @@
+package io.paceline.gossip.swim;
+
+import io.paceline.gossip.message.Message.Ack;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of a ping that was addressed to a name.
+ *
+ * @param ack the ack, or null if none arrived in time
+ * @param refused whether the host refused the connection, so that no member runs there
+ */
+public record PingResult(@Nullable Ack ack, boolean refused) {
+  public boolean acked() {
+    return ack != null;
+  }
+}
