@@ -113,7 +113,7 @@ public final class DefaultGossipNode implements GossipNode {
             config.tags(),
             tags -> config.announced(tags, links.tags()),
             tags -> driver.command(new Command.SetTags(tags), () -> null));
-    this.rules = new RequestRules(config.serf(), config.node());
+    this.rules = new RequestRules(config.node());
     this.queries = new NodeQueries(driver, events, rules);
     this.hasKeys = keys.isPresent();
     this.addresses =

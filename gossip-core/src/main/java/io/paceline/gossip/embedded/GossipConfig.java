@@ -185,10 +185,12 @@ public abstract class GossipConfig {
   }
 
   final SerfConfig serf() {
-    SerfConfig preset =
-        consulLanPool().isPresent() ? SerfConfig.consul(swim()) : SerfConfig.of(swim());
-    SerfConfig dialing = reconnectInterval().map(preset::withReconnectInterval).orElse(preset);
-    return reconnectTimeout().map(dialing::withRetention).orElse(dialing);
+    SerfConfig preset = consulLanPool().isPresent() ? SerfConfig.CONSUL : SerfConfig.DEFAULT;
+    return new SerfConfig(
+        preset.leavePropagateDelay(),
+        reconnectInterval().orElse(preset.reconnectInterval()),
+        reconnectTimeout().orElse(preset.reconnectTimeout()),
+        reconnectTimeout().orElse(preset.tombstoneTimeout()));
   }
 
   final EngineConfig.Builder engine(
@@ -463,19 +465,13 @@ public abstract class GossipConfig {
       return tags(tags);
     }
 
-    /**
-     * Sets the timing to one of memberlist's presets. {@code LOCAL} has a stream timeout of 10 s
-     * instead of 1 s, which a starting JVM on a busy host exceeds during its first join.
-     */
+    /** Sets the timing to one of memberlist's presets. */
     public Builder profile(GossipProfile profile) {
       return swim(
           switch (profile) {
             case LAN -> SwimConfig.lan();
             case WAN -> SwimConfig.wideArea();
-            case LOCAL ->
-                SwimConfig.local()
-                    .withPushPull(
-                        new SwimConfig.PushPull(Duration.ofSeconds(15), Duration.ofSeconds(10)));
+            case LOCAL -> SwimConfig.local();
           });
     }
 
@@ -489,11 +485,7 @@ public abstract class GossipConfig {
           swim()
               .withProbe(
                   new SwimConfig.Probe(
-                      interval,
-                      timeout,
-                      old.indirectChecks(),
-                      old.tcpFallback(),
-                      old.healthMultiplierMax())));
+                      interval, timeout, old.indirectChecks(), old.healthMultiplierMax())));
     }
 
     /** Sets how often the cluster dials a failed member, for tests. */

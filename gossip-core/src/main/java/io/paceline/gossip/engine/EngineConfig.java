@@ -3,7 +3,6 @@ package io.paceline.gossip.engine;
 import com.google.auto.value.AutoValue;
 import io.paceline.common.collect.OrderedMap;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.replication.ReplicationConfig;
 import io.paceline.gossip.serf.SerfConfig;
 import io.paceline.gossip.swim.SwimConfig;
 import java.net.InetAddress;
@@ -24,8 +23,7 @@ public abstract class EngineConfig {
         .address(address)
         .tags(OrderedMap.copyOf(tags))
         .swim(swim)
-        .serf(SerfConfig.of(swim))
-        .catalog(ReplicationConfig.DEFAULT)
+        .serf(SerfConfig.DEFAULT)
         .allowList(ip -> true)
         .authenticated(false)
         .lastEpoch(0)
@@ -46,9 +44,6 @@ public abstract class EngineConfig {
 
   /** Returns how the Serf layer behaves. */
   public abstract SerfConfig serf();
-
-  /** Returns how the service catalog behaves. */
-  public abstract ReplicationConfig catalog();
 
   /** Returns the addresses that members may have. */
   public abstract Predicate<InetAddress> allowList();
@@ -86,7 +81,5 @@ public abstract class EngineConfig {
     abstract Builder tags(Map<String, String> value);
 
     abstract Builder swim(SwimConfig value);
-
-    abstract Builder catalog(ReplicationConfig value);
   }
 }

@@ -20,6 +20,7 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.replication.CatalogOutbox;
 import io.paceline.gossip.replication.CatalogPeer;
 import io.paceline.gossip.replication.CatalogProtocol;
+import io.paceline.gossip.replication.ReplicationConfig;
 import io.paceline.gossip.serf.KeyManager;
 import io.paceline.gossip.serf.ReceivedQuery;
 import io.paceline.gossip.serf.SerfEvents;
@@ -128,7 +129,12 @@ public final class LayeredEngine implements GossipEngine {
             members);
     catalog =
         new CatalogProtocol(
-            config.name(), config.catalog(), swim.timers(), random, new CatalogOutput(), heap);
+            config.name(),
+            ReplicationConfig.DEFAULT,
+            swim.timers(),
+            random,
+            new CatalogOutput(),
+            heap);
     seeds = new SeedJoiner(serf, swim, random, out);
     rejoiner = new Rejoiner(serf, swim, seeds, random);
     freshness = new CatalogFreshness(swim, serf, catalog, new ClusterSearch(seeds, rejoiner));
@@ -421,8 +427,8 @@ public final class LayeredEngine implements GossipEngine {
     private static final int USER_BYTES = 1;
 
     @Override
-    public Bytes localState(long nowNanos, boolean join) {
-      return serf.localState(nowNanos, join);
+    public Bytes localState(long nowNanos) {
+      return serf.localState(nowNanos);
     }
 
     @Override
@@ -432,7 +438,7 @@ public final class LayeredEngine implements GossipEngine {
 
     @Override
     public void fill(long nowNanos, PacketBuilder packet) {
-      serf.fill(nowNanos, packet);
+      serf.fill(packet);
       SwimMember to = packet.member();
       if (to != null && catalog.wantsPiggyback(nowNanos)) {
         Bytes changes = catalog.piggyback(nowNanos, to.name(), packet.remaining() - USER_BYTES);
@@ -459,7 +465,7 @@ public final class LayeredEngine implements GossipEngine {
     @Override
     public void onPingAcked(long nowNanos, SwimMember peer, long rttNanos, Bytes payload) {
       roundTrips.record(rttNanos);
-      serf.onPingAcked(nowNanos, peer, rttNanos, payload);
+      serf.onPingAcked(peer, rttNanos, payload);
     }
 
     @Override
@@ -472,7 +478,7 @@ public final class LayeredEngine implements GossipEngine {
 
     @Override
     public void onUpdated(long nowNanos, SwimMember before, SwimMember member) {
-      serf.onUpdated(nowNanos, before, member);
+      serf.onUpdated(before, member);
       restarting.onUp(nowNanos, member.name(), serf.tags(member.meta()));
       if (before.state() != member.state()) {
         swim.majority().onStateChanged(nowNanos, member);
@@ -486,7 +492,6 @@ public final class LayeredEngine implements GossipEngine {
 
     @Override
     public void onSuspicionConfirmed(long nowNanos, SwimMember member) {
-      serf.onSuspicionConfirmed(nowNanos, member);
       catalog.onMemberUp(
           nowNanos, CatalogPeer.of(member, serf.tags(member.meta()), Suspicion.CONFIRMED));
     }
@@ -522,7 +527,8 @@ public final class LayeredEngine implements GossipEngine {
 
     @Override
     public void onNameLost(long nowNanos, PeerAddress winner) {
-      serf.onNameLost(nowNanos, winner);
+      freshness.onStopped();
+      out.event(new EngineEvent.NameLost(winner));
     }
 
     @Override
@@ -573,12 +579,6 @@ public final class LayeredEngine implements GossipEngine {
     @Override
     public void queryProgress(long token, QueryProgress progress) {
       out.event(new EngineEvent.QueryProgressed(token, progress));
-    }
-
-    @Override
-    public void nameLost(PeerAddress winner) {
-      freshness.onStopped();
-      out.event(new EngineEvent.NameLost(winner));
     }
 
     @Override

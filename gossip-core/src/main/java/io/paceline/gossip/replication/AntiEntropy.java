@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  * apart.
  */
 final class AntiEntropy {
-  private final ReplicationConfig config;
   private final String localName;
   private final Replicas replicas;
   private final PeerTable peers;
@@ -53,14 +52,12 @@ final class AntiEntropy {
   private Bytes encodedDigest = Bytes.EMPTY;
 
   AntiEntropy(
-      ReplicationConfig config,
       String localName,
       Replicas replicas,
       PeerTable peers,
       RefusedLogs refused,
       CatalogTransmitter transmitter,
       PageFetches fetches) {
-    this.config = config;
     this.localName = localName;
     this.replicas = replicas;
     this.peers = peers;
@@ -158,7 +155,7 @@ final class AntiEntropy {
     refused.onRequested(nowNanos, theirs.get(0));
     List<LogState> ours = theirs.stream().map(state -> wanted(state.owner())).toList();
     Bytes request = CatalogCodec.encode(new Request(localName, ours));
-    if (request.size() <= config.packetBytesMax()) {
+    if (request.size() <= CatalogLimits.PACKET_BYTES) {
       transmitter.send(peer, request);
     } else {
       fetches.fetch(peer, ours);
@@ -248,8 +245,8 @@ final class AntiEntropy {
         bytes += CatalogCodec.stateBytes(log.owner());
       }
     }
-    boolean few = bytes <= CatalogLimits.PACKETS_PER_ANSWER * config.packetBytesMax();
-    int bodyBytes = few ? config.packetBytesMax() : CatalogLimits.STREAM_BYTES;
+    boolean few = bytes <= CatalogLimits.PACKETS_PER_ANSWER * CatalogLimits.PACKET_BYTES;
+    int bodyBytes = few ? CatalogLimits.PACKET_BYTES : CatalogLimits.STREAM_BYTES;
     SummaryPacker packer = new SummaryPacker(localName, bodyBytes);
     for (HashRange range : ranges) {
       packer.add(range, replicas.shownIn(range));

@@ -3,6 +3,7 @@ package io.paceline.gossip.replication;
 import io.paceline.catalog.Bytes;
 import io.paceline.common.ratelimit.TokenBucket;
 import io.paceline.gossip.swim.DeadlineQueue;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ListIterator;
@@ -22,6 +23,16 @@ import org.jspecify.annotations.Nullable;
  * Computer 37(5), 2004: infect and die.
  */
 final class CatalogBroadcasts {
+  private static final int FAN_OUT = 3;
+
+  /** How many more times a change is sent to as many members. */
+  private static final int RETRANSMITS = 2;
+
+  private static final Duration RETRANSMIT_INTERVAL = Duration.ofMillis(100);
+
+  /** Retransmission pauses while broadcasts exceed this rate; the first round never does. */
+  private static final int BYTES_PER_SECOND = 64 << 10;
+
   /** A range of a log that others may not know yet. */
   private static final class Broadcast {
     final String owner;
@@ -45,7 +56,6 @@ final class CatalogBroadcasts {
   /** The overhead of a message body. */
   private static final long HEAD_BYTES = 32;
 
-  private final ReplicationConfig config;
   private final DeadlineQueue timers;
   private final Replicas replicas;
   private final PeerTable peers;
@@ -58,17 +68,12 @@ final class CatalogBroadcasts {
   private boolean isTicking;
 
   CatalogBroadcasts(
-      ReplicationConfig config,
-      DeadlineQueue timers,
-      Replicas replicas,
-      PeerTable peers,
-      CatalogTransmitter transmitter) {
-    this.config = config;
+      DeadlineQueue timers, Replicas replicas, PeerTable peers, CatalogTransmitter transmitter) {
     this.timers = timers;
     this.replicas = replicas;
     this.peers = peers;
     this.transmitter = transmitter;
-    this.budget = new TokenBucket(config.broadcastBytesPerSecond());
+    this.budget = new TokenBucket(BYTES_PER_SECOND);
   }
 
   /**
@@ -88,7 +93,7 @@ final class CatalogBroadcasts {
       }
     }
     if (!blocks.isEmpty()) {
-      long bytes = transmitter.send(peers.random(config.fanOut(), except), blocks, true);
+      long bytes = transmitter.send(peers.random(FAN_OUT, except), blocks, true);
       budget.charge(nowNanos, bytes);
     }
     scheduleTick(nowNanos);
@@ -97,23 +102,21 @@ final class CatalogBroadcasts {
   private void scheduleTick(long nowNanos) {
     if (!isTicking && !waiting.isEmpty()) {
       isTicking = true;
-      timers.at(nowNanos + config.retransmitInterval().toNanos(), this::onTick);
+      timers.at(nowNanos + RETRANSMIT_INTERVAL.toNanos(), this::onTick);
     }
   }
 
   private void onTick(long nowNanos) {
     isTicking = false;
     // A digest has repaired what the rate limit has held back for this long.
-    long ageMaxNanos = config.digestInterval().toNanos();
+    long ageMaxNanos = DigestSchedule.INTERVAL.toNanos();
     waiting.removeIf(broadcast -> nowNanos - broadcast.queuedNanos > ageMaxNanos);
     retransmit(nowNanos);
     scheduleTick(nowNanos);
   }
 
   private void remember(Broadcast broadcast) {
-    if (config.retransmits() > 0) {
-      waiting.add(broadcast);
-    }
+    waiting.add(broadcast);
     if (waiting.size() > CatalogLimits.BROADCASTS) {
       waiting.remove(0);
     }
@@ -122,11 +125,11 @@ final class CatalogBroadcasts {
   /** Retransmits a few datagrams of the newest broadcasts, each to a few random members. */
   private void retransmit(long nowNanos) {
     for (int i = 0; i < CatalogLimits.PACKETS_PER_ROUND && budget.hasCredit(nowNanos); i++) {
-      List<LogBlock> blocks = take(config.packetBytesMax(), config.fanOut());
+      List<LogBlock> blocks = take(CatalogLimits.PACKET_BYTES, FAN_OUT);
       if (blocks.isEmpty()) {
         return;
       }
-      List<CatalogPeer> to = peers.random(config.fanOut(), List.of());
+      List<CatalogPeer> to = peers.random(FAN_OUT, List.of());
       budget.charge(nowNanos, transmitter.send(to, blocks, true));
     }
   }
@@ -164,7 +167,7 @@ final class CatalogBroadcasts {
       Broadcast broadcast = newestFirst.previous();
       LogBlock block = current(broadcast);
       long bytes = block == null ? 0 : BlockPacker.bytes(block);
-      if (block == null || bytes > config.packetBytesMax() - HEAD_BYTES) {
+      if (block == null || bytes > CatalogLimits.PACKET_BYTES - HEAD_BYTES) {
         newestFirst.remove(); // outdated, or only a stream would hold it
       } else if (bytes > left) {
         return blocks;
@@ -172,7 +175,7 @@ final class CatalogBroadcasts {
         blocks.add(block);
         left -= bytes;
         broadcast.copies += copies;
-        if (broadcast.copies >= config.retransmits() * config.fanOut()) {
+        if (broadcast.copies >= RETRANSMITS * FAN_OUT) {
           newestFirst.remove();
         }
       }

@@ -13,9 +13,6 @@ public enum CatalogCounter {
   RESERVATIONS_REFUSED(
       "Attempts to change this node's services beyond a limit. A group of changes"
           + " is tried again in smaller groups, so one change may count several times."),
-  TRANSFERS_DROPPED(
-      "Large messages that were not sent, because too many transfers were running."
-          + " The next digest repairs this."),
   NOT_UNDERSTOOD("Records that are stored but hidden, because this version cannot decode them."),
   DIGESTS_SENT("Digests that were sent. Members compare digests to find missing changes."),
   PACKETS_SENT("Datagrams that were sent."),

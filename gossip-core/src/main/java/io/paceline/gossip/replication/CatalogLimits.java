@@ -4,6 +4,9 @@ import java.util.concurrent.TimeUnit;
 
 /** The fixed limits of the catalog. */
 final class CatalogLimits {
+  /** The largest body that is sent as a datagram. Larger ones are sent on a stream. */
+  static final int PACKET_BYTES = 1_300;
+
   /** The size limit of an encoded record. */
   static final int RECORD_BYTES = 32 << 10;
 

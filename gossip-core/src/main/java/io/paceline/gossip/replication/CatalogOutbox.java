@@ -10,9 +10,7 @@ import java.util.function.ObjLongConsumer;
  * CatalogProtocol#FIRST_BYTE}.
  */
 public interface CatalogOutbox {
-  /**
-   * Send one datagram, best effort; the body has at most {@link ReplicationConfig#packetBytesMax}.
-   */
+  /** Send one datagram, best effort; the body has at most {@link CatalogLimits#PACKET_BYTES}. */
   void send(PeerAddress to, Bytes body);
 
   /** Send by stream, as a reliable user message. It may still be lost; nothing is reported. */

@@ -111,24 +111,22 @@ public final class CatalogProtocol {
       HeapBudget heap) {
     this.localName = localName;
     peers = new PeerTable(random);
-    CatalogTransmitter transmitter = new CatalogTransmitter(config, outbox, counters);
+    CatalogTransmitter transmitter = new CatalogTransmitter(outbox, counters);
 
     view = new CatalogView(peers);
     refusedMembers = new RefusedMembers(view, timers);
     replicas = new Replicas(config, peers, view, counters, heap);
     refused = new RefusedLogs(replicas, view, outbox);
     local = new LocalLog(config, localName, heap);
-    broadcasts = new CatalogBroadcasts(config, timers, replicas, peers, transmitter);
+    broadcasts = new CatalogBroadcasts(timers, replicas, peers, transmitter);
     fetches =
         new PageFetches(localName, peers, transmitter, (page, now) -> onMessage(now, null, page));
-    antiEntropy =
-        new AntiEntropy(config, localName, replicas, peers, refused, transmitter, fetches);
+    antiEntropy = new AntiEntropy(localName, replicas, peers, refused, transmitter, fetches);
     catchUp = new CatchUp(localName, timers, peers, antiEntropy);
     returned = new ReturnedOwners(timers, peers, replicas, view, antiEntropy);
 
     publication =
-        new LogPublisher(
-            config, outbox, timers, counters, peers, replicas, local, broadcasts, antiEntropy);
+        new LogPublisher(outbox, timers, counters, peers, replicas, local, broadcasts, antiEntropy);
     blockReceiver =
         new BlockReceiver(
             localName,
@@ -144,7 +142,7 @@ public final class CatalogProtocol {
     ackCollector = new AckCollector(localName, outbox, timers, peers, local, transmitter);
     ackResponder =
         new AckResponder(localName, outbox, peers, replicas, refused, antiEntropy, transmitter);
-    digests = new DigestSchedule(timers, random, config, this::sendStandaloneDigest);
+    digests = new DigestSchedule(timers, random, this::sendStandaloneDigest);
     local
         .log()
         .listener(

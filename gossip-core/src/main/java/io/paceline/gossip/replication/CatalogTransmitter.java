@@ -10,13 +10,10 @@ import java.util.function.ObjLongConsumer;
  * goes on a stream.
  */
 final class CatalogTransmitter {
-  private final ReplicationConfig config;
   private final CatalogOutbox outbox;
   private final Counters<CatalogCounter> counters;
 
-  CatalogTransmitter(
-      ReplicationConfig config, CatalogOutbox outbox, Counters<CatalogCounter> counters) {
-    this.config = config;
+  CatalogTransmitter(CatalogOutbox outbox, Counters<CatalogCounter> counters) {
     this.outbox = outbox;
     this.counters = counters;
   }
@@ -26,7 +23,7 @@ final class CatalogTransmitter {
   }
 
   void send(CatalogPeer to, Bytes body) {
-    if (body.size() <= config.packetBytesMax()) {
+    if (body.size() <= CatalogLimits.PACKET_BYTES) {
       counters.increment(CatalogCounter.PACKETS_SENT);
       counters.add(CatalogCounter.BYTES_SENT, body.size());
       outbox.send(to.address(), body);
@@ -41,7 +38,8 @@ final class CatalogTransmitter {
    * @return bytes sent
    */
   long send(List<CatalogPeer> to, List<LogBlock> blocks, boolean broadcast) {
-    int bodyBytes = fitInDatagrams(blocks) ? config.packetBytesMax() : CatalogLimits.STREAM_BYTES;
+    int bodyBytes =
+        fitInDatagrams(blocks) ? CatalogLimits.PACKET_BYTES : CatalogLimits.STREAM_BYTES;
     long bytes = 0;
     for (Bytes body : BlockPacker.pack(blocks, broadcast, bodyBytes)) {
       for (CatalogPeer peer : to) {
@@ -69,6 +67,6 @@ final class CatalogTransmitter {
     for (LogBlock block : blocks) {
       bytes += BlockPacker.bytes(block);
     }
-    return bytes <= (long) CatalogLimits.PACKETS_PER_ANSWER * config.packetBytesMax();
+    return bytes <= (long) CatalogLimits.PACKETS_PER_ANSWER * CatalogLimits.PACKET_BYTES;
   }
 }

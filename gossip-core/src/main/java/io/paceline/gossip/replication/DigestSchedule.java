@@ -2,6 +2,7 @@ package io.paceline.gossip.replication;
 
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.swim.DeadlineQueue.Timer;
+import java.time.Duration;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * probe is due in that time.
  */
 final class DigestSchedule {
+  /** A longer interval would delay the repair of a change that every broadcast has missed. */
+  static final Duration INTERVAL = Duration.ofSeconds(2);
+
   /** How much sooner than usual the next digest follows one that found us behind. */
   private static final int EXPEDITE_FACTOR = 8;
 
@@ -21,7 +25,6 @@ final class DigestSchedule {
 
   private final DeadlineQueue timers;
   private final RandomGenerator random;
-  private final long intervalNanos;
   private final DeadlineQueue.Action sendStandalone;
 
   private long piggybackFromNanos;
@@ -32,18 +35,14 @@ final class DigestSchedule {
    * @param sendStandalone sends a digest by itself and calls {@link #onSentStandalone}
    */
   DigestSchedule(
-      DeadlineQueue timers,
-      RandomGenerator random,
-      ReplicationConfig config,
-      DeadlineQueue.Action sendStandalone) {
+      DeadlineQueue timers, RandomGenerator random, DeadlineQueue.Action sendStandalone) {
     this.timers = timers;
     this.random = random;
-    this.intervalNanos = config.digestInterval().toNanos();
     this.sendStandalone = sendStandalone;
   }
 
   void start(long nowNanos) {
-    scheduleStandalone(nowNanos + random.nextLong(intervalNanos));
+    scheduleStandalone(nowNanos + random.nextLong(INTERVAL.toNanos()));
   }
 
   /** Returns whether a digest should be piggybacked on a packet that is sent now. */
@@ -53,21 +52,21 @@ final class DigestSchedule {
 
   /** Slows the timer down until the next {@link #start}, because no peer has a catalog. */
   void onNoPeer(long nowNanos) {
-    onSent(nowNanos, ALONE_FACTOR * intervalNanos);
+    onSent(nowNanos, ALONE_FACTOR * INTERVAL.toNanos());
   }
 
   void onPiggybacked(long nowNanos) {
-    onSent(nowNanos, intervalNanos / 2);
+    onSent(nowNanos, INTERVAL.toNanos() / 2);
   }
 
   void onSentStandalone(long nowNanos) {
     // jittered, so that the members' load is not synchronized
-    onSent(nowNanos, random.nextLong(intervalNanos / 2));
+    onSent(nowNanos, random.nextLong(INTERVAL.toNanos() / 2));
   }
 
   private void onSent(long nowNanos, long maxDelayNanos) {
     isExpedited = false;
-    long earliestNanos = nowNanos + intervalNanos * 3 / 4;
+    long earliestNanos = nowNanos + INTERVAL.toNanos() * 3 / 4;
     scheduleStandalone(earliestNanos + maxDelayNanos);
     piggybackFromNanos = earliestNanos;
   }
@@ -79,7 +78,7 @@ final class DigestSchedule {
   void expedite(long nowNanos) {
     if (!isExpedited) {
       isExpedited = true;
-      scheduleStandalone(nowNanos + intervalNanos / EXPEDITE_FACTOR);
+      scheduleStandalone(nowNanos + INTERVAL.toNanos() / EXPEDITE_FACTOR);
     }
   }
 

@@ -10,6 +10,7 @@ import io.paceline.common.memory.HeapBudget;
 import io.paceline.common.memory.HeapShare;
 import io.paceline.gossip.replication.CatalogMessage.LogState;
 import io.paceline.gossip.wire.WireFormatException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -24,6 +25,9 @@ import java.util.Set;
  * owner refutes it as in SWIM: it raises its epoch and publishes all records again.
  */
 final class LocalLog {
+  /** A peer that was unreachable for longer gets the whole log instead of the difference. */
+  static final Duration TOMBSTONE_KEEP = Duration.ofMinutes(10);
+
   private record Tombstone(long version, long atNanos) {}
 
   /**
@@ -290,7 +294,7 @@ final class LocalLog {
 
   /** Forgets removals that are old, or too many, and raises the floor to the last of them. */
   void forgetTombstones(long nowNanos) {
-    long keep = config.tombstoneKeep().toNanos();
+    long keep = TOMBSTONE_KEEP.toNanos();
     long floor = log.floor();
     while (!tombstones.isEmpty()
         && (tombstones.size() > CatalogLimits.TOMBSTONES

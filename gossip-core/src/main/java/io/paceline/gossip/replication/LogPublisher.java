@@ -4,6 +4,7 @@ import io.paceline.gossip.replication.CatalogMessage.LogState;
 import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.swim.DeadlineQueue.Timer;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -12,15 +13,16 @@ import org.jspecify.annotations.Nullable;
  * Publishes the local log: chooses its epoch and decides when changes are sent.
  *
  * <p>A starting node holds back its log until it has a peer. It asks its first peers which epoch
- * they know for it. It chooses its epoch on the first response, or after {@link
- * ReplicationConfig#epochHold}. If a peer later reports a more recent state, it starts a higher
- * epoch.
+ * they know for it. It chooses its epoch on the first response, or after {@link #EPOCH_HOLD}. If a
+ * peer later reports a more recent state, it starts a higher epoch.
  *
  * <p>A log that was never written to and has no known earlier epoch is published only with its
  * first change. In a large cluster most members own no service, and every member would have to
  * store their empty logs.
  */
 final class LogPublisher {
+  static final Duration EPOCH_HOLD = Duration.ofSeconds(1);
+
   /** Local changes that follow each other closer than this share their packets. */
   private static final long FLUSH_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -30,7 +32,6 @@ final class LogPublisher {
   /** How many members are asked for the previous epoch if none responds. */
   private static final int EPOCH_REQUESTS = 4;
 
-  private final ReplicationConfig config;
   private final CatalogOutbox outbox;
   private final DeadlineQueue timers;
   private final Counters<CatalogCounter> counters;
@@ -54,7 +55,6 @@ final class LogPublisher {
   private long lastRaiseNanos;
 
   LogPublisher(
-      ReplicationConfig config,
       CatalogOutbox outbox,
       DeadlineQueue timers,
       Counters<CatalogCounter> counters,
@@ -63,7 +63,6 @@ final class LogPublisher {
       LocalLog local,
       CatalogBroadcasts broadcasts,
       AntiEntropy antiEntropy) {
-    this.config = config;
     this.outbox = outbox;
     this.timers = timers;
     this.counters = counters;
@@ -89,8 +88,8 @@ final class LogPublisher {
     if (hold != null || local.isPublished()) {
       return;
     }
-    hold = timers.at(nowNanos + config.epochHold().toNanos(), this::publish);
-    long step = config.epochHold().toNanos() / EPOCH_REQUESTS;
+    hold = timers.at(nowNanos + EPOCH_HOLD.toNanos(), this::publish);
+    long step = EPOCH_HOLD.toNanos() / EPOCH_REQUESTS;
     requestEpoch(nowNanos);
     for (int i = 1; i < EPOCH_REQUESTS; i++) {
       timers.at(nowNanos + i * step, this::requestEpoch);

@@ -8,6 +8,7 @@ import io.paceline.common.memory.HeapAccount;
 import io.paceline.common.memory.HeapBudget;
 import io.paceline.common.memory.HeapShare;
 import io.paceline.gossip.swim.Counters;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * its log is shown again.
  */
 final class Replicas {
+  /** How long a hidden log is kept, so that a healed partition needs no transfer. */
+  static final Duration DOWN_KEEP = Duration.ofHours(1);
+
   /** The result of merging a block. */
   enum Outcome {
     /** The block contained something new. */
@@ -236,7 +240,7 @@ final class Replicas {
 
   /** Forgets the logs of owners that have been down for too long. */
   void expire(long nowNanos) {
-    long keep = config.downKeep().toNanos();
+    long keep = DOWN_KEEP.toNanos();
     while (!downSince.isEmpty()) {
       long longest = downSince.values().iterator().next();
       if (nowNanos - longest < keep) {

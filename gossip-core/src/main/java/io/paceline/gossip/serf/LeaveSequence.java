@@ -1,6 +1,7 @@
 package io.paceline.gossip.serf;
 
 import io.paceline.gossip.swim.BroadcastQueue.Broadcast;
+import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.swim.SwimView;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
@@ -23,7 +24,14 @@ final class LeaveSequence {
   /** How long a leave waits for a join in progress. It is less than a node's leave timeout. */
   private static final long JOIN_WAIT_NANOS = Duration.ofSeconds(3).toNanos();
 
-  private final SerfConfig.Leaving config;
+  /**
+   * How long each of the two leave broadcasts may take to spread. The two timeouts and the
+   * propagate delay must together fit into the time that a closing node allows, or peers see a
+   * crash.
+   */
+  private static final long BROADCAST_NANOS = Duration.ofMillis(1_500).toNanos();
+
+  private final Duration propagateDelay;
   private final SwimView swim;
   private final Intents intents;
   private final BooleanSupplier hasPeers;
@@ -33,12 +41,12 @@ final class LeaveSequence {
 
   /** Creates the sequence. {@code hasPeers} tells whether any peer can receive the broadcasts. */
   LeaveSequence(
-      SerfConfig.Leaving config,
+      Duration propagateDelay,
       SwimView swim,
       Intents intents,
       BooleanSupplier hasPeers,
       Runnable finished) {
-    this.config = config;
+    this.propagateDelay = propagateDelay;
     this.swim = swim;
     this.intents = intents;
     this.hasPeers = hasPeers;
@@ -67,35 +75,27 @@ final class LeaveSequence {
     await(
         nowNanos,
         () -> intent.isFinished() || !hasPeers.getAsBoolean(),
-        nowNanos + config.broadcastTimeout().toNanos(),
+        nowNanos + BROADCAST_NANOS,
         this::leaveSwim);
   }
 
   private void leaveSwim(long nowNanos) {
     intents.repeatLeave();
     swim.leave(nowNanos);
-    await(
-        nowNanos,
-        swim::isLeaveSpread,
-        nowNanos + config.broadcastTimeout().toNanos(),
-        this::linger);
+    await(nowNanos, swim::isLeaveSpread, nowNanos + BROADCAST_NANOS, this::linger);
   }
 
   private void linger(long nowNanos) {
-    long delayNanos = hasPeers.getAsBoolean() ? config.propagateDelay().toNanos() : 0;
+    long delayNanos = hasPeers.getAsBoolean() ? propagateDelay.toNanos() : 0;
     swim.timers().at(nowNanos + delayNanos, now -> finished.run());
   }
 
-  private void await(long nowNanos, BooleanSupplier done, long deadlineNanos, Step next) {
+  private void await(
+      long nowNanos, BooleanSupplier done, long deadlineNanos, DeadlineQueue.Action next) {
     if (done.getAsBoolean() || nowNanos - deadlineNanos >= 0) {
       next.run(nowNanos);
     } else {
       swim.timers().at(nowNanos + POLL_NANOS, now -> await(now, done, deadlineNanos, next));
     }
-  }
-
-  @FunctionalInterface
-  private interface Step {
-    void run(long nowNanos);
   }
 }

@@ -33,6 +33,12 @@ import org.jspecify.annotations.Nullable;
  * {@code _serf_} are answered here, all others by the application.
  */
 final class Queries {
+  /** The maximum encoded size of a query or a response. It fits into a packet with any label. */
+  static final int BYTES_MAX = 1_024;
+
+  /** The default timeout is this × ceil(log10(n + 1)), so that a query can reach all members. */
+  private static final int TIMEOUT_GOSSIP_INTERVALS = 16;
+
   /** The name prefix of Serf's internal queries. */
   static final String INTERNAL = "_serf_";
 
@@ -48,7 +54,7 @@ final class Queries {
   private static final String CONFLICT = "_serf_conflict";
 
   private final SwimView swim;
-  private final SerfConfig.Queries config;
+  private final Duration timeoutUnit;
   private final MemberDirectory directory;
   private final SerfBroadcasts broadcasts;
   private final RandomGenerator random;
@@ -65,7 +71,7 @@ final class Queries {
 
   Queries(
       SwimView swim,
-      SerfConfig config,
+      Duration gossipInterval,
       MemberDirectory directory,
       SerfBroadcasts broadcasts,
       RandomGenerator random,
@@ -74,7 +80,7 @@ final class Queries {
       @Nullable KeyManager keys,
       Consumer<ReceivedQuery> out) {
     this.swim = swim;
-    this.config = config.queries();
+    this.timeoutUnit = gossipInterval.multipliedBy(TIMEOUT_GOSSIP_INTERVALS);
     this.directory = directory;
     this.broadcasts = broadcasts;
     this.random = random;
@@ -101,10 +107,7 @@ final class Queries {
     }
     QueryMessage query = query(request);
     Bytes body = SerfCodec.encode(query);
-    if (body.size() > config.bytesMax() || !broadcasts.fits(body)) {
-      throw new IllegalArgumentException(
-          "query takes " + body.size() + " bytes, at most " + config.bytesMax() + " are allowed");
-    }
+    RequestRules.requireSize("query", body, BYTES_MAX);
     running.put(query.lTime(), new Running(nowNanos, query, listener));
     broadcasts.query(body);
     clock.tick();
@@ -128,7 +131,7 @@ final class Queries {
   }
 
   private Duration defaultTimeout() {
-    return config.timeoutUnit().multipliedBy((long) Math.ceil(Math.log10(directory.up() + 1.0)));
+    return timeoutUnit.multipliedBy((long) Math.ceil(Math.log10(directory.up() + 1.0)));
   }
 
   // ---- collecting responses ----
@@ -357,7 +360,7 @@ final class Queries {
 
   /** Returns whether a response with this payload is within the size limit. */
   boolean fits(QueryMessage query, Bytes payload) {
-    return bytes(query, payload) <= config.responseBytesMax();
+    return bytes(query, payload) <= BYTES_MAX;
   }
 
   private int bytes(QueryMessage query, Bytes payload) {
@@ -366,14 +369,7 @@ final class Queries {
   }
 
   private void requireSize(Bytes body) {
-    if (body.size() > config.responseBytesMax()) {
-      throw new IllegalArgumentException(
-          "query response takes "
-              + body.size()
-              + " bytes, at most "
-              + config.responseBytesMax()
-              + " allowed");
-    }
+    RequestRules.requireSize("query response", body, BYTES_MAX);
   }
 
   private void relay(QueryMessage query, Bytes body) {
@@ -382,7 +378,7 @@ final class Queries {
       return;
     }
     Bytes relayed = SerfCodec.encode(new Relay(query.source(), query.sourceNode(), body));
-    if (relayed.size() <= config.responseBytesMax()) {
+    if (relayed.size() <= BYTES_MAX) {
       directory
           .random(random, copies, this::isRelay)
           .forEach(entry -> swim.sendUser(entry.swim().address(), relayed));
@@ -397,7 +393,7 @@ final class Queries {
 
   /** Relays a message for a peer. */
   void onRelay(Relay relay) {
-    if (relay.message().size() <= config.responseBytesMax()
+    if (relay.message().size() <= BYTES_MAX
         && isMember(relay.destinationName(), relay.destination())) {
       swim.sendUser(relay.destination(), relay.message());
     } else {

@@ -3,18 +3,18 @@ package io.paceline.gossip.serf;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.SerfMessage;
 import io.paceline.gossip.message.SerfMessage.QueryMessage;
 import io.paceline.gossip.message.SerfMessage.QueryResponse;
 import io.paceline.gossip.message.SerfMessage.UserEventMessage;
 import io.paceline.gossip.wire.SerfCodec;
+import java.time.Duration;
 
 /**
  * Validates an application's events, queries and responses on the caller's thread. Each method
  * throws {@link IllegalArgumentException}. The engine checks sizes again, because the Lamport time
  * can add up to 8 bytes.
  */
-public record RequestRules(SerfConfig config, String nodeName) {
+public record RequestRules(String nodeName) {
   private static final long FIRST_LTIME = 1;
   private static final int LONGEST_ID = Integer.MAX_VALUE;
 
@@ -30,14 +30,14 @@ public record RequestRules(SerfConfig config, String nodeName) {
   public void requireEvent(String name, Bytes payload) {
     requireSize(
         "user event",
-        new UserEventMessage(FIRST_LTIME, name, payload, false),
-        config.events().bytesMax());
+        SerfCodec.encode(new UserEventMessage(FIRST_LTIME, name, payload, false)),
+        UserEvents.BYTES_MAX);
   }
 
   /** Rejects a query that is oversized, has a reserved name or has too many filters. */
   public void requireQuery(QueryRequest request, PeerAddress source) {
     requireUnreserved(request.name());
-    long timeoutNanos = request.timeout().orElse(config.queries().timeoutUnit()).toNanos();
+    long timeoutNanos = request.timeout().map(Duration::toNanos).orElse(Long.MAX_VALUE);
     QueryMessage query =
         new QueryMessage(
             FIRST_LTIME,
@@ -50,19 +50,19 @@ public record RequestRules(SerfConfig config, String nodeName) {
             timeoutNanos,
             request.name(),
             request.payload());
-    requireSize("query", query, config.queries().bytesMax());
+    requireSize("query", SerfCodec.encode(query), Queries.BYTES_MAX);
   }
 
   /** Rejects an oversized response. */
   public void requireResponse(Bytes payload) {
     requireSize(
         "query response",
-        new QueryResponse(FIRST_LTIME, LONGEST_ID, nodeName, 0, payload),
-        config.queries().responseBytesMax());
+        SerfCodec.encode(new QueryResponse(FIRST_LTIME, LONGEST_ID, nodeName, 0, payload)),
+        Queries.BYTES_MAX);
   }
 
-  private static void requireSize(String what, SerfMessage message, int bytesMax) {
-    int bytes = SerfCodec.encode(message).size();
+  static void requireSize(String what, Bytes body, int bytesMax) {
+    int bytes = body.size();
     if (bytes > bytesMax) {
       throw new IllegalArgumentException(
           what + " takes " + bytes + " bytes, at most " + bytesMax + " allowed");

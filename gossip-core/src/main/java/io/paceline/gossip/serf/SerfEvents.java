@@ -3,7 +3,6 @@ package io.paceline.gossip.serf;
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.QueryProgress;
 import io.paceline.gossip.cluster.UserEvent;
-import io.paceline.gossip.message.PeerAddress;
 
 /**
  * Receives the Serf layer's events, in order. Called on the engine's thread in the middle of a
@@ -19,13 +18,6 @@ public interface SerfEvents {
 
   /** Reports progress of the local query with this token. */
   void queryProgress(long token, QueryProgress progress);
-
-  /**
-   * Another process keeps the local member's name: the node must shut down.
-   *
-   * @param winner the address of the other process
-   */
-  void nameLost(PeerAddress winner);
 
   /** The leave broadcasts have finished or timed out. */
   void leaveFinished();

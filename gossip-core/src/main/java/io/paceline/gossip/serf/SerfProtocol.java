@@ -19,7 +19,6 @@ import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.swim.MessageSizer;
 import io.paceline.gossip.swim.PacketBuilder;
 import io.paceline.gossip.swim.SwimConfig;
-import io.paceline.gossip.swim.SwimDelegate;
 import io.paceline.gossip.swim.SwimMath;
 import io.paceline.gossip.swim.SwimMember;
 import io.paceline.gossip.swim.SwimView;
@@ -55,7 +54,12 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link Reconnects}, {@link LeaveSequence}: timer-driven tasks.
  * </ul>
  */
-public final class SerfProtocol implements SwimDelegate {
+public final class SerfProtocol {
+  private static final Duration REAP_INTERVAL = Duration.ofSeconds(15);
+
+  /** How long intents about unknown members are kept. */
+  private static final Duration INTENT_TIMEOUT = Duration.ofMinutes(5);
+
   private final String localName;
   private final SwimView swim;
   private final SerfConfig config;
@@ -92,8 +96,7 @@ public final class SerfProtocol implements SwimDelegate {
   private Bytes encodedState = Bytes.EMPTY;
 
   /**
-   * @param swim the SWIM layer, not started yet; this, or a delegate that passes everything on to
-   *     this, must be its delegate
+   * @param swim the SWIM layer, not started yet; its delegate must pass its events on to this layer
    * @param keys null if nothing is encrypted
    */
   public SerfProtocol(
@@ -111,29 +114,36 @@ public final class SerfProtocol implements SwimDelegate {
     this.config = config;
     this.retransmitMultiplier = swimConfig.gossip().retransmitMultiplier();
     this.events = events;
-    SerfConfig.Memory memory = config.memory();
     directory = new MemberDirectory(heap);
     listedMembers = new ListedMembers(directory);
-    heap.utilization(() -> directory.utilization(memory.membersMax()));
-    recent = new RecentIntents(memory.membersMax());
+    heap.utilization(() -> directory.utilization(swimConfig.membersMax()));
+    recent = new RecentIntents(swimConfig.membersMax());
     broadcasts = new SerfBroadcasts(sizer);
     coordinates = new NetworkCoordinates(localName, random, drops);
     states =
         new MemberStates(
-            directory, tags, memory.membersMax(), events::membership, coordinates::forget);
+            directory, tags, swimConfig.membersMax(), events::membership, coordinates::forget);
     intents = new Intents(localName, directory, states, recent, broadcasts, drops, limit);
 
-    userEvents =
-        new UserEvents(config.events(), broadcasts, swim.timers(), drops, limit, events::userEvent);
+    userEvents = new UserEvents(broadcasts, swim.timers(), drops, limit, events::userEvent);
     queries =
-        new Queries(swim, config, directory, broadcasts, random, drops, limit, keys, events::query);
+        new Queries(
+            swim,
+            swimConfig.gossip().interval(),
+            directory,
+            broadcasts,
+            random,
+            drops,
+            limit,
+            keys,
+            events::query);
     clockSync = new ClockSync(swim, directory, random, userEvents::lTime, queries::lTime);
 
-    reconnects = new Reconnects(directory, swim, random, memory.reconnectInterval());
+    reconnects = new Reconnects(directory, swim, random, config.reconnectInterval());
 
     leaving =
         new LeaveSequence(
-            config.leaving(),
+            config.leavePropagateDelay(),
             swim,
             intents,
             () -> directory.anyLiveExcept(localName),
@@ -320,8 +330,7 @@ public final class SerfProtocol implements SwimDelegate {
     }
   }
 
-  @Override
-  public void fill(long nowNanos, PacketBuilder packet) {
+  public void fill(PacketBuilder packet) {
     if (broadcasts.isEmpty()) {
       return;
     }
@@ -335,7 +344,6 @@ public final class SerfProtocol implements SwimDelegate {
     return directory.up() + (swim.local().state().isDown() ? 1 : 0);
   }
 
-  @Override
   public boolean hasBroadcasts() {
     return !broadcasts.isEmpty();
   }
@@ -346,8 +354,7 @@ public final class SerfProtocol implements SwimDelegate {
    * Returns this layer's encoded state. The encoding is cached, because it lists every member and
    * rarely changes between push/pulls.
    */
-  @Override
-  public Bytes localState(long nowNanos, boolean join) {
+  public Bytes localState(long nowNanos) {
     List<MemberEntry> listed = listedMembers.next(nowNanos);
     List<Object> current =
         List.of(
@@ -395,7 +402,6 @@ public final class SerfProtocol implements SwimDelegate {
     return true;
   }
 
-  @Override
   public void mergeState(long nowNanos, Bytes state, boolean join) {
     if (state.isEmpty()) {
       return; // a memberlist peer without a Serf layer
@@ -416,7 +422,6 @@ public final class SerfProtocol implements SwimDelegate {
     }
   }
 
-  @Override
   public void onPushPullDone(boolean merged) {
     if (merged) {
       clockSync.onShared();
@@ -425,41 +430,30 @@ public final class SerfProtocol implements SwimDelegate {
 
   // ---- SWIM events ----
 
-  @Override
   public Bytes ackPayload() {
     return coordinates.ackPayload();
   }
 
-  @Override
-  public void onPingAcked(long nowNanos, SwimMember peer, long rttNanos, Bytes payload) {
+  public void onPingAcked(SwimMember peer, long rttNanos, Bytes payload) {
     coordinates.onPingAcked(peer.name(), rttNanos, payload);
   }
 
-  @Override
   public void onJoined(long nowNanos, SwimMember member) {
     states.onJoined(member, recent.take(member.name()));
     intents.watchIfLeaving(nowNanos, member.name());
   }
 
-  @Override
-  public void onUpdated(long nowNanos, SwimMember before, SwimMember member) {
+  public void onUpdated(SwimMember before, SwimMember member) {
     states.onUpdated(before, member);
   }
 
-  @Override
   public void onDown(long nowNanos, SwimMember member) {
     states.onDown(nowNanos, member);
   }
 
-  @Override
   public boolean isRememberedDead(String name) {
     MemberEntry entry = directory.get(name);
     return entry != null && entry.status() == MemberStatus.FAILED;
-  }
-
-  @Override
-  public void onNameLost(long nowNanos, PeerAddress winner) {
-    events.nameLost(winner);
   }
 
   // ---- reaping ----
@@ -469,7 +463,7 @@ public final class SerfProtocol implements SwimDelegate {
   private void scheduleReaping(long nowNanos) {
     swim.timers()
         .at(
-            nowNanos + config.memory().reapInterval().toNanos(),
+            nowNanos + REAP_INTERVAL.toNanos(),
             now -> {
               reap(now);
               scheduleReaping(now);
@@ -478,9 +472,9 @@ public final class SerfProtocol implements SwimDelegate {
 
   private void reap(long nowNanos) {
     intents.expireLeaving(nowNanos);
-    recent.expire(nowNanos - config.memory().intentTimeout().toNanos());
-    reap(directory.failed(), nowNanos - config.memory().reconnectTimeout().toNanos());
-    reap(directory.left(), nowNanos - config.memory().tombstoneTimeout().toNanos());
+    recent.expire(nowNanos - INTENT_TIMEOUT.toNanos());
+    reap(directory.failed(), nowNanos - config.reconnectTimeout().toNanos());
+    reap(directory.left(), nowNanos - config.tombstoneTimeout().toNanos());
   }
 
   private void reap(NavigableSet<MemberEntry> departed, long beforeNanos) {

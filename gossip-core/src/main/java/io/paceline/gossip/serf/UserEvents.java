@@ -9,6 +9,7 @@ import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.swim.DeadlineQueue.Timer;
 import io.paceline.gossip.wire.SerfCodec;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,7 +32,15 @@ final class UserEvents {
    */
   private static final int EVENTS_PER_NAME_MAX = 64;
 
-  private final SerfConfig.Events config;
+  /** The maximum encoded size of an event that this node fires. */
+  static final int BYTES_MAX = 512;
+
+  /** The highest limit that a Serf peer can have for its events. */
+  private static final int RECEIVED_BYTES_MAX = 9 * 1024;
+
+  private static final Duration COALESCE_PERIOD = Duration.ofSeconds(3);
+  private static final Duration QUIESCENT_PERIOD = Duration.ofSeconds(1);
+
   private final SerfBroadcasts broadcasts;
 
   private final Counters<SerfDrop> drops;
@@ -46,13 +55,11 @@ final class UserEvents {
   private @Nullable Timer quiescent;
 
   UserEvents(
-      SerfConfig.Events config,
       SerfBroadcasts broadcasts,
       DeadlineQueue timers,
       Counters<SerfDrop> drops,
       LamportLimit limit,
       Consumer<UserEvent> out) {
-    this.config = config;
     this.broadcasts = broadcasts;
     this.timers = timers;
     this.out = out;
@@ -68,10 +75,7 @@ final class UserEvents {
   void fire(long nowNanos, String name, Bytes payload, boolean coalesce) {
     UserEventMessage event = new UserEventMessage(clock.time(), name, payload, coalesce);
     Bytes body = SerfCodec.encode(event);
-    if (body.size() > config.bytesMax() || !broadcasts.fits(body)) {
-      throw new IllegalArgumentException(
-          "user event takes " + body.size() + " bytes, at most " + config.bytesMax() + " allowed");
-    }
+    RequestRules.requireSize("user event", body, BYTES_MAX);
     handleUserEvent(nowNanos, event);
     broadcasts.event(body);
   }
@@ -101,7 +105,7 @@ final class UserEvents {
   }
 
   private boolean handleUserEvent(long nowNanos, UserEventMessage event) {
-    if (event.name().length() + event.payload().size() > SerfConfig.Events.BYTES_LIMIT) {
+    if (event.name().length() + event.payload().size() > RECEIVED_BYTES_MAX) {
       drops.increment(SerfDrop.OVERSIZED);
       return false;
     }
@@ -139,7 +143,7 @@ final class UserEvents {
    */
 
   private void deliver(long nowNanos, UserEvent event) {
-    if (!event.coalesce() || config.coalescePeriod().isZero()) {
+    if (!event.coalesce()) {
       out.accept(event);
       return;
     }
@@ -164,12 +168,12 @@ final class UserEvents {
 
   private void rearm(long nowNanos) {
     if (period == null) {
-      period = timers.at(nowNanos + config.coalescePeriod().toNanos(), now -> flush());
+      period = timers.at(nowNanos + COALESCE_PERIOD.toNanos(), now -> flush());
     }
     if (quiescent != null) {
       quiescent.cancel();
     }
-    quiescent = timers.at(nowNanos + config.quiescentPeriod().toNanos(), now -> flush());
+    quiescent = timers.at(nowNanos + QUIESCENT_PERIOD.toNanos(), now -> flush());
   }
 
   private void flush() {

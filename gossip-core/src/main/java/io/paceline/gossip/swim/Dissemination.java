@@ -43,7 +43,7 @@ final class Dissemination {
   }
 
   private static int broadcastsMax(SwimCore core) {
-    return SwimLimits.BROADCASTS_PER_MEMBER_MAX * core.config.admission().membersMax();
+    return SwimLimits.BROADCASTS_PER_MEMBER_MAX * core.config.membersMax();
   }
 
   void start(long nowNanos) {

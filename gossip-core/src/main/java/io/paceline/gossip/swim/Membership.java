@@ -189,8 +189,7 @@ final class Membership {
   private boolean makeRoom(Alive alive) {
     long heapMax =
         MemberSize.admittedOf(core.heap.limit()) - MemberSize.of(alive.node(), alive.meta());
-    while (core.table.size() >= core.config.admission().membersMax()
-        || core.table.heapBytes() > heapMax) {
+    while (core.table.size() >= core.config.membersMax() || core.table.heapBytes() > heapMax) {
       if (core.table.purgeLongestDown() == null) {
         return false;
       }

@@ -108,8 +108,7 @@ final class PeerPaths {
   private boolean isChecked(SwimMember member) {
     return member.state().isUp()
         && !core.isLocal(member.name())
-        && member.versions().protocolMax() >= Versions.TCP_PING
-        && core.config.probe().tcpFallback();
+        && member.versions().protocolMax() >= Versions.TCP_PING;
   }
 
   private void pingAgain(long nowNanos, Check check) {

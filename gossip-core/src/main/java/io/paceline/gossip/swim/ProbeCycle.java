@@ -156,8 +156,7 @@ final class ProbeCycle {
       of.helpers.add(helper.name());
       gossip.sendWithBroadcasts(nowNanos, helper, of.ping.indirect(nack));
     }
-    if (core.config.probe().tcpFallback()
-        && of.target.versions().protocolMax() >= Versions.TCP_PING) {
+    if (of.target.versions().protocolMax() >= Versions.TCP_PING) {
       of.tcpPinged = true;
       of.ping.sendTcp();
     }

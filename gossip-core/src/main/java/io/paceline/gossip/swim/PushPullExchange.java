@@ -175,7 +175,7 @@ final class PushPullExchange {
   }
 
   private PushPull localState(long nowNanos, boolean join) {
-    return new PushPull(join, core.table.shown(), core.delegate.localState(nowNanos, join));
+    return new PushPull(join, core.table.shown(), core.delegate.localState(nowNanos));
   }
 
   /** Handles a push/pull that a peer has opened. It gets the local state from before the merge. */

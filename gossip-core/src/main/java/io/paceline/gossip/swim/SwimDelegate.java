@@ -11,7 +11,7 @@ import io.paceline.gossip.message.PeerAddress;
 public interface SwimDelegate {
 
   /** Returns this layer's part of a push/pull. */
-  Bytes localState(long nowNanos, boolean join);
+  Bytes localState(long nowNanos);
 
   /** Merges the peer's part of a push/pull. */
   void mergeState(long nowNanos, Bytes state, boolean join);

@@ -168,8 +168,7 @@ final class UnverifiedMembers {
             MemberTable.othersIn(SwimState.ALIVE, core.localName))) {
       core.out.packet(helper.address(), List.of(request), false);
     }
-    boolean tcp = of.claim.versions().protocolMax() >= Versions.TCP_PING;
-    if (tcp && core.config.probe().tcpFallback()) {
+    if (of.claim.versions().protocolMax() >= Versions.TCP_PING) {
       of.ping.sendTcp();
     }
   }

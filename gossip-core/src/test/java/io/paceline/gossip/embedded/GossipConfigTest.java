@@ -177,16 +177,16 @@ final class GossipConfigTest {
   @Test
   void reconnect_timeout_applies_to_members_that_failed_and_to_those_that_left() {
     GossipConfig config = GossipConfig.lan("a").reconnectTimeout(Duration.ofSeconds(90)).build();
-    assertThat(config.serf().memory().reconnectTimeout()).hasSeconds(90);
-    assertThat(config.serf().memory().tombstoneTimeout()).hasSeconds(90);
+    assertThat(config.serf().reconnectTimeout()).hasSeconds(90);
+    assertThat(config.serf().tombstoneTimeout()).hasSeconds(90);
   }
 
   @Test
   void reconnect_interval_is_that_of_serf_unless_it_is_set() {
     GossipConfig.Builder config = GossipConfig.lan("a");
-    assertThat(config.build().serf().memory().reconnectInterval()).hasSeconds(30);
+    assertThat(config.build().serf().reconnectInterval()).hasSeconds(30);
     config.reconnectInterval(Duration.ofSeconds(2));
-    assertThat(config.build().serf().memory().reconnectInterval()).hasSeconds(2);
+    assertThat(config.build().serf().reconnectInterval()).hasSeconds(2);
   }
 
   @Test

@@ -267,7 +267,7 @@ class CatalogBoundsTest {
     cluster.runFor(SETTLED);
     assertThat(node("n2").catalog.records()).isBetween(1, CatalogLimits.TOMBSTONES);
 
-    cluster.runFor(VirtualCatalogs.CONFIG.tombstoneKeep().plus(SETTLED));
+    cluster.runFor(LocalLog.TOMBSTONE_KEEP.plus(SETTLED));
     for (Node node : cluster.running()) {
       assertThat(node.catalog.records()).isZero();
       assertThat(node.catalog.snapshot().services()).isEmpty();
@@ -549,20 +549,6 @@ class CatalogBoundsTest {
 
   private static ReplicationConfig limited(
       int records, int bytes, long totalBytes, long localHeap) {
-    ReplicationConfig c = VirtualCatalogs.CONFIG;
-    return new ReplicationConfig(
-        c.digestInterval(),
-        c.fanOut(),
-        c.retransmits(),
-        c.retransmitInterval(),
-        c.broadcastBytesPerSecond(),
-        c.packetBytesMax(),
-        c.epochHold(),
-        c.tombstoneKeep(),
-        c.downKeep(),
-        records,
-        bytes,
-        totalBytes,
-        localHeap);
+    return new ReplicationConfig(records, bytes, totalBytes, localHeap);
   }
 }

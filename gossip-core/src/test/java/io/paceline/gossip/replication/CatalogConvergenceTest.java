@@ -107,7 +107,7 @@ class CatalogConvergenceTest {
         change(cluster, anyOf(cluster));
         cluster.runFor(Duration.ofMillis(cluster.random.nextInt(50)));
       }
-      cluster.runFor(VirtualCatalogs.CONFIG.tombstoneKeep().plusSeconds(30));
+      cluster.runFor(LocalLog.TOMBSTONE_KEEP.plusSeconds(30));
       cluster.announce(cutOff);
       cluster.runFor(Duration.ofSeconds(cluster.random.nextInt(20)));
     }

@@ -38,7 +38,7 @@ class CatalogEpochTest {
     Node n2 = cluster.start("n2", 0);
     cluster.kill(n2);
     cluster.notifyUp(n1, n2, false);
-    cluster.runFor(VirtualCatalogs.CONFIG.epochHold().minusMillis(10));
+    cluster.runFor(LogPublisher.EPOCH_HOLD.minusMillis(10));
     assertThat(n1.epochs).isEmpty();
     cluster.runFor(Duration.ofMillis(20));
     assertThat(n1.epochs).containsExactly(5L);

@@ -185,7 +185,7 @@ class CatalogProtocolTest {
     cluster.runFor(SETTLED);
     cluster.kill(node("n1"));
     cluster.notifyDown("n1");
-    cluster.runFor(VirtualCatalogs.CONFIG.downKeep().plusSeconds(10));
+    cluster.runFor(Replicas.DOWN_KEEP.plusSeconds(10));
     cluster.notifyUp(node("n2"), node("n1"), false);
     assertThat(node("n2").shown()).isEmpty();
   }

@@ -200,7 +200,7 @@ class ReturnedOwnersTest {
     cluster.notifyUp(reader, owner, false);
     cluster.notifyDown("n1");
     assertThat(view("web").isAbsent()).isTrue();
-    cluster.runFor(VirtualCatalogs.CONFIG.downKeep().plus(SETTLED));
+    cluster.runFor(Replicas.DOWN_KEEP.plus(SETTLED));
     assertThat(reader.records()).isZero();
   }
 

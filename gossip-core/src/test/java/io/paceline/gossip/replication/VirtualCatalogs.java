@@ -165,7 +165,9 @@ final class VirtualCatalogs {
 
     @Override
     public void send(PeerAddress to, Bytes written) {
-      assertThat(written.size()).as("seed %s", seed).isLessThanOrEqualTo(CONFIG.packetBytesMax());
+      assertThat(written.size())
+          .as("seed %s", seed)
+          .isLessThanOrEqualTo(CatalogLimits.PACKET_BYTES);
       Bytes body = from.dialect.apply(written);
       from.packetsSent++;
       from.bytesSent += body.size();

@@ -7,7 +7,6 @@ import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.swim.PingResult;
-import io.paceline.gossip.swim.SwimDelegate;
 import io.paceline.gossip.swim.SwimMember;
 import io.paceline.gossip.swim.SwimView;
 import java.util.ArrayList;
@@ -43,18 +42,18 @@ final class FakeSwim implements SwimView {
   private final String localName;
   private final DeadlineQueue timers = new DeadlineQueue();
   private final Map<String, SwimMember> members = new LinkedHashMap<>();
-  private @Nullable SwimDelegate delegate;
+  private @Nullable SerfProtocol delegate;
 
   FakeSwim(String localName) {
     this.localName = localName;
   }
 
-  void start(SwimDelegate newDelegate) {
+  void start(SerfProtocol newDelegate) {
     delegate = newDelegate;
     up(0, localName, Bytes.EMPTY);
   }
 
-  private SwimDelegate delegate() {
+  private SerfProtocol delegate() {
     return Objects.requireNonNull(delegate, "not started");
   }
 
@@ -78,7 +77,7 @@ final class FakeSwim implements SwimView {
     SwimMember before = get(name);
     SwimMember member = moved(before, meta, state, nowNanos);
     members.put(name, member);
-    delegate().onUpdated(nowNanos, before, member);
+    delegate().onUpdated(before, member);
   }
 
   void suspect(long nowNanos, String name) {

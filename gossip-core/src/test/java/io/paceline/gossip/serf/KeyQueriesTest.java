@@ -8,7 +8,6 @@ import io.paceline.gossip.message.KeyResponse;
 import io.paceline.gossip.message.SerfMessage.QueryMessage;
 import io.paceline.gossip.message.SerfMessage.QueryResponse;
 import io.paceline.gossip.message.SerfMessage.SerfState;
-import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.testing.Promise;
@@ -78,7 +77,7 @@ class KeyQueriesTest {
   }
 
   private final ListedKeys keys = new ListedKeys(1);
-  private final TestSerf a = new TestSerf(SerfConfig.of(SwimConfig.lan()), keys).knows("b");
+  private final TestSerf a = new TestSerf(SerfConfig.DEFAULT, keys).knows("b");
   private long lTime = 5;
 
   private KeyResponse ask(TestSerf node, String name, Bytes payload) {
@@ -195,7 +194,7 @@ class KeyQueriesTest {
 
   @Test
   void without_peers_an_operation_completes_immediately() {
-    TestSerf alone = new TestSerf(SerfConfig.of(SwimConfig.lan()), keys);
+    TestSerf alone = new TestSerf(SerfConfig.DEFAULT, keys);
     alone.serf.operateKeys(0, KeyOperation.LIST, Bytes.EMPTY, reports::add);
     assertThat(reports).hasSize(1);
     assertThat(reports.get(0).isComplete()).isTrue();
@@ -228,7 +227,7 @@ class KeyQueriesTest {
     assertThat(install(a, 7)).isEqualTo(DONE);
     assertThat(install(a, 6).result()).isFalse();
 
-    TestSerf restarted = new TestSerf(SerfConfig.of(SwimConfig.lan()), keys).knows("b");
+    TestSerf restarted = new TestSerf(SerfConfig.DEFAULT, keys).knows("b");
 
     assertThat(restarted.localState().queryLTime()).isEqualTo(8);
     assertThat(install(restarted, 7).result()).isFalse();

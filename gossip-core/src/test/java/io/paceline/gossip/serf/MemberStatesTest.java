@@ -164,16 +164,12 @@ class MemberStatesTest {
   }
 
   private static SerfConfig withTombstones(Duration timeout) {
-    SerfConfig config = SerfConfig.of(SwimConfig.lan());
-    SerfConfig.Memory memory = config.memory();
-    return config.withMemory(
-        new SerfConfig.Memory(
-            memory.reapInterval(),
-            memory.reconnectInterval(),
-            memory.reconnectTimeout(),
-            timeout,
-            memory.intentTimeout(),
-            memory.membersMax()));
+    SerfConfig config = SerfConfig.DEFAULT;
+    return new SerfConfig(
+        config.leavePropagateDelay(),
+        config.reconnectInterval(),
+        config.reconnectTimeout(),
+        timeout);
   }
 
   @Test
@@ -231,18 +227,7 @@ class MemberStatesTest {
 
   @Test
   void at_the_limit_the_oldest_failed_or_left_member_is_evicted() {
-    SerfConfig config = SerfConfig.of(SwimConfig.lan());
-    SerfConfig.Memory memory = config.memory();
-    TestSerf small =
-        new TestSerf(
-            config.withMemory(
-                new SerfConfig.Memory(
-                    memory.reapInterval(),
-                    memory.reconnectInterval(),
-                    memory.reconnectTimeout(),
-                    memory.tombstoneTimeout(),
-                    memory.intentTimeout(),
-                    4)));
+    TestSerf small = new TestSerf(SwimConfig.lan().withMembersMax(4), SerfConfig.DEFAULT, null);
     small.knows("b", "c", "d");
     small.swim.down(1, "c", SwimState.DEAD);
     small.swim.down(2, "b", SwimState.DEAD);

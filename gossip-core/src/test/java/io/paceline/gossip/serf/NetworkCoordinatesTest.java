@@ -21,7 +21,7 @@ class NetworkCoordinatesTest {
   private final TestSerf a = new TestSerf().knows("b", "c");
 
   private void acked(String peer, Bytes payload) {
-    a.serf.onPingAcked(a.nowNanos, a.swim.get(peer), RTT, payload);
+    a.serf.onPingAcked(a.swim.get(peer), RTT, payload);
   }
 
   @Test

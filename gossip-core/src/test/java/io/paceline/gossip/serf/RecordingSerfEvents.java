@@ -3,7 +3,6 @@ package io.paceline.gossip.serf;
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.QueryProgress;
 import io.paceline.gossip.cluster.UserEvent;
-import io.paceline.gossip.message.PeerAddress;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -36,9 +35,6 @@ final class RecordingSerfEvents implements SerfEvents {
   public void queryProgress(long token, QueryProgress step) {
     progress.add(new Progress(token, step));
   }
-
-  @Override
-  public void nameLost(PeerAddress winner) {}
 
   @Override
   public void leaveFinished() {

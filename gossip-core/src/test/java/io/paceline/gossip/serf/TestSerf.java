@@ -40,7 +40,7 @@ final class TestSerf {
   long nowNanos;
 
   TestSerf() {
-    this(SerfConfig.of(SwimConfig.lan()));
+    this(SerfConfig.DEFAULT);
   }
 
   TestSerf(SerfConfig config) {
@@ -48,11 +48,15 @@ final class TestSerf {
   }
 
   TestSerf(SerfConfig config, @Nullable KeyManager keys) {
+    this(SwimConfig.lan(), config, keys);
+  }
+
+  TestSerf(SwimConfig swimConfig, SerfConfig config, @Nullable KeyManager keys) {
     serf =
         new SerfProtocol(
             "a",
             swim,
-            SwimConfig.lan(),
+            swimConfig,
             config,
             new RealSizer(),
             new SplittableRandom(1),
@@ -112,7 +116,7 @@ final class TestSerf {
   }
 
   SerfState localState() {
-    return (SerfState) decode(serf.localState(nowNanos, false));
+    return (SerfState) decode(serf.localState(nowNanos));
   }
 
   /** Lets time pass, running every deadline at its own time. */
@@ -128,7 +132,7 @@ final class TestSerf {
   /** What the next packet of gossip would carry; taking it counts as one transmission of each. */
   List<SerfMessage> nextPacket() {
     PacketBuilder packet = new PacketBuilder(null, B, new RealSizer());
-    serf.fill(nowNanos, packet);
+    serf.fill(packet);
     return packet.parts().stream().map(part -> decode(((UserMessage) part).body())).toList();
   }
 

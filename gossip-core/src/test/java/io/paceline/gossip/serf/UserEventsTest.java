@@ -9,7 +9,6 @@ import io.paceline.gossip.message.SerfMessage.SerfState;
 import io.paceline.gossip.message.SerfMessage.SerfState.Event;
 import io.paceline.gossip.message.SerfMessage.SerfState.EventsAt;
 import io.paceline.gossip.message.SerfMessage.UserEventMessage;
-import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.gossip.swim.SwimView.PushPullOutcome;
 import io.paceline.gossip.wire.SerfCodec;
 import java.time.Duration;
@@ -80,20 +79,6 @@ class UserEventsTest {
     assertThat(a.events.userEvents).isEmpty();
     assertThat(a.serf.hasBroadcasts()).isFalse();
     assertThat(a.localState().eventLTime()).isEqualTo(1);
-  }
-
-  @Test
-  void an_event_that_fits_its_limit_but_no_packet_is_rejected_where_it_is_fired() {
-    SerfConfig config = SerfConfig.of(SwimConfig.lan());
-    SerfConfig.Events large =
-        new SerfConfig.Events(9 * 1024, Duration.ofSeconds(3), Duration.ofSeconds(1));
-    TestSerf lax =
-        new TestSerf(new SerfConfig(config.leaving(), config.memory(), large, config.queries()));
-    assertThatThrownBy(
-            () -> lax.serf.fireEvent(lax.nowNanos, "e", Bytes.wrap(new byte[1400]), false))
-        .isInstanceOf(IllegalArgumentException.class);
-    lax.serf.fireEvent(lax.nowNanos, "e", Bytes.wrap(new byte[1300]), false);
-    assertThat(lax.spread()).hasSize(1);
   }
 
   @Test

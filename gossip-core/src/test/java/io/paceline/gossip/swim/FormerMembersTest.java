@@ -11,7 +11,6 @@ import io.paceline.gossip.message.Message.Dead;
 import io.paceline.gossip.message.Message.PushPull;
 import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.SwimState;
-import io.paceline.gossip.swim.SwimConfig.Admission;
 import io.paceline.testing.Promise;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -23,7 +22,7 @@ class FormerMembersTest {
   /** Fewer than {@link #FORMER}, because the suspicion of each one searches the member table. */
   private static final int FAILED = 500;
 
-  private final TestEngine a = new TestEngine(TestEngine.WITHOUT_TCP_PINGS, 1);
+  private final TestEngine a = new TestEngine();
 
   /** Many members join; their last state follows at once. */
   private void comeAndGo(int members, String by) {
@@ -86,7 +85,7 @@ class FormerMembersTest {
   @Promise("L2")
   void former_members_are_evicted_when_the_table_is_full() {
     SwimConfig lan = SwimConfig.lan();
-    TestEngine full = new TestEngine(lan.withAdmission(new Admission(3)), 1).knows("b", "c");
+    TestEngine full = new TestEngine(lan.withMembersMax(3), 1).knows("b", "c");
     full.receive(B, alive(1, "d"));
     assertThat(full.swim.member("d")).isNull();
     full.receive(C, new Dead(1, "c", "c"));

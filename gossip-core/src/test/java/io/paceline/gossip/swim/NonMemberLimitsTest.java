@@ -138,7 +138,7 @@ class NonMemberLimitsTest {
   @Test
   @Promise("L2")
   void the_table_takes_as_many_members_as_configured_and_not_one_more() {
-    SwimConfig small = SwimConfig.lan().withAdmission(new SwimConfig.Admission(3));
+    SwimConfig small = SwimConfig.lan().withMembersMax(3);
     TestEngine full = new TestEngine(small, 1);
     full.receive(B, alive(1, "b"));
     full.receive(C, alive(1, "c"));

@@ -16,7 +16,7 @@ final class RecordingDelegate implements SwimDelegate {
   Bytes ackPayload = Bytes.utf8("payload");
 
   @Override
-  public Bytes localState(long nowNanos, boolean join) {
+  public Bytes localState(long nowNanos) {
     return state;
   }
 

@@ -13,7 +13,6 @@ import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -27,12 +26,6 @@ final class TestEngine {
   static final PeerAddress B = address("b");
   static final PeerAddress C = address("c");
   static final PeerAddress D = address("d");
-
-  /** LAN timing where no peer is checked for a push/pull that it does not answer. */
-  static final SwimConfig WITHOUT_TCP_PINGS =
-      SwimConfig.lan()
-          .withProbe(
-              new SwimConfig.Probe(Duration.ofSeconds(1), Duration.ofMillis(500), 3, false, 8));
 
   final RecordingOutbox out = new RecordingOutbox();
   final RecordingDelegate delegate = new RecordingDelegate();

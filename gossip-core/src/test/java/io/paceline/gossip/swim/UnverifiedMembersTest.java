@@ -194,7 +194,7 @@ class UnverifiedMembersTest {
   void concurrent_verifications_are_limited() {
     SwimConfig lan = SwimConfig.lan();
     SwimConfig.Probe slow =
-        new SwimConfig.Probe(Duration.ofMinutes(10), Duration.ofMinutes(5), 3, true, 8);
+        new SwimConfig.Probe(Duration.ofMinutes(10), Duration.ofMinutes(5), 3, 8);
     TestEngine patient = new TestEngine(lan.withProbe(slow), 1).withoutKey();
     for (int i = 0; i < 5_000; i++) {
       patient.nowNanos += 5_000_000; // as fast as the rate allows

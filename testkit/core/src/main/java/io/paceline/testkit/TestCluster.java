@@ -52,8 +52,7 @@ public final class TestCluster implements AutoCloseable {
   /** Fast timers that still give a node on a busy host 800 ms to refute a suspicion. */
   private static final SwimConfig FAST =
       SwimConfig.local()
-          .withProbe(
-              new SwimConfig.Probe(Duration.ofMillis(200), Duration.ofMillis(100), 1, true, 8))
+          .withProbe(new SwimConfig.Probe(Duration.ofMillis(200), Duration.ofMillis(100), 1, 8))
           .withSuspicion(new SwimConfig.Suspicion(4, 2))
           .withGossip(new SwimConfig.Gossip(Duration.ofMillis(20), 3, Duration.ofSeconds(15), 4))
           .withPushPull(new SwimConfig.PushPull(Duration.ofSeconds(1), Duration.ofSeconds(10)));

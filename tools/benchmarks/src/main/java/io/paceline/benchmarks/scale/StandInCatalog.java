@@ -12,6 +12,7 @@ import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.gossip.replication.ReplicationConfig;
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.simulator.scale.SampleFleet;
+import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.ObjLongConsumer;
@@ -22,7 +23,7 @@ import java.util.stream.IntStream;
  * and answers whichever of them the agent asks.
  */
 final class StandInCatalog {
-  private static final long PUBLISHED_NANOS = ReplicationConfig.DEFAULT.epochHold().toNanos();
+  private static final long PUBLISHED_NANOS = Duration.ofSeconds(1).toNanos();
 
   private StandInCatalog() {}
 

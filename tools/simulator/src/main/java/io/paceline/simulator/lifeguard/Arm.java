@@ -17,8 +17,7 @@ record Arm(String name, SwimConfig swim, Set<Mechanism> removed) {
   private static final SwimConfig PAPER =
       SwimConfig.lan()
           .withSuspicion(new SwimConfig.Suspicion(5, 6))
-          .withProbe(
-              new SwimConfig.Probe(Duration.ofSeconds(1), Duration.ofMillis(500), 3, true, 9));
+          .withProbe(new SwimConfig.Probe(Duration.ofSeconds(1), Duration.ofMillis(500), 3, 9));
 
   static final Arm SWIM = of("SWIM");
   static final Arm WITH_PROBE = of("+ LHA-Probe", LHA_PROBE);
