@@ -1,17 +1,14 @@
 package io.paceline.gossip.engine;
 
 import io.paceline.catalog.Freshness;
-import io.paceline.common.collect.OrderedMap;
 import io.paceline.gossip.replication.CatalogCounter;
 import io.paceline.gossip.serf.SerfDrop;
-import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.swim.SwimCounter;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * An immutable snapshot of an engine's counters and queue lengths.
+ * A snapshot of an engine's counters and queue lengths.
  *
  * @param swim what the failure detector counted
  * @param dropped messages of peers that the Serf layer dropped, by reason
@@ -29,23 +26,6 @@ public record EngineMetrics(
     Map<String, Integer> queued,
     int healthScore,
     Tally tally) {
-  /** The initial values. */
-  public static final EngineMetrics NONE =
-      new EngineMetrics(
-          new Counters<>(SwimCounter.class).snapshot(),
-          new Counters<>(SerfDrop.class).snapshot(),
-          new Counters<>(CatalogCounter.class).snapshot(),
-          Freshness.CURRENT,
-          new LinkedHashMap<>(),
-          0,
-          new Tally(0, 0, 0, 0, 0, new RoundTripHistogram().metrics()));
-
-  public EngineMetrics {
-    swim = OrderedMap.copyOf(swim);
-    dropped = OrderedMap.copyOf(dropped);
-    catalog = OrderedMap.copyOf(catalog);
-    queued = OrderedMap.copyOf(queued);
-  }
 
   /**
    * Counts of events, queries, push/pulls and round trips.
@@ -89,9 +69,5 @@ public record EngineMetrics(
             500_000_000L,
             1_000_000_000L,
             3_000_000_000L);
-
-    public RoundTrips {
-      atMost = List.copyOf(atMost);
-    }
   }
 }

@@ -40,16 +40,6 @@ public final class Cidr {
     this.prefix = prefix;
   }
 
-  /**
-   * Creates a block.
-   *
-   * @throws IllegalArgumentException if the prefix is out of range, or the address has bits set
-   *     after it
-   */
-  public static Cidr of(InetAddress network, int prefix) {
-    return new Cidr(network, prefix);
-  }
-
   /** Returns the first address of the block. */
   public InetAddress network() {
     return network;

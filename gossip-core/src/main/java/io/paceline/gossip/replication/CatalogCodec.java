@@ -34,6 +34,17 @@ import org.jspecify.annotations.Nullable;
  * array, so that a later version may add to both.
  */
 final class CatalogCodec {
+  // The kinds of messages.
+  static final int DIGEST = 1;
+  static final int SUMMARY = 2;
+  static final int REQUEST = 3;
+  static final int BLOCKS = 4;
+  static final int BROADCAST = 5;
+  static final int ACK_REQUEST = 6;
+  static final int ACK = 7;
+  static final int TRUNCATED = 8;
+  static final int FETCH = 9;
+
   private static final FieldNames FIELDS = FieldNames.of("s", "r", "f", "a", "c", "l", "b");
 
   private static final int HEADER_BYTES = 3;
@@ -47,22 +58,22 @@ final class CatalogCodec {
   static Bytes encode(CatalogMessage message) {
     MsgpackWriter out = new MsgpackWriter(512);
     out.rawByte(CatalogProtocol.FIRST_BYTE).rawByte(CatalogProtocol.VERSION);
-    out.rawByte(message.kind());
     if (message instanceof Digest digest) {
-      writeDigest(out, digest);
+      writeDigest(out.rawByte(DIGEST), digest);
     } else if (message instanceof Summary summary) {
-      writeSummary(out, summary);
+      writeSummary(out.rawByte(SUMMARY), summary);
     } else if (message instanceof Request request) {
-      writeSenderAndStates(out, request.sender(), request.logs());
+      writeSenderAndStates(out.rawByte(REQUEST), request.sender(), request.logs());
     } else if (message instanceof AckRequest request) {
-      writeSenderAndStates(out, request.sender(), request.logs());
+      writeSenderAndStates(out.rawByte(ACK_REQUEST), request.sender(), request.logs());
     } else if (message instanceof Ack ack) {
-      writeSenderAndStates(out, ack.sender(), ack.logs());
+      writeSenderAndStates(out.rawByte(ACK), ack.sender(), ack.logs());
     } else if (message instanceof Truncated truncated) {
-      writeSenderAndStates(out, truncated.sender(), truncated.logs());
+      writeSenderAndStates(out.rawByte(TRUNCATED), truncated.sender(), truncated.logs());
     } else if (message instanceof Fetch fetch) {
-      writeSenderAndStates(out, fetch.sender(), fetch.logs());
+      writeSenderAndStates(out.rawByte(FETCH), fetch.sender(), fetch.logs());
     } else if (message instanceof Blocks blocks) {
+      out.rawByte(blocks.broadcast() ? BROADCAST : BLOCKS);
       out.mapHeader(1).string("b").arrayHeader(blocks.blocks().size());
       blocks.blocks().forEach(block -> writeBlock(out, block));
     }
@@ -87,19 +98,16 @@ final class CatalogCodec {
   private static void writeDigest(MsgpackWriter out, Digest digest) {
     out.mapHeader(digest.asks() ? 4 : 3).string("s").string(digest.sender());
     writeRange(out.string("r"), digest.range());
-    byte[] folds = new byte[FOLD_BYTES * digest.folds().size()];
-    int at = 0;
-    for (long fold : digest.folds()) {
-      at = putLong(folds, at, fold);
-    }
-    out.string("f").bytes(folds);
+    ByteBuffer folds = ByteBuffer.allocate(FOLD_BYTES * digest.folds().size());
+    digest.folds().forEach(folds::putLong);
+    out.string("f").bytes(folds.array());
     if (digest.asks()) {
       out.string("a").bool(true);
     }
   }
 
   static boolean isDigest(Bytes message) {
-    return message.size() > HEADER_BYTES && message.at(2) == Digest.KIND;
+    return message.size() > HEADER_BYTES && message.at(2) == DIGEST;
   }
 
   /**
@@ -123,9 +131,8 @@ final class CatalogCodec {
   }
 
   private static void writeRange(MsgpackWriter out, HashRange range) {
-    byte[] ends = new byte[2 * Long.BYTES];
-    putLong(ends, putLong(ends, 0, range.first()), range.last());
-    out.bytes(ends);
+    out.bytes(
+        ByteBuffer.allocate(2 * Long.BYTES).putLong(range.first()).putLong(range.last()).array());
   }
 
   private static void writeStates(MsgpackWriter out, List<LogState> states) {
@@ -157,9 +164,7 @@ final class CatalogCodec {
   }
 
   private static void writeHash(MsgpackWriter out, long hash) {
-    byte[] bytes = new byte[Long.BYTES];
-    putLong(bytes, 0, hash);
-    out.bytes(bytes);
+    out.bytes(ByteBuffer.allocate(Long.BYTES).putLong(hash).array());
   }
 
   /** Returns an upper bound for the encoded size of a block without its records. */
@@ -187,7 +192,7 @@ final class CatalogCodec {
       throw new WireFormatException(Reason.TRUNCATED, "no catalog header");
     }
     int kind = body.at(2);
-    boolean known = kind >= Digest.KIND && kind <= Fetch.KIND;
+    boolean known = kind >= DIGEST && kind <= FETCH;
     if (body.at(0) != CatalogProtocol.FIRST_BYTE
         || body.at(1) != CatalogProtocol.VERSION
         || !known) {
@@ -213,7 +218,7 @@ final class CatalogCodec {
       for (int fields = in.mapHeader(); fields > 0; fields--) {
         switch (in.fieldName(FIELDS)) {
           case "s" -> sender = in.string();
-          case "r" -> ranges = kind == Digest.KIND ? List.of(readRange(in)) : readRanges(in);
+          case "r" -> ranges = kind == DIGEST ? List.of(readRange(in)) : readRanges(in);
           case "f" -> folds = readFolds(in);
           case "a" -> asks = in.bool();
           case "c" -> completeness = in.bool() ? Completeness.COMPLETE : Completeness.PARTIAL;
@@ -227,14 +232,14 @@ final class CatalogCodec {
 
     CatalogMessage message(int kind) throws WireFormatException {
       return switch (kind) {
-        case Digest.KIND -> digest();
-        case Summary.KIND -> new Summary(sender, ranges, states, completeness);
-        case Request.KIND -> new Request(sender, states);
-        case AckRequest.KIND -> new AckRequest(sender, states);
-        case Ack.KIND -> new Ack(sender, states);
-        case Truncated.KIND -> new Truncated(sender, states);
-        case Fetch.KIND -> new Fetch(sender, states);
-        default -> new Blocks(blocks, kind == Blocks.BROADCAST_KIND);
+        case DIGEST -> digest();
+        case SUMMARY -> new Summary(sender, ranges, states, completeness);
+        case REQUEST -> new Request(sender, states);
+        case ACK_REQUEST -> new AckRequest(sender, states);
+        case ACK -> new Ack(sender, states);
+        case TRUNCATED -> new Truncated(sender, states);
+        case FETCH -> new Fetch(sender, states);
+        default -> new Blocks(blocks, kind == BROADCAST);
       };
     }
 
@@ -255,11 +260,8 @@ final class CatalogCodec {
   }
 
   private static HashRange readRange(MsgpackReader in) throws WireFormatException {
-    Bytes ends = in.bytes();
-    if (ends.size() != 2 * Long.BYTES) {
-      throw invalid("range must have 16 bytes");
-    }
-    HashRange range = new HashRange(getLong(ends, 0), getLong(ends, Long.BYTES));
+    ByteBuffer ends = readFixed(in, 2 * Long.BYTES, "range");
+    HashRange range = new HashRange(ends.getLong(), ends.getLong());
     if (Long.compareUnsigned(range.first(), range.last()) > 0) {
       throw invalid("range that ends before it begins");
     }
@@ -267,13 +269,10 @@ final class CatalogCodec {
   }
 
   private static List<Long> readFolds(MsgpackReader in) throws WireFormatException {
-    Bytes bytes = in.bytes();
-    if (bytes.size() != FOLD_BYTES * HashRange.PARTS) {
-      throw invalid("folds must have " + FOLD_BYTES * HashRange.PARTS + " bytes");
-    }
+    ByteBuffer bytes = readFixed(in, FOLD_BYTES * HashRange.PARTS, "folds");
     List<Long> folds = new ArrayList<>(HashRange.PARTS);
-    for (int at = 0; at < bytes.size(); at += FOLD_BYTES) {
-      folds.add(getLong(bytes, at));
+    while (bytes.hasRemaining()) {
+      folds.add(bytes.getLong());
     }
     return folds;
   }
@@ -286,7 +285,8 @@ final class CatalogCodec {
       LogId logId = readLogId(in);
       long upTo = in.uint(CatalogLimits.NUMBER);
       long floor = in.uint(CatalogLimits.NUMBER);
-      states.add(new LogState(owner, logId, upTo, floor, readHash(in, "checksum")));
+      states.add(
+          new LogState(owner, logId, upTo, floor, readFixed(in, Long.BYTES, "checksum").getLong()));
       skip(elements - 6, in);
     }
     return states;
@@ -345,15 +345,16 @@ final class CatalogCodec {
 
   private static LogId readLogId(MsgpackReader in) throws WireFormatException {
     long epoch = in.uint(CatalogLimits.NUMBER);
-    return new LogId(epoch, readHash(in, "boot id"));
+    return new LogId(epoch, readFixed(in, Long.BYTES, "boot id").getLong());
   }
 
-  private static long readHash(MsgpackReader in, String what) throws WireFormatException {
+  private static ByteBuffer readFixed(MsgpackReader in, int size, String what)
+      throws WireFormatException {
     Bytes bytes = in.bytes();
-    if (bytes.size() != Long.BYTES) {
-      throw invalid(what + " must have 8 bytes");
+    if (bytes.size() != size) {
+      throw invalid(what + " must have " + size + " bytes");
     }
-    return getLong(bytes, 0);
+    return bytes.asByteBuffer();
   }
 
   // ---- primitives ----
@@ -370,21 +371,6 @@ final class CatalogCodec {
     for (int i = 0; i < elements; i++) {
       in.skip();
     }
-  }
-
-  private static int putLong(byte[] bytes, int at, long value) {
-    for (int i = 0; i < Long.BYTES; i++) {
-      bytes[at + i] = (byte) (value >>> (56 - 8 * i));
-    }
-    return at + Long.BYTES;
-  }
-
-  private static long getLong(Bytes bytes, int at) {
-    long value = 0;
-    for (int i = 0; i < Long.BYTES; i++) {
-      value = value << 8 | bytes.at(at + i);
-    }
-    return value;
   }
 
   private static WireFormatException invalid(String rule) {

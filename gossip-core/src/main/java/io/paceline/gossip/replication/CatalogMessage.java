@@ -6,8 +6,6 @@ import java.util.List;
  * The messages of the catalog. All but {@link Fetch} are one-way: a response is a separate message.
  */
 sealed interface CatalogMessage {
-  /** Returns the third byte of the body. */
-  int kind();
 
   /** Returns the name of the member that sent it; empty if the message does not say. */
   default String sender() {
@@ -23,14 +21,7 @@ sealed interface CatalogMessage {
    *     peer, or is catching up
    */
   record Digest(String sender, HashRange range, List<Long> folds, boolean asks)
-      implements CatalogMessage {
-    static final int KIND = 1;
-
-    @Override
-    public int kind() {
-      return KIND;
-    }
-  }
+      implements CatalogMessage {}
 
   /**
    * The states of the sender's copies of some logs.
@@ -42,15 +33,8 @@ sealed interface CatalogMessage {
   record Summary(
       String sender, List<HashRange> ranges, List<LogState> logs, Completeness completeness)
       implements CatalogMessage {
-    static final int KIND = 2;
-
     Summary(String sender, List<HashRange> ranges, List<LogState> logs) {
       this(sender, ranges, logs, Completeness.UNSTATED);
-    }
-
-    @Override
-    public int kind() {
-      return KIND;
     }
   }
 
@@ -68,57 +52,28 @@ sealed interface CatalogMessage {
   }
 
   /** Requests the changes that are newer than the given states of some logs. */
-  record Request(String sender, List<LogState> logs) implements CatalogMessage {
-    static final int KIND = 3;
-
-    @Override
-    public int kind() {
-      return KIND;
-    }
-  }
+  record Request(String sender, List<LogState> logs) implements CatalogMessage {}
 
   /**
    * Pieces of logs.
    *
    * @param broadcast whether the receiver rebroadcasts what is new to it
    */
-  record Blocks(List<LogBlock> blocks, boolean broadcast) implements CatalogMessage {
-    static final int ANSWER_KIND = 4;
-    static final int BROADCAST_KIND = 5;
-
-    @Override
-    public int kind() {
-      return broadcast ? BROADCAST_KIND : ANSWER_KIND;
-    }
-  }
+  record Blocks(List<LogBlock> blocks, boolean broadcast) implements CatalogMessage {}
 
   /**
    * The sender wants an {@link Ack} when the receiver's readers see its log up to this state.
    *
    * @param logs the state of the sender's own log; others are ignored
    */
-  record AckRequest(String sender, List<LogState> logs) implements CatalogMessage {
-    static final int KIND = 6;
-
-    @Override
-    public int kind() {
-      return KIND;
-    }
-  }
+  record AckRequest(String sender, List<LogState> logs) implements CatalogMessage {}
 
   /**
    * The response to an {@link AckRequest}.
    *
    * @param logs the state of the sender's copy of the receiver's log; others are ignored
    */
-  record Ack(String sender, List<LogState> logs) implements CatalogMessage {
-    static final int KIND = 7;
-
-    @Override
-    public int kind() {
-      return KIND;
-    }
-  }
+  record Ack(String sender, List<LogState> logs) implements CatalogMessage {}
 
   /**
    * The response to a {@link Request} whose blocks are too large for datagrams. As with the TC bit
@@ -126,24 +81,10 @@ sealed interface CatalogMessage {
    *
    * @param logs the states of the request
    */
-  record Truncated(String sender, List<LogState> logs) implements CatalogMessage {
-    static final int KIND = 8;
-
-    @Override
-    public int kind() {
-      return KIND;
-    }
-  }
+  record Truncated(String sender, List<LogState> logs) implements CatalogMessage {}
 
   /** A request on a stream. The response is one page of {@link Blocks}, on the same stream. */
-  record Fetch(String sender, List<LogState> logs) implements CatalogMessage {
-    static final int KIND = 9;
-
-    @Override
-    public int kind() {
-      return KIND;
-    }
-  }
+  record Fetch(String sender, List<LogState> logs) implements CatalogMessage {}
 
   /**
    * How much of a log a member holds.

@@ -31,12 +31,6 @@ public record CatalogPeer(
 
   private static final Pattern PROTOCOL = Pattern.compile("[1-9][0-9]{0,3}");
 
-  /** Creates a peer that has not crashed. */
-  public CatalogPeer(
-      String name, PeerAddress address, NodeEntry node, int protocol, Suspicion suspicion) {
-    this(name, address, node, protocol, suspicion, null);
-  }
-
   /** Creates a peer from a member and its decoded tags. */
   public static CatalogPeer of(SwimMember member, Map<String, String> tags) {
     boolean suspect = member.state() == SwimState.SUSPECT;

@@ -21,11 +21,6 @@ public record KeyResponses(Map<String, KeyResponse> responses, List<String> unre
     unresponsive = List.copyOf(unresponsive);
   }
 
-  /** Returns whether the operation succeeded on every member. */
-  public boolean isComplete() {
-    return unresponsive.isEmpty() && responses.values().stream().allMatch(KeyResponse::result);
-  }
-
   /** Returns how many members have each key, by its base64 text. Only a listing fills this map. */
   public Map<String, Integer> keyCounts() {
     Map<String, Integer> counts = new TreeMap<>();

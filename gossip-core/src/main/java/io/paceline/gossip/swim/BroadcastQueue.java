@@ -61,9 +61,6 @@ public final class BroadcastQueue {
   private final Map<String, Broadcast> byKey = new LinkedHashMap<>();
   private long sequence;
 
-  /** The queue length. Read for every packet, and usually 0. */
-  private int size;
-
   /**
    * @param lengthMax beyond this length, the most transmitted broadcasts are dropped
    */
@@ -96,7 +93,6 @@ public final class BroadcastQueue {
     while (queue.size() > lengthMax) {
       drop(queue.last());
     }
-    size = queue.size();
     return broadcast;
   }
 
@@ -105,7 +101,6 @@ public final class BroadcastQueue {
     Broadcast broadcast = byKey.get(key);
     if (broadcast != null) {
       drop(broadcast);
-      size = queue.size();
     }
   }
 
@@ -120,7 +115,7 @@ public final class BroadcastQueue {
    * @param transmitsMax how often each may be sent in all
    */
   public void fill(PacketBuilder packet, int transmitsMax) {
-    if (size == 0) {
+    if (queue.isEmpty()) {
       return;
     }
     for (Broadcast broadcast : pick(packet)) {
@@ -131,7 +126,6 @@ public final class BroadcastQueue {
         queue.add(broadcast);
       }
     }
-    size = queue.size();
   }
 
   /**
@@ -164,10 +158,10 @@ public final class BroadcastQueue {
   }
 
   public int size() {
-    return size;
+    return queue.size();
   }
 
   public boolean isEmpty() {
-    return size == 0;
+    return queue.isEmpty();
   }
 }

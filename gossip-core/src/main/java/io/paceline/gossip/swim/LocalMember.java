@@ -32,7 +32,7 @@ final class LocalMember {
         new SwimMember(
             core.localName, firstAddress, meta, Versions.SERF, 1, SwimState.ALIVE, nowNanos);
     core.table.put(local);
-    announce(local);
+    gossip.broadcast(local.name(), local.aliveMessage());
     core.delegate.onJoined(nowNanos, local);
   }
 
@@ -47,9 +47,7 @@ final class LocalMember {
   /** Broadcasts new encoded tags. */
   void updateMeta(long nowNanos, Bytes meta) {
     SwimMember before = member();
-    SwimMember local = claimed(before, nextIncarnation(0), meta);
-    core.table.put(local);
-    announce(local);
+    SwimMember local = announce(nextIncarnation(0), before.address(), meta);
     core.delegate.onUpdated(nowNanos, before, local);
   }
 
@@ -70,17 +68,7 @@ final class LocalMember {
     if (isLeaving() || before.address().equals(address)) {
       return;
     }
-    SwimMember local =
-        new SwimMember(
-            before.name(),
-            address,
-            before.meta(),
-            before.versions(),
-            nextIncarnation(0),
-            before.state(),
-            before.stateSinceNanos());
-    core.table.put(local);
-    announce(local);
+    SwimMember local = announce(nextIncarnation(0), address, before.meta());
     core.delegate.onUpdated(nowNanos, before, local);
   }
 
@@ -129,9 +117,7 @@ final class LocalMember {
       return false;
     }
     SwimMember before = member();
-    SwimMember local = claimed(before, nextIncarnation(claimedIncarnation), before.meta());
-    core.table.put(local);
-    announce(local);
+    announce(nextIncarnation(claimedIncarnation), before.address(), before.meta());
     return true;
   }
 
@@ -155,18 +141,20 @@ final class LocalMember {
         core.localName, new SuspicionRecord(nowNanos, kind, incarnation, by, detail));
   }
 
-  private static SwimMember claimed(SwimMember local, long incarnation, Bytes meta) {
-    return new SwimMember(
-        local.name(),
-        local.address(),
-        meta,
-        local.versions(),
-        incarnation,
-        local.state(),
-        local.stateSinceNanos());
-  }
-
-  private void announce(SwimMember member) {
-    gossip.broadcast(member.name(), member.aliveMessage());
+  /** Stores and broadcasts a new incarnation of the local member, and returns it. */
+  private SwimMember announce(long incarnation, PeerAddress address, Bytes meta) {
+    SwimMember before = member();
+    SwimMember local =
+        new SwimMember(
+            before.name(),
+            address,
+            meta,
+            before.versions(),
+            incarnation,
+            before.state(),
+            before.stateSinceNanos());
+    core.table.put(local);
+    gossip.broadcast(local.name(), local.aliveMessage());
+    return local;
   }
 }

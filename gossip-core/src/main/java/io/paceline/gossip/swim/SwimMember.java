@@ -19,9 +19,6 @@ import io.paceline.gossip.message.Versions;
  * @param crashed whether it is suspect with evidence of a crash: see {@link CrashReports}
  */
 public record SwimMember(PushPullNode shown, long stateSinceNanos, boolean crashed) {
-  public SwimMember(PushPullNode shown, long stateSinceNanos) {
-    this(shown, stateSinceNanos, false);
-  }
 
   public SwimMember(
       String name,
@@ -31,7 +28,10 @@ public record SwimMember(PushPullNode shown, long stateSinceNanos, boolean crash
       long incarnation,
       SwimState state,
       long stateSinceNanos) {
-    this(new PushPullNode(name, address, meta, incarnation, state, versions), stateSinceNanos);
+    this(
+        new PushPullNode(name, address, meta, incarnation, state, versions),
+        stateSinceNanos,
+        false);
   }
 
   public String name() {

@@ -108,35 +108,20 @@ final class EngineLoop {
   }
 
   /**
-   * Executes a single command; its changes are published when this returns.
-   *
-   * @param then runs right after the engine accepted it
-   * @throws IllegalArgumentException if the engine rejected it
-   * @throws IllegalStateException if there is no engine any more
-   */
-  <T> T command(Command command, Supplier<T> then) {
-    GossipEngine owned = running();
-    try {
-      owned.onCommand(System.nanoTime(), command);
-      return then.get();
-    } finally {
-      endBatch();
-    }
-  }
-
-  /**
    * Executes the commands as one batch, so that readers see all their changes at once.
    *
+   * @param then runs right after the engine has accepted them
    * @throws IllegalArgumentException if the engine refused one; those after it are not executed
    * @throws IllegalStateException if there is no engine any more
    */
-  void commands(List<? extends Command> commands) {
+  <T> T commands(List<? extends Command> commands, Supplier<T> then) {
     GossipEngine owned = running();
 
     try {
       for (Command command : commands) {
         owned.onCommand(System.nanoTime(), command);
       }
+      return then.get();
     } finally {
       endBatch();
     }

@@ -229,7 +229,7 @@ public final class NettyDriver implements AutoCloseable {
    * @param then runs on the engine's thread right after the command was accepted; it must not block
    */
   public <T> CompletableFuture<T> command(Command command, Supplier<T> then) {
-    return call(() -> engineLoop.command(command, then));
+    return call(() -> engineLoop.commands(List.of(command), then));
   }
 
   /**
@@ -239,12 +239,7 @@ public final class NettyDriver implements AutoCloseable {
    * chained code must not block.
    */
   public CompletableFuture<Void> commands(List<? extends Command> commands) {
-    return call(
-        () -> {
-          engineLoop.commands(commands);
-          return null;
-        },
-        Runnable::run);
+    return call(() -> engineLoop.commands(commands, () -> null), Runnable::run);
   }
 
   /**

@@ -123,13 +123,6 @@ public final class SerfCodec {
     return out.toBytes();
   }
 
-  /** Returns the number of bytes that {@link #encode} would produce. */
-  public static int encodedBytes(SerfMessage message) {
-    MsgpackWriter counter = MsgpackWriter.counting();
-    write(counter, message);
-    return counter.size();
-  }
-
   private static void write(MsgpackWriter out, SerfMessage message) {
     out.rawByte(message.type().code());
     switch (message.type()) {

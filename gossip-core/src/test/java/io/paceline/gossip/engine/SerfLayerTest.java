@@ -103,7 +103,7 @@ class SerfLayerTest {
             .findFirst()
             .orElseThrow();
     assertThat(report.responses()).containsOnlyKeys("a", "b", "c");
-    assertThat(report.isComplete()).isFalse();
+    assertThat(report.report().isComplete()).isFalse();
   }
 
   @Test

@@ -100,7 +100,7 @@ class CatalogCodecTest {
 
   @Test
   void unknown_fields_of_a_later_version_are_skipped() throws WireFormatException {
-    MsgpackWriter out = new MsgpackWriter().rawByte(0xC0).rawByte(1).rawByte(Request.KIND);
+    MsgpackWriter out = new MsgpackWriter().rawByte(0xC0).rawByte(1).rawByte(CatalogCodec.REQUEST);
     out.mapHeader(3).string("later").mapHeader(1).string("x").nil();
     out.string("l").arrayHeader(1).arrayHeader(7).string("n2").uint64(9).bytes(new byte[8]);
     out.uint64(5).uint64(4).bytes(new byte[8]).string("and more").string("s").string("n1");

@@ -290,7 +290,7 @@ class CatalogProtocolTest {
       cluster.runFor(Duration.ofMillis(50));
       digest = node("n1").catalog.piggyback(cluster.now(), "n2", 400);
     }
-    assertThat(digest.at(2)).isEqualTo(CatalogMessage.Digest.KIND);
+    assertThat(digest.at(2)).isEqualTo(CatalogCodec.DIGEST);
     assertThat(node("n1").packetsSent).as("no digest of its own").isEqualTo(alone);
     assertThat(node("n1").catalog.piggyback(cluster.now(), "n2", 400)).isEqualTo(Bytes.EMPTY);
     cluster.loss = 0;

@@ -37,6 +37,6 @@ class IncompleteServicesTest {
             .meta(Map.of(CatalogProtocol.INCOMPLETE_TAG, incomplete))
             .build();
     reader.catalog.onMemberUp(
-        cluster.now(), new CatalogPeer(name, reader.address, node, protocol, Suspicion.NONE));
+        cluster.now(), new CatalogPeer(name, reader.address, node, protocol, Suspicion.NONE, null));
   }
 }

@@ -15,7 +15,7 @@ class PeerTableTest {
 
   private static CatalogPeer peer(String name, Suspicion suspicion) {
     NodeEntry node = NodeEntry.builder(name, ADDRESS.host(), "dc1").build();
-    return new CatalogPeer(name, ADDRESS, node, 1, suspicion);
+    return new CatalogPeer(name, ADDRESS, node, 1, suspicion, null);
   }
 
   @Test

@@ -87,13 +87,14 @@ final class VirtualCatalogs {
           address,
           entry,
           capable ? protocol : 0,
-          suspect ? Suspicion.SUSPECTED : Suspicion.NONE);
+          suspect ? Suspicion.SUSPECTED : Suspicion.NONE,
+          null);
     }
 
     /** A member that has a name but no running node. */
     CatalogPeer peerNamed(String other) {
       NodeEntry entry = NodeEntry.builder(other, address.toString(), "dc1").build();
-      return new CatalogPeer(other, address, entry, 1, Suspicion.NONE);
+      return new CatalogPeer(other, address, entry, 1, Suspicion.NONE, null);
     }
 
     void register(ServiceInstance instance) {

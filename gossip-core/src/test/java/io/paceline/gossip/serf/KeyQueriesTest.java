@@ -169,7 +169,7 @@ class KeyQueriesTest {
     assertThat(reports).isEmpty();
     answer(query, "b", DONE);
     assertThat(reports).hasSize(1);
-    assertThat(reports.get(0).isComplete()).isTrue();
+    assertThat(reports.get(0).report().isComplete()).isTrue();
     assertThat(reports.get(0).responses()).containsOnlyKeys("a", "b");
     a.pass(Duration.ofSeconds(10));
     assertThat(reports).hasSize(1);
@@ -180,7 +180,7 @@ class KeyQueriesTest {
     operate(KeyOperation.INSTALL, key(7));
     a.pass(Duration.ofSeconds(10));
     assertThat(reports).hasSize(1);
-    assertThat(reports.get(0).isComplete()).isFalse();
+    assertThat(reports.get(0).report().isComplete()).isFalse();
     assertThat(reports.get(0).unresponsive()).containsExactly("b");
   }
 
@@ -189,7 +189,7 @@ class KeyQueriesTest {
     QueryMessage query = operate(KeyOperation.USE, key(0));
     answer(query, "b", new KeyResponse(false, "no", List.of(), ""));
     assertThat(reports).hasSize(1);
-    assertThat(reports.get(0).isComplete()).isFalse();
+    assertThat(reports.get(0).report().isComplete()).isFalse();
   }
 
   @Test
@@ -197,7 +197,7 @@ class KeyQueriesTest {
     TestSerf alone = new TestSerf(SerfConfig.DEFAULT, keys);
     alone.serf.operateKeys(0, KeyOperation.LIST, Bytes.EMPTY, reports::add);
     assertThat(reports).hasSize(1);
-    assertThat(reports.get(0).isComplete()).isTrue();
+    assertThat(reports.get(0).report().isComplete()).isTrue();
   }
 
   private KeyResponse install(TestSerf node, long time) {

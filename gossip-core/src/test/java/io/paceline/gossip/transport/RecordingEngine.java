@@ -118,7 +118,7 @@ final class RecordingEngine implements GossipEngine {
 
   @Override
   public EngineMetrics metrics() {
-    return EngineMetrics.NONE;
+    throw new UnsupportedOperationException("this engine has no metrics");
   }
 
   @Override

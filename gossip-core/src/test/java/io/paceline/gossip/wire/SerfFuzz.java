@@ -16,7 +16,6 @@ public final class SerfFuzz {
     SerfMessage message = FuzzRules.decode(in.length, () -> SerfCodec.decode(body));
     if (message != null) {
       Bytes encoded = SerfCodec.encode(message);
-      FuzzRules.same(encoded.size(), SerfCodec.encodedBytes(message));
       SerfMessage read = FuzzRules.decodeOwn(() -> SerfCodec.decode(encoded));
       FuzzRules.same(message, read);
       FuzzRules.same(encoded, SerfCodec.encode(read));

@@ -68,7 +68,6 @@ class SerfVectorTest {
       for (Message message : messages(vector)) {
         if (message instanceof UserMessage user && isSerf(user.body())) {
           SerfMessage serf = SerfCodec.decode(user.body());
-          assertThat(SerfCodec.encodedBytes(serf)).isEqualTo(SerfCodec.encode(serf).size());
         }
       }
     }

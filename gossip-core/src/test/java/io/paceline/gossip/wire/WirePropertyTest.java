@@ -90,7 +90,6 @@ class WirePropertyTest {
       SerfMessage message = messages.serfMessage();
       Bytes encoded = SerfCodec.encode(message);
       assertThat(SerfCodec.decode(encoded)).as(replay()).isEqualTo(message);
-      assertThat(SerfCodec.encodedBytes(message)).as(replay()).isEqualTo(encoded.size());
     }
   }
 }

@@ -115,7 +115,7 @@ final class FakeEngine implements GossipEngine {
 
   @Override
   public EngineMetrics metrics() {
-    return EngineMetrics.NONE;
+    throw new UnsupportedOperationException("this engine has no metrics");
   }
 
   @Override

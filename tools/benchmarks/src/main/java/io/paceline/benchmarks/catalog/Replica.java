@@ -31,7 +31,8 @@ final class Replica implements CatalogOutbox {
   Replica(int index) {
     PeerAddress address = PeerAddress.of(new InetSocketAddress("10.0.0." + index, 7946));
     NodeEntry node = NodeEntry.builder("node-" + index, address.toString(), "dc1").build();
-    self = new CatalogPeer(node.name(), address, node, CatalogProtocol.VERSION, Suspicion.NONE);
+    self =
+        new CatalogPeer(node.name(), address, node, CatalogProtocol.VERSION, Suspicion.NONE, null);
     catalog =
         new CatalogProtocol(
             node.name(),

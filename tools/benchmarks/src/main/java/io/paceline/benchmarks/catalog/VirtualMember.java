@@ -60,7 +60,8 @@ final class VirtualMember implements CatalogOutbox {
     NodeEntry node = NodeEntry.builder(other.name, other.address.host(), "dc1").build();
     catalog.onMemberUp(
         nowNanos,
-        new CatalogPeer(other.name, other.address, node, CatalogProtocol.VERSION, Suspicion.NONE));
+        new CatalogPeer(
+            other.name, other.address, node, CatalogProtocol.VERSION, Suspicion.NONE, null));
   }
 
   /** How many instances it shows. */

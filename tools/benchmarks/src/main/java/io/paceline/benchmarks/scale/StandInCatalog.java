@@ -84,7 +84,7 @@ final class StandInCatalog {
 
   private static CatalogPeer peer(String name, PeerAddress address) {
     NodeEntry node = NodeEntry.builder(name, address.host(), "dc1").build();
-    return new CatalogPeer(name, address, node, CatalogProtocol.VERSION, Suspicion.NONE);
+    return new CatalogPeer(name, address, node, CatalogProtocol.VERSION, Suspicion.NONE, null);
   }
 
   private interface Sender extends CatalogOutbox {
