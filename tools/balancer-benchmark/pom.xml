@@ -11,7 +11,7 @@
 
   <artifactId>paceline-balancer-benchmark</artifactId>
   <name>Paceline benchmark of the balancer</name>
-  <description>Measures the cost of a pick and of a request with JMH, beside Spring's and Armeria's round robin</description>
+  <description>Measures the cost of a pick and of a request with JMH, compared with Spring's and Armeria's round robin</description>
 
   <properties>
     <module.name>io.paceline.benchmarks.balancer</module.name>
@@ -39,7 +39,7 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <!-- Every starter brings this one. The tests have slf4j-simple, so the applications use that too. -->
+        <!-- Every starter depends on this one. The tests use slf4j-simple, so the applications use that too. -->
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-starter</artifactId>
         <version>${spring-boot-4.version}</version>

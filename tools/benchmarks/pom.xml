@@ -11,7 +11,7 @@
 
   <artifactId>paceline-benchmarks</artifactId>
   <name>Paceline benchmarks</name>
-  <description>JMH benchmarks, and scripts that measure Paceline and its rivals side by side</description>
+  <description>JMH benchmarks, and scripts that measure Paceline and the alternatives side by side</description>
 
   <properties>
     <module.name>io.paceline.benchmarks</module.name>

@@ -1,4 +1,4 @@
-# Summarises servers that were measured in turns. Sourced by the benchmarks, which write "LABEL KIND FIGURE…" lines to $dir/rows.
+# Summarizes interleaved measurements. Sourced by the benchmarks, which write "LABEL KIND FIGURE…" lines to $dir/rows.
 
 # median LABEL KIND COLUMN: the server's figures from the turn with the median value in this column
 median() {

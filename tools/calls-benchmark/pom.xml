@@ -42,7 +42,7 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <!-- Every starter brings this one. The tests have slf4j-simple, so the applications use that too. -->
+        <!-- Every starter depends on this one. The tests use slf4j-simple, so the applications use that too. -->
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-starter</artifactId>
         <version>${spring-boot-4.version}</version>
@@ -78,7 +78,7 @@
       <artifactId>paceline-okhttp</artifactId>
     </dependency>
     <dependency>
-      <!-- Only so that its jar is built first: the agents run from it. -->
+      <!-- Ensures that the agent jar is built first. -->
       <groupId>io.paceline</groupId>
       <artifactId>paceline-sidecar</artifactId>
       <scope>test</scope>

@@ -85,7 +85,7 @@
               <outputFile>${project.build.directory}/simulator.jar</outputFile>
               <filters>
                 <filter>
-                  <!-- Every library has these files. Their licences are in our NOTICE. -->
+                  <!-- Every library has these files. Their licenses are in our NOTICE. -->
                   <artifact>*:*</artifact>
                   <excludes>META-INF/*.*,META-INF/LICENSE,META-INF/NOTICE,META-INF/maven/**,META-INF/versions/**,module-info.class</excludes>
                 </filter>

@@ -1,4 +1,4 @@
-"""MkDocs hooks that make a site of Markdown which was written for GitHub (see README.md)."""
+"""MkDocs hooks that build a site from GitHub-flavored Markdown (see README.md)."""
 
 import posixpath
 import re
@@ -25,7 +25,7 @@ def on_config(config):
 
 
 def on_files(files, config):
-    """Adds what is not in docs/, and completes the navigation."""
+    """Adds the files outside docs/ and completes the navigation."""
     for path in source_files("*.md", ":!docs"):
         if (ROOT / path).exists():
             files.append(File.generated(config, OUTSIDE + path, abs_src_path=str(ROOT / path)))
@@ -34,7 +34,7 @@ def on_files(files, config):
     if config.extra["javadoc"]:
         javadoc = Path(config.extra["javadoc"])
         for file in javadoc.rglob("*"):
-            # The Markdown files are the licences of Javadoc's scripts, not pages.
+            # The Markdown files are the licenses of Javadoc's scripts, not pages.
             if file.is_file():
                 uri = f"javadoc/{file.relative_to(javadoc)}" + (".txt" if file.suffix == ".md" else "")
                 files.append(File.generated(config, uri, abs_src_path=str(file)))
@@ -44,13 +44,13 @@ def on_files(files, config):
     listed = set(entries(config.nav))
     index = files.get_file_from_path("index.md").content_string
     pages = [file.src_uri for file in files.documentation_pages() if file.src_uri not in listed]
-    # In the order of the index. For a page that it does not link to, partition() returns all of it.
+    # Sort pages by their first link in the index. Unlinked pages sort last.
     config.nav = expand(config.nav, sorted(pages, key=lambda page: len(index.partition(f"]({page})")[0])))
 
 
 def on_page_markdown(markdown, page, config, files):
     anchors.clear()
-    # Decision records and the READMEs of modules would hide the pages for users.
+    # Keep decision records and module READMEs from crowding user pages out of search results.
     if page.file.src_uri not in entries(config.nav):
         page.meta["search"] = {"exclude": True}
 

@@ -1,10 +1,10 @@
-# The servers that are measured, one function each, all with the same names: start_NAME PORT starts the server on core 0 and
+# Defines the servers under test, which all serve the same records. start_NAME PORT starts the server on core 0 and
 # sets pids. A function returns 1 if its server is not installed.
 # Sourced by run, which sets dir, jar and the like.
 
 server=(taskset -c 0)
 
-# zone SERVICES INSTANCES: what Paceline answers for them, as records: two columns, the name and the rest
+# zone SERVICES INSTANCES: prints the records that Paceline would serve, as a name followed by its data
 zone() {
   awk -v services="$1" -v instances="$2" 'BEGIN {
     for (s = 0; s < services; s++)
@@ -25,7 +25,7 @@ zone_file() {
   sed 's/ \(SRV\|A\) / 0 IN \1 /' "$dir/zone"
 }
 
-# wait_for PORT: until the server answers the first name
+# wait_for PORT: waits until the server resolves the first name
 wait_for() {
   local name; name=$(head -1 "$dir/names")
   for _ in $(seq 300); do
@@ -44,7 +44,7 @@ descendants() {
   echo "$all"
 }
 
-# launch PORT COMMAND…: in the background, until it answers
+# launch PORT COMMAND…: starts a server in the background and waits until it responds
 launch() {
   local port=$1; shift
   "${server[@]}" "$@" >"$dir/log" 2>&1 &
@@ -175,8 +175,8 @@ start_jar() {
   start_agent "$1" "$java" "@$2/deploy/launcher/jvm.options" $java_options -jar "$3" agent
 }
 
-# start_agent PORT COMMAND…: an agent, and beside it the members that own the services and change them.
-# These are from this checkout, so that each agent gets the same load.
+# start_agent PORT COMMAND…: starts an agent and the members that register and update the services.
+# Those members always come from this checkout, so that each agent gets the same load.
 start_agent() {
   local http=127.0.0.1:$(($1 + 10)) gossip=127.0.0.1:$(($1 + 20))
   "${server[@]}" "${@:2}" --node measured --bind $gossip --http $http --dns "127.0.0.1:$1" >"$dir/log" 2>&1 &
@@ -203,7 +203,7 @@ registrations() {
     $2 == "A" { printf "{\"Name\":\"%s\",\"ID\":\"%s-%s\",\"Address\":\"%s\",\"Port\":8080}\n", name, name, $3, $3 }' "$dir/zone"
 }
 
-# register HTTP_PORT: all instances at one agent, over one connection
+# register HTTP_PORT: registers all instances with one agent, over one connection
 register() {
   registrations | awk -v url="http://127.0.0.1:$1/v1/agent/service/register" '
     { gsub(/"/, "\\\""); if (NR > 1) print "next"

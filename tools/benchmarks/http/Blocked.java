@@ -13,8 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Many clients in one thread, each with a connection and a blocking query for the same service;
- * then the service changes. Prints what they added to the server's memory (MB), its threads, and
+ * Opens many blocking queries for one service from a single thread, then changes the service. Prints the server's memory growth (MB), its thread count, and
  * the milliseconds from the change until the last response.
  *
  * <p>Arguments: HOST:PORT, the number of clients, the server's process id.

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 
 /** A Hazelcast member with the default failure detection. It prints the ports of each view. */
 public final class HazelcastMember implements InitialMembershipListener {
-  /** The arguments are its port and that of the first member. */
+  /** Starts the member. The arguments are its own port and the first member's port. */
   public static void main(String[] args) {
     Config config = new Config();
     config.setProperty("hazelcast.phone.home.enabled", "false");

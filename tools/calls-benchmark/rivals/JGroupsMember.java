@@ -10,7 +10,7 @@ import org.jgroups.View;
  * port, and it prints the names of each view.
  */
 public final class JGroupsMember implements Receiver {
-  /** The arguments are its port and that of the first member. */
+  /** Starts the member. The arguments are its own port and the first member's port. */
   public static void main(String[] args) throws Exception {
     System.setProperty("java.net.preferIPv4Stack", "true");
     System.setProperty("jgroups.bind_addr", "127.0.0.1");

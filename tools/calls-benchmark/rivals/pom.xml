@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Outside the main build, which needs none of this. Each profile is the class path of one rival; ../run resolves them. -->
+<!-- Not part of the main build. Each profile defines the class path of one alternative; ../run resolves them. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
@@ -9,7 +9,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- The versions of Paceline's side: spring-boot-4.version and spring-cloud-5.version in the main pom. -->
+      <!-- Keep these in sync with spring-boot-4.version and spring-cloud-5.version in the main pom. -->
       <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>

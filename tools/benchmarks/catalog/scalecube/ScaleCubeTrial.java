@@ -22,7 +22,7 @@ public final class ScaleCubeTrial implements SystemUnderTest {
 
   private ScaleCubeTrial() {}
 
-  /** With {@code victim NUMBER SEED} this process is the victim. */
+  /** Runs the trial or, given {@code victim NUMBER SEED}, the member that will be killed. */
   public static void main(String[] args) throws Exception {
     if (args[0].equals("victim")) {
       start("victim-" + args[1], args[2], event -> {});

@@ -3,15 +3,12 @@ package io.paceline.simulator;
 /** A way in which a node temporarily stops processing messages (Lifeguard, section V-D). */
 public enum Anomaly {
   /**
-   * The paper's: sending and receiving block. The node runs until it blocks on a probe. Afterwards
-   * its overdue timers run before it reads anything, because memberlist's expire during the block.
+   * Sending and receiving block, as in the paper. The node runs until it blocks on a probe. When
+   * the anomaly ends, overdue timers fire before any input is read, as they do in memberlist.
    */
   BLOCKED,
 
-  /**
-   * The host's network holds back all messages. Every timer runs on time, so the clock tells the
-   * engine nothing.
-   */
+  /** The network delays all messages. Timers fire on time, so the engine cannot detect a stall. */
   DELAYED,
 
   /**
@@ -20,7 +17,7 @@ public enum Anomaly {
    */
   PAUSED;
 
-  /** Begins this anomaly at a running node. */
+  /** Starts this anomaly on a running node. */
   public void begin(VirtualNode node) {
     if (this == PAUSED) {
       node.pause();
@@ -29,7 +26,7 @@ public enum Anomaly {
     }
   }
 
-  /** Ends it. */
+  /** Ends this anomaly on the node. */
   public void end(VirtualNode node) {
     if (this == PAUSED) {
       node.resume();

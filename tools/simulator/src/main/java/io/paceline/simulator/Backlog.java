@@ -11,7 +11,7 @@ import java.util.ArrayDeque;
  * pass immediately. Not thread-safe.
  */
 final class Backlog {
-  /** An assumed cost. Without one, a millisecond between anomalies would clear any backlog. */
+  /** The assumed time to read a message. At zero, even a 1 ms break would clear any backlog. */
   private static final long READ_NANOS = 100_000;
 
   private final Simulation simulation;
@@ -56,7 +56,7 @@ final class Backlog {
     return !holding && inputs.isEmpty();
   }
 
-  /** A full socket buffer drops datagrams; streams lose nothing. */
+  /** Delivers or queues an input. A full socket buffer drops datagrams, but not stream data. */
   void receive(Runnable input) {
     if (!holding && inputs.isEmpty()) {
       input.run();

@@ -14,31 +14,31 @@ import java.util.List;
  * engine).
  */
 public interface Checker {
-  /** A node starts, or starts again after a crash: a new engine that knows nothing. */
+  /** Called when a node starts or restarts with a fresh engine. */
   default void onStarted(VirtualNode node) {}
 
-  /** A node is about to go down; its engine may be asked a last time. */
+  /** Called just before a node stops, while its engine can still be inspected. */
   default void onStopping(VirtualNode node) {}
 
-  /** A node sends a packet. */
+  /** Called when a node sends a packet. */
   default void onSent(VirtualNode node, List<Message> parts) {}
 
-  /** The node's next input is a packet or a message of a stream. */
+  /** Called before a node receives a packet or a stream message. */
   default void onReceiving(VirtualNode node) {}
 
-  /** The node's engine accepted a command; called before the resulting events. */
+  /** Called when the node's engine has accepted a command, before the resulting events. */
   default void onCommand(VirtualNode node, Command command) {}
 
-  /** The node's engine emitted a membership event during its last input. */
+  /** Called for each membership event that the node's last input produced. */
   default void onMembership(VirtualNode node, MembershipEvent event) {}
 
-  /** The node's engine emitted an event of any kind during its last input. */
+  /** Called for each event of any kind that the node's last input produced. */
   default void onEvent(VirtualNode node, EngineEvent event) {}
 
-  /** The catalog that a node shows changed in its last input. */
+  /** Called when the node's last input changed its catalog. */
   default void onCatalogChanged(VirtualNode node, CatalogSnapshot before, CatalogSnapshot after) {}
 
-  /** The node's last input is complete, and all its effects were reported. */
+  /** Called once the node has processed an input and all effects have been reported. */
   default void onSettled(VirtualNode node) {}
 
   /** Called after each virtual second, for checks across all nodes. */

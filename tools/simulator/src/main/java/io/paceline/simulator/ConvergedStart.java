@@ -23,14 +23,14 @@ public final class ConvergedStart implements Engines {
       Map.of(CatalogProtocol.TAG, Integer.toString(CatalogProtocol.VERSION));
   private static final Bytes META = LayeredEngine.meta(TAGS);
 
-  /** Null after the start: a node that starts later has to join. */
+  /** The initial members. Cleared after startup, so that later nodes have to join normally. */
   private @Nullable PreloadedMembers members;
 
   private boolean authenticated;
 
   ConvergedStart() {}
 
-  /** A simulation of that many running nodes, named n0, n1 and so on, that know each other. */
+  /** Creates a converged cluster of running nodes named n0, n1 and so on. */
   public static Simulation cluster(long seed, SimulationOptions options, int nodes) {
     ConvergedStart start = new ConvergedStart();
     Simulation simulation = new Simulation(seed, options, start);
@@ -38,9 +38,7 @@ public final class ConvergedStart implements Engines {
     return simulation;
   }
 
-  /**
-   * A simulation of running nodes with these names, which trust each other as if they had a key.
-   */
+  /** Creates a converged cluster whose nodes trust each other as if they shared a gossip key. */
   public static Simulation authenticated(long seed, SimulationOptions options, List<String> names) {
     ConvergedStart start = new ConvergedStart();
     start.authenticated = true;
@@ -49,7 +47,7 @@ public final class ConvergedStart implements Engines {
     return simulation;
   }
 
-  /** Adds and starts that many nodes to a simulation that has this for its engines. */
+  /** Adds and starts nodes in a simulation that uses this object as its engine factory. */
   void run(Simulation simulation, int nodes) {
     run(simulation, IntStream.range(0, nodes).mapToObj(i -> "n" + i).toList());
   }

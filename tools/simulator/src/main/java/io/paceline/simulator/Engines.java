@@ -9,11 +9,11 @@ import io.paceline.gossip.swim.MessageSizer;
 import java.time.Instant;
 import java.util.Map;
 
-/** Makes the engine of a node that starts. */
+/** A factory that creates an engine each time a node starts. */
 @FunctionalInterface
 interface Engines {
   /**
-   * A new engine for the node.
+   * Creates an engine for the node.
    *
    * @param lastEpoch the catalog's epoch in the node's previous run, 0 if it was not persisted
    */
@@ -38,7 +38,7 @@ interface Engines {
         .startTime(Instant.EPOCH.plus(simulation.now()));
   }
 
-  /** The same with another configuration. */
+  /** Creates the production engine with a custom configuration. */
   static GossipEngine layered(
       Simulation simulation, EngineConfig config, SeededRandom random, Outbox outbox) {
     return new LayeredEngine(
@@ -50,7 +50,7 @@ interface Engines {
         simulation.node(config.name()).heap());
   }
 
-  /** The sizes of the wire that the packets will travel on. */
+  /** Reports message sizes for the simulation's wire mode. */
   record Sizer(Wire wire) implements MessageSizer {
     @Override
     public int bytes(Message message) {

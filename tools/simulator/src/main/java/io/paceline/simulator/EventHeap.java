@@ -6,26 +6,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * The pending events, ordered by time and then by scheduling order. Not thread-safe.
  *
- * <p>An indexed 4-ary heap: a node's timer moves with almost every input and must not leave stale
- * entries. The heap orders tickets, not the occurrences, which are rarely in the CPU cache. A move
- * would otherwise touch five of them.
+ * <p>This is an indexed 4-ary heap, because a node's timer moves on almost every input and must not
+ * leave stale entries. It stores integer handles ("tickets") to avoid cache misses: each move would
+ * otherwise touch five event objects.
  */
 final class EventHeap {
   private static final int CHILDREN = 4;
   private static final int CAPACITY = 1024;
 
-  // By place in the heap; from the size on, the tickets that are free.
+  // Indexed by heap position. Entries from index size onward hold the free tickets.
   private long[] times = new long[CAPACITY];
   private int[] tickets = numbers(0, new int[CAPACITY]);
 
-  // By ticket.
+  // Indexed by ticket.
   private @Nullable ScheduledEvent[] occurrences = new @Nullable ScheduledEvent[CAPACITY];
   private int[] places = new int[CAPACITY];
 
   private int size;
   private long sequence;
 
-  /** Schedules an occurrence, or moves it if it is scheduled already. */
+  /** Schedules an event, or reschedules it if it is already pending. */
   void schedule(ScheduledEvent occurrence, long atNanos) {
     int place = occurrence.isScheduled() ? places[occurrence.ticket] : admit(occurrence);
     occurrence.atNanos = atNanos;
@@ -33,7 +33,7 @@ final class EventHeap {
     settle(place, atNanos, occurrence.ticket);
   }
 
-  /** Hands out a ticket; returns the new place at the end. */
+  /** Assigns the event a ticket and returns its position at the end of the heap. */
   private int admit(ScheduledEvent occurrence) {
     if (size == tickets.length) {
       times = Arrays.copyOf(times, 2 * size);
@@ -53,7 +53,7 @@ final class EventHeap {
     return into;
   }
 
-  /** Takes an occurrence out again; harmless if it is not scheduled. */
+  /** Cancels an event. Does nothing if it is not scheduled. */
   void cancel(ScheduledEvent occurrence) {
     if (!occurrence.isScheduled()) {
       return;
@@ -69,12 +69,12 @@ final class EventHeap {
     }
   }
 
-  /** The next occurrence, which stays; null if there is none. */
+  /** Returns the next event without removing it, or null if there is none. */
   @Nullable ScheduledEvent peek() {
     return size == 0 ? null : occurrences[tickets[0]];
   }
 
-  /** Takes the next occurrence out; null if there is none. */
+  /** Removes and returns the next event, or returns null if there is none. */
   @Nullable ScheduledEvent poll() {
     ScheduledEvent first = peek();
     if (first != null) {
@@ -87,7 +87,7 @@ final class EventHeap {
     return size;
   }
 
-  /** Puts a ticket at a place, or above or below it where the order wants it. */
+  /** Sifts a ticket up or down from the given position to restore heap order. */
   private void settle(int place, long time, int ticket) {
     int hole = place;
     while (hole > 0 && isBefore(time, ticket, (hole - 1) / CHILDREN)) {
@@ -110,7 +110,7 @@ final class EventHeap {
     places[ticket] = place;
   }
 
-  /** The place of the earliest child, or {@code size} if there is none. */
+  /** Returns the position of the earliest child, or {@code size} if there is none. */
   private int firstChild(int parent) {
     int start = parent * CHILDREN + 1;
     int end = Math.min(start + CHILDREN, size);

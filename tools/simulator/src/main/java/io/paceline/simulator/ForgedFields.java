@@ -14,22 +14,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Falsifies random fields of a message. It knows no message: it walks through the components of
- * records and through the msgpack within their bytes, so a new field is forged as soon as it
- * exists. Numbers move to and around the limits of the protocols. Not thread-safe.
+ * Corrupts random fields of a message. It walks record components and embedded msgpack generically,
+ * so new fields are covered automatically. Numbers are set to values at or near protocol limits.
+ * Not thread-safe.
  */
 final class ForgedFields {
   private static final long[] STEPS = {-1, 1, 1, 1, 2, 5, 600, 1L << 24, (1L << 24) + 2, 1L << 40};
   private static final long[] LIMITS = {0, 1L << 31, (1L << 32) - 3, 1L << 62, Long.MAX_VALUE};
   private static final double[] REALS = {-1, 0, 9, 1e3, 1e100, Double.NaN};
 
-  /** The longest header before the msgpack of a body: that of a catalog message. */
+  /** The longest header that can precede a msgpack body, which is the catalog message header. */
   private static final int HEADER_BYTES_MAX = 3;
 
   private final Simulation simulation;
   private final SeededRandom random;
 
-  /** Equal numbers of one message often change together, so that it stays valid; looked up only. */
+  /**
+   * Remembers replacements so that equal numbers can change together, keeping the message valid.
+   */
   private final Map<Long, Long> replaced = new HashMap<>();
 
   private double probability;
@@ -41,9 +43,9 @@ final class ForgedFields {
   }
 
   /**
-   * A copy with some fields changed, or none: that is a replay.
+   * Returns a copy with random fields changed. If none change, the copy acts as a replay.
    *
-   * @throws IllegalArgumentException if the changed fields make no message
+   * @throws IllegalArgumentException if the result is not a valid message
    */
   Message falsify(Message message) {
     replaced.clear();
@@ -119,7 +121,7 @@ final class ForgedFields {
     return simulation.nodes().get(random.nextInt(simulation.nodes().size()));
   }
 
-  /** Descends into a msgpack map behind a short header; anything else is a name or opaque. */
+  /** Corrupts a byte field: as msgpack if it holds a map, otherwise as a name or opaque data. */
   private byte[] bytes(byte[] value) {
     for (int header = 0; header <= HEADER_BYTES_MAX && header < value.length; header++) {
       if (isMap(value[header] & 0xff)) {
@@ -131,7 +133,7 @@ final class ForgedFields {
           new Copy(value, header, out).value();
           return out.toBytes().toByteArray();
         } catch (WireFormatException e) {
-          break; // it only began like a map
+          break; // not a msgpack map after all
         }
       }
     }
@@ -147,7 +149,7 @@ final class ForgedFields {
     return format >> 4 == 0x8 || format == 0xde;
   }
 
-  /** Copies msgpack, and falsifies values on the way. */
+  /** Copies msgpack data while corrupting random values. */
   private final class Copy {
     private final byte[] bytes;
     private final MsgpackReader in;

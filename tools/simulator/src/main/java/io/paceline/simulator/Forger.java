@@ -19,9 +19,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * A member that abuses the key. It reads all traffic, changes {@link ForgedFields fields} of what
- * it has read, and sends the result to any member from any address. It also falsifies the messages
- * of its own engine. It needs {@link SimulationOptions.WireMode#RECORDS}. Not thread-safe.
+ * A malicious member that holds the gossip key. It records all traffic, alters {@link ForgedFields
+ * fields}, and sends the results to any member from spoofed addresses. It also alters its own
+ * engine's messages. Requires {@link SimulationOptions.WireMode#RECORDS}. Not thread-safe.
  */
 public final class Forger {
   private static final int RECORDINGS_PER_KIND = 16;
@@ -53,7 +53,7 @@ public final class Forger {
     }
   }
 
-  /** Sends a crash report about a member to a target, in the names of all other members. */
+  /** Sends the target forged crash reports about a member, impersonating all other members. */
   public void reportCrash(VirtualNode member, VirtualNode target) {
     long incarnation = member.localMember().incarnation();
     for (VirtualNode watcher : simulation.nodes()) {
@@ -82,7 +82,9 @@ public final class Forger {
     return forges && !checksOwnName(message) ? falsify(message).orElse(message) : message;
   }
 
-  /** If the forger put another member's name in such a ping, the ack could make it stop itself. */
+  /**
+   * Detects a name conflict ping. Forging one could make the forger shut itself down on the ack.
+   */
   private boolean checksOwnName(Message message) {
     return message instanceof Ping ping && node.name().equals(ping.node());
   }
@@ -96,7 +98,7 @@ public final class Forger {
     return message.type().name();
   }
 
-  /** One forgery goes to one member. The same recording, falsified otherwise, may go to others. */
+  /** Sends forgeries of one recorded message to one or more members, altering each separately. */
   private void forge() {
     Recording recording = pick(pick(List.copyOf(recordings.values())));
     do {

@@ -31,7 +31,7 @@ public record NetworkOptions(
     requireProbability("stream failure", streamFailure);
   }
 
-  /** A datacenter: 0.2 to 1 ms, nothing is lost. */
+  /** Returns a lossless datacenter network with 0.2 to 1 ms of latency. */
   public static NetworkOptions calm() {
     return new NetworkOptions(Duration.ofNanos(200_000), Duration.ofNanos(300_000), 0, 0, 0, 0);
   }

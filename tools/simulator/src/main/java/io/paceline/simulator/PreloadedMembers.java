@@ -22,7 +22,7 @@ import java.util.random.RandomGenerator;
  * <p>The production engine has no such start, so this class writes to its private fields.
  */
 final class PreloadedMembers {
-  /** The position after the last slot in an order of the member table. */
+  /** Marks the end of an ordered list of slots in the member table. */
   private static final int END = -1;
 
   private final SwimMember[] bySlot;

@@ -13,7 +13,7 @@ import java.util.Map;
  * thread-safe.
  */
 final class Reachability {
-  /** The receivers that each sender cannot reach, by protocol; looked up only, never iterated. */
+  /** The receivers that each sender cannot reach, by protocol; never iterated. */
   private final Map<Transport, Map<Integer, BitSet>> blocked = new EnumMap<>(Transport.class);
 
   private final Map<Long, Long> clogUntilNanos = new HashMap<>();
@@ -32,7 +32,7 @@ final class Reachability {
     return connects(from, to, Transport.UDP) && arrival(from, to, nowNanos) == nowNanos;
   }
 
-  /** When a packet that would arrive at {@code arrivalNanos} does arrive. */
+  /** Returns a packet's arrival time, postponed if the link is clogged. */
   long arrival(int from, int to, long arrivalNanos) {
     if (clogUntilNanos.isEmpty()) {
       return arrivalNanos;
@@ -40,13 +40,13 @@ final class Reachability {
     return Math.max(arrivalNanos, clogUntilNanos.getOrDefault(link(from, to), Long.MIN_VALUE));
   }
 
-  /** Nothing gets from one to the other; the way back stays open. */
+  /** Drops all traffic from {@code from} to {@code to}. The reverse direction is unaffected. */
   void block(int from, int to) {
     block(from, to, Transport.UDP);
     block(from, to, Transport.TCP);
   }
 
-  /** The same for one protocol, as by a firewall. */
+  /** Drops one protocol in one direction, as a firewall rule would. */
   void block(int from, int to, Transport transport) {
     blocked
         .computeIfAbsent(transport, key -> new HashMap<>())
@@ -70,7 +70,7 @@ final class Reachability {
     }
   }
 
-  /** Packets on this link wait until the given time, then arrive in a burst. */
+  /** Holds packets on this link until the given time, then delivers them in a burst. */
   void clog(int from, int to, long untilNanos) {
     clogUntilNanos.put(link(from, to), untilNanos);
   }

@@ -1,16 +1,16 @@
 package io.paceline.simulator;
 
-/** Something that happens at a virtual time. */
+/** An event scheduled for a point in virtual time. */
 abstract class ScheduledEvent {
   static final int NOT_SCHEDULED = -1;
 
   long atNanos;
   long sequence;
 
-  /** By which the heap finds it again, to move it. */
+  /** The handle that the heap uses to find this event when rescheduling it. */
   int ticket = NOT_SCHEDULED;
 
-  /** Does it; called once per time that it was scheduled. */
+  /** Runs the event. Called once each time it comes due. */
   abstract void fire();
 
   final boolean isScheduled() {

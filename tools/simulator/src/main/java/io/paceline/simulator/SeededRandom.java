@@ -4,10 +4,10 @@ import java.util.random.RandomGenerator;
 
 /**
  * A random generator whose numbers are the same on every JVM and in every release of Java:
- * SplitMix64 (Steele, Lea, Flood, OOPSLA 2014). Not for secrets. One thread owns it.
+ * SplitMix64 (Steele, Lea, Flood, OOPSLA 2014). Not cryptographically secure or thread-safe.
  *
- * <p>The JDK's own generators fix the bits of {@code nextLong} but not how a release makes bounded
- * integers or doubles of them; a seed that is kept for years needs both.
+ * <p>The JDK specifies the output of {@code nextLong}, but not how bounded integers and doubles are
+ * derived from it. Both must be stable for old seeds to stay reproducible.
  */
 public final class SeededRandom implements RandomGenerator {
   private static final long GOLDEN_GAMMA = 0x9e3779b97f4a7c15L;
@@ -22,9 +22,7 @@ public final class SeededRandom implements RandomGenerator {
     this.state = seed;
   }
 
-  /**
-   * A generator for another part of the simulation, whose numbers do not depend on this one's use.
-   */
+  /** Returns an independent generator for another part of the simulation. */
   public SeededRandom split() {
     return new SeededRandom(mix(nextLong()));
   }
@@ -60,7 +58,7 @@ public final class SeededRandom implements RandomGenerator {
     if (origin >= bound) {
       throw new IllegalArgumentException("origin (" + origin + ") must be < bound (" + bound + ")");
     }
-    // The bias of the remainder is below 2^-30 for every range that is used here.
+    // The modulo bias is below 2^-30 for every range that the simulator uses.
     return origin + (nextLong() >>> 1) % (bound - origin);
   }
 
@@ -74,12 +72,12 @@ public final class SeededRandom implements RandomGenerator {
     return nextLong() < 0;
   }
 
-  /** Whether something of this probability happens; asks for no number when it cannot. */
+  /** Returns true with the given probability. A probability of 0 consumes no random number. */
   boolean happens(double probability) {
     return probability > 0 && nextDouble() < probability;
   }
 
-  /** Exponentially distributed, at most 8.3 times the mean. */
+  /** Returns an exponentially distributed value, capped at 8.3 times the mean. */
   long exponential(long mean) {
     return (long) (mean * EXPONENTIAL[(int) (nextLong() >>> 52)]);
   }

@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Many nodes with the production engine, a virtual network and a virtual time that jumps from event
  * to event. All randomness comes from the seed: the same seed and the same calls give the same run
- * on every JVM. One thread owns it; several simulations may run in parallel.
+ * on every JVM. Not thread-safe, but separate simulations may run in parallel.
  */
 public final class Simulation {
-  /** How long a seed's name takes to be resolved. */
+  /** The time it takes to resolve a seed's hostname. */
   static final long RESOLVE_NANOS = 1_000_000;
 
   private static final int PORT = 7946;
@@ -85,22 +85,22 @@ public final class Simulation {
     return options;
   }
 
-  /** The virtual time since the beginning. */
+  /** Returns the virtual time elapsed since the simulation started. */
   public Duration now() {
     return Duration.ofNanos(nowNanos);
   }
 
-  /** How many bytes a packet may have before encryption and labels. */
+  /** Returns the maximum packet size before encryption and labels are added. */
   public int packetBytesMax() {
     return Wire.DATAGRAM_BYTES_MAX - network.wire().overheadBytes();
   }
 
-  /** How many events happened: packets, timers, steps of streams. */
+  /** Returns the number of packet, timer and stream events processed so far. */
   public long events() {
     return events;
   }
 
-  /** Depends on everything that happened; equal in every run with the same seed and calls. */
+  /** Returns a hash of all events so far. The same seed and calls always produce the same hash. */
   public long traceHash() {
     return trace.hash();
   }
@@ -111,7 +111,7 @@ public final class Simulation {
   }
 
   /**
-   * The node of that name.
+   * Returns the node with the given name.
    *
    * @throws IllegalArgumentException if there is none
    */
@@ -124,9 +124,9 @@ public final class Simulation {
   }
 
   /**
-   * Whether one node's pings are acked by the other in their usual time: both processes run without
-   * delay, and nothing between them is dropped, held back or falsified. Unless the network is calm,
-   * TCP must work too, because the delays of a few datagrams prove little.
+   * Returns whether pings between two nodes are acked on time: neither process lags, and no traffic
+   * is dropped, delayed or forged. On an unreliable network TCP must work too, because a few
+   * datagrams prove little.
    */
   public boolean isReachable(VirtualNode from, VirtualNode to) {
     NetworkOptions net = network.options();
@@ -145,19 +145,17 @@ public final class Simulation {
     return addNode(name, address(nodes.size()));
   }
 
-  /**
-   * Adds a node that has been given the address of another one, which must be permanently stopped.
-   */
+  /** Adds a node that reuses the address of a permanently stopped node. */
   public VirtualNode addNodeInPlaceOf(VirtualNode former, String name) {
     if (former.isUp()) {
-      throw new IllegalStateException(former + " is up and has its address");
+      throw new IllegalStateException(former + " is still running and using its address");
     }
     return addNode(name, former.address());
   }
 
   private VirtualNode addNode(String name, PeerAddress address) {
     if (byName.containsKey(name)) {
-      throw new IllegalArgumentException("there is a node " + name + " already");
+      throw new IllegalArgumentException("node " + name + " already exists");
     }
     int index = nodes.size();
     SeededRandom own = random.split();
@@ -196,19 +194,19 @@ public final class Simulation {
     network.reachability().split(groups.stream().map(Simulation::indexes).toList());
   }
 
-  /** Nothing gets from one node to the other; the way back stays open. */
+  /** Drops all traffic from {@code from} to {@code to}. The reverse direction is unaffected. */
   public void block(VirtualNode from, VirtualNode to) {
     note("network: nothing gets from " + from + " to " + to);
     network.reachability().block(from.index(), to.index());
   }
 
-  /** The same for one protocol only, as by a firewall; the other one still gets through. */
+  /** Drops one protocol in one direction, as a firewall rule would. */
   public void block(VirtualNode from, VirtualNode to, Transport transport) {
     note("network: no " + transport + " gets from " + from + " to " + to);
     network.reachability().block(from.index(), to.index(), transport);
   }
 
-  /** What is sent from one node to the other waits for this long, then arrives in a burst. */
+  /** Holds traffic in one direction for the given duration, then delivers it in a burst. */
   public void clog(VirtualNode from, VirtualNode to, Duration duration) {
     note("network: clogged from " + from + " to " + to + " for " + duration);
     network.reachability().clog(from.index(), to.index(), nowNanos + duration.toNanos());
@@ -220,27 +218,27 @@ public final class Simulation {
     network.reachability().heal();
   }
 
-  /** Replaces how packets travel from now on. */
+  /** Changes the network conditions for future packets. */
   public void network(NetworkOptions newOptions) {
     note("network: " + newOptions);
     network.use(newOptions);
   }
 
-  /** How packets travel at the moment. */
+  /** Returns the current network conditions. */
   public NetworkOptions networkOptions() {
     return network.options();
   }
 
-  /** Does something at a later virtual time. */
+  /** Schedules an action to run after a virtual delay. */
   public void schedule(Duration delay, Runnable action) {
     after(delay.toNanos(), action);
   }
 
-  /** Runs for a virtual time. */
+  /** Advances virtual time by the given duration. */
   public void run(Duration duration) {
     long end = nowNanos + duration.toNanos();
     while (step(end)) {
-      // all of it is in the step
+      // step() does all the work.
     }
   }
 
@@ -266,7 +264,7 @@ public final class Simulation {
     return condition.getAsBoolean();
   }
 
-  /** Does what is next, unless that is after {@code endNanos}. */
+  /** Runs the next event, unless it is due after {@code endNanos}. */
   private boolean step(long endNanos) {
     ScheduledEvent next = heap.peek();
     if (next == null || next.atNanos > endNanos) {
@@ -302,7 +300,7 @@ public final class Simulation {
     return forger != null;
   }
 
-  /** What a node really sends in place of its engine's message. */
+  /** Returns the message to send, which the forger may have altered. */
   Message intercept(VirtualNode sender, Message message) {
     return forger == null ? message : forger.intercept(sender, message);
   }
@@ -342,7 +340,7 @@ public final class Simulation {
         "at " + Trace.seconds(nowNanos) + ": " + node.name() + ": " + what);
   }
 
-  /** A seed's addresses as one node finds them. */
+  /** Resolves a seed name from the given node's point of view. */
   List<PeerAddress> resolve(VirtualNode asking, String seed) {
     Function<VirtualNode, List<VirtualNode>> listed = dns.get(seed);
     if (listed != null) {
@@ -417,7 +415,7 @@ public final class Simulation {
     try {
       return new PeerAddress(InetAddress.getByAddress(ip), PORT);
     } catch (UnknownHostException e) {
-      throw new IllegalStateException("four bytes are an address", e);
+      throw new IllegalStateException("could not create an IPv4 address", e);
     }
   }
 }

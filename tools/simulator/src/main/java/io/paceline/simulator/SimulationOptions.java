@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  * @param swim every node's configuration
  * @param network how packets travel
  * @param wire whether they travel as records or as bytes
- * @param checks how closely the checkers look
- * @param clockDriftPpm clocks run fast or slow by up to this many millionths
+ * @param checks how often the checkers run
+ * @param clockDriftPpm the maximum clock drift, in parts per million
  * @param dataDirectories whether nodes remember the epoch of their catalog across restarts
- * @param trace gets a line for everything that happens; null for none
+ * @param trace receives one line per event, or null to disable tracing
  */
 public record SimulationOptions(
     SwimConfig swim,
@@ -24,27 +24,27 @@ public record SimulationOptions(
     boolean dataDirectories,
     @Nullable Consumer<String> trace) {
 
-  /** What travels on the virtual network. */
+  /** How messages are represented on the virtual network. */
   public enum WireMode {
-    /** The engine's own records: fast, for large runs. */
+    /** Messages are passed as objects, which is fast enough for large runs. */
     RECORDS,
-    /** The bytes of the real codec, decoded again by the receiver. */
+    /** Messages are encoded and decoded with the production codec. */
     BYTES,
-    /** The same, encrypted. */
+    /** Like {@link #BYTES}, with encryption. */
     ENCRYPTED_BYTES
   }
 
-  /** When the checkers look at a node. */
+  /** How often the checkers inspect a node. */
   public enum Checks {
     /** After every event. */
     EVENTS,
-    /** Once per virtual second: for thousands of nodes. */
+    /** Once per virtual second, for runs with thousands of nodes. */
     SECONDS,
-    /** Never: to measure what the checks cost. */
+    /** Checks are disabled, which is useful for measuring their overhead. */
     NONE
   }
 
-  /** A calm datacenter with memberlist's LAN profile. */
+  /** Returns options for a lossless datacenter network with memberlist's LAN profile. */
   public static SimulationOptions lan() {
     return new SimulationOptions(
         SwimConfig.lan(), NetworkOptions.calm(), WireMode.RECORDS, Checks.EVENTS, 0, true, null);

@@ -39,7 +39,7 @@ final class Trace {
     return hash;
   }
 
-  /** A packet or a stream's message arrives. */
+  /** Records the arrival of a packet or stream message. */
   void arrival(long atNanos, VirtualNode from, VirtualNode to, String how, List<Message> parts) {
     mix(atNanos);
     mix((long) from.index() << 32 | to.index());
@@ -51,13 +51,13 @@ final class Trace {
     }
   }
 
-  /** A node's timer runs. */
+  /** Records that a node's timer fired. */
   void timer(long atNanos, VirtualNode node) {
     mix(atNanos);
     mix(node.index());
   }
 
-  /** Something else happens to a node, or to all. */
+  /** Records any other event as free text. */
   void note(long atNanos, String text) {
     mix(atNanos);
     mix(text.hashCode());
@@ -71,7 +71,7 @@ final class Trace {
     }
   }
 
-  /** The catalog that a node shows changes. Like {@link #log}, it is not hashed. */
+  /** Records a change to a node's catalog. Like {@link #log}, it does not affect the hash. */
   void catalogChanged(
       long atNanos, VirtualNode node, CatalogSnapshot before, CatalogSnapshot after) {
     if (lines != null) {
@@ -86,7 +86,7 @@ final class Trace {
     }
   }
 
-  /** A virtual time as seconds, for people. */
+  /** Formats a virtual time in seconds. */
   static String seconds(long nanos) {
     return String.format(Locale.ROOT, "%.6f s", nanos / 1e9);
   }
@@ -118,8 +118,8 @@ final class Trace {
   }
 
   /**
-   * The content of a message in 64 bits, the same on every JVM: a record's own hash is not, once an
-   * enum is in it. Addresses are left out, they follow from the names.
+   * Returns a 64-bit message hash that is stable across JVMs, unlike the hash code of a record that
+   * contains an enum. Addresses are omitted because the names determine them.
    */
   private static long hash(Message message) {
     return SeededRandom.mix(31L * message.type().code() + content(message));

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Counts what the nodes of a simulation send. Not thread-safe. */
 public final class Traffic {
-  /** A compound packet has a header of this size, and a length of this size for each part. */
+  /** The size of a compound packet's header, and of each part's length prefix. */
   private static final int FRAMING_BYTES = 2;
 
   private final StreamCodec streams;
@@ -28,7 +28,7 @@ public final class Traffic {
     this.senders = senders;
   }
 
-  /** Counts from now on, without compression. That slows the simulation down. */
+  /** Starts counting uncompressed traffic. Counting slows the simulation down. */
   public static Traffic of(Simulation simulation) {
     return of(simulation, node -> true);
   }
@@ -48,22 +48,22 @@ public final class Traffic {
     return traffic;
   }
 
-  /** Datagrams, including lost ones. */
+  /** Returns the number of datagrams sent, including lost ones. */
   public long packets() {
     return packets;
   }
 
-  /** Connections, including those that failed. */
+  /** Returns the number of connection attempts, including failed ones. */
   public long streamsOpened() {
     return streamsOpened;
   }
 
-  /** Requests and replies on streams. */
+  /** Returns the number of requests and replies sent on streams. */
   public long streamMessages() {
     return streamMessages;
   }
 
-  /** The size of both, without checksums, encryption and the headers of IP, UDP and TCP. */
+  /** Returns the total bytes sent, excluding checksums, encryption and IP, UDP and TCP headers. */
   public long bytes() {
     return bytes;
   }

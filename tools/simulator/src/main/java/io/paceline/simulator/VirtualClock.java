@@ -1,17 +1,17 @@
 package io.paceline.simulator;
 
 /**
- * A node's own clock: started anywhere, running a little fast or slow. It never jumps, as {@code
- * System.nanoTime} never does.
+ * A node's local clock, with an arbitrary origin and a small drift. Like {@code System.nanoTime},
+ * it never jumps.
  *
- * @param startNanos what it shows at the beginning; near {@link Long#MAX_VALUE} it wraps around
- * @param driftPpm how much faster than virtual time it runs, in millionths; negative is slower
+ * @param startNanos the initial reading; values near {@link Long#MAX_VALUE} wrap around
+ * @param driftPpm the drift from virtual time in parts per million; negative is slower
  */
 record VirtualClock(long startNanos, int driftPpm) {
   private static final long MILLION = 1_000_000;
   private static final long WRAP_WITHIN_NANOS = 100_000_000_000L;
 
-  /** A clock within the given drift, started anywhere; one in four wraps around soon. */
+  /** Returns a clock with a random origin and drift. One in four clocks wraps around soon. */
   static VirtualClock drawn(SeededRandom random, int driftPpmMax) {
     long start = random.nextLong();
     if (random.nextInt(4) == 0) {
@@ -20,7 +20,7 @@ record VirtualClock(long startNanos, int driftPpm) {
     return new VirtualClock(start, random.nextInt(-driftPpmMax, driftPpmMax + 1));
   }
 
-  /** What the clock shows at a virtual time. */
+  /** Converts a virtual time to this clock's reading. */
   long local(long virtualNanos) {
     return startNanos + elapsed(virtualNanos);
   }

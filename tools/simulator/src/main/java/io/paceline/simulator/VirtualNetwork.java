@@ -31,7 +31,8 @@ final class VirtualNetwork {
   private final SeededRandom random;
   private final Wire wire;
   private final long linkSalt;
-  private final Map<PeerAddress, VirtualNode> byAddress = new HashMap<>(); // looked up only
+  private final Map<PeerAddress, VirtualNode> byAddress =
+      new HashMap<>(); // never iterated, for determinism
   private final Reachability reachability = new Reachability();
   private final List<Traffic> meters = new ArrayList<>();
 
@@ -101,9 +102,9 @@ final class VirtualNetwork {
   }
 
   /**
-   * How long a segment of a stream takes, its retransmissions included.
+   * Returns the transit time of a TCP segment, including retransmissions.
    *
-   * @return negative if it never gets there
+   * @return a negative value if the segment never arrives
    */
   long segmentNanos(VirtualNode from, VirtualNode to) {
     if (!reachability.connects(from.index(), to.index(), Transport.TCP)) {
@@ -133,7 +134,7 @@ final class VirtualNetwork {
   private long delay(VirtualNode from, VirtualNode to) {
     long delay = delayMinNanos + random.exponential(delayMeanNanos);
     if (delayMinNanos > 0) {
-      long link = (long) from.index() * to.index() + from.index() + to.index(); // both ways alike
+      long link = (long) from.index() * to.index() + from.index() + to.index(); // symmetric
       delay += (SeededRandom.mix(linkSalt ^ link) >>> 1) % delayMinNanos;
     }
     return delay + from.distanceNanos() + to.distanceNanos();
@@ -158,7 +159,7 @@ final class VirtualNetwork {
       }
     }
 
-    /** The receiver's engine reads it. */
+    /** Delivers the packet to the receiver's engine. */
     @Override
     public void run() {
       simulation.trace().arrival(simulation.nowNanos(), from, to, "packet", parts);

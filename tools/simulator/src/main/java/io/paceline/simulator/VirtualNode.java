@@ -19,12 +19,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One machine with at most one running engine: it can be up, paused (as by a long garbage
- * collection) or down, run behind, and its clock may be wrong. It does not look into packets. Not
- * thread-safe.
+ * A simulated machine that runs at most one engine. It can be up, paused (as in a long GC pause),
+ * lagging or down, and its clock may drift. It does not inspect packets. Not thread-safe.
  */
 public final class VirtualNode {
-  /** The socket buffer of a paused process. */
+  /** The number of packets that a paused process's socket buffer can hold. */
   static final int INBOX_MAX = 512;
 
   private enum RunState {
@@ -90,17 +89,17 @@ public final class VirtualNode {
     return address;
   }
 
-  /** Its place in {@link Simulation#nodes}. */
+  /** Returns this node's index in {@link Simulation#nodes}. */
   public int index() {
     return index;
   }
 
-  /** How often it was started. */
+  /** Returns how many times this node has been started. */
   public long starts() {
     return starts;
   }
 
-  /** Whether its process runs, perhaps paused. */
+  /** Returns whether the node's process is running or paused. */
   public boolean isUp() {
     return runState != RunState.DOWN;
   }
@@ -109,12 +108,12 @@ public final class VirtualNode {
     return runState == RunState.PAUSED;
   }
 
-  /** Whether it is down because it left. */
+  /** Returns whether the node is down after a graceful leave. */
   public boolean hasLeft() {
     return left;
   }
 
-  /** Whether it was ordered to leave, in this or an earlier run. */
+  /** Returns whether the node was told to leave, in this run or an earlier one. */
   public boolean isLeaveRequested() {
     return leaveRequested;
   }
@@ -133,7 +132,7 @@ public final class VirtualNode {
     return process().engine().localMember();
   }
 
-  /** The catalog that this node shows. */
+  /** Returns this node's view of the catalog. */
   public CatalogSnapshot catalog() {
     return process().engine().catalog();
   }
@@ -148,7 +147,7 @@ public final class VirtualNode {
     return process().services();
   }
 
-  /** The bytes that its engine has charged to the heap budget. */
+  /** Returns the bytes that the engine has charged to the heap budget. */
   public long heapBytes() {
     return heap.usage().stream().mapToLong(HeapUsage::bytes).sum();
   }
@@ -157,17 +156,17 @@ public final class VirtualNode {
     return heap;
   }
 
-  /** The number of its open connections. */
+  /** Returns the number of open connections. */
   public int openStreams() {
     return process().openStreams();
   }
 
-  /** The number of its engine's pending timers. */
+  /** Returns the number of pending engine timers. */
   public int timers() {
     return (int) new Internals(process().engine()).get("swim").call("timers").get("size").value();
   }
 
-  /** What its own clock shows. */
+  /** Returns the current reading of the node's local clock. */
   public long localNanos() {
     return clock.local(simulation.nowNanos());
   }
@@ -179,7 +178,7 @@ public final class VirtualNode {
 
   // Actions
 
-  /** Starts it, or starts it again with an engine that remembers nothing. */
+  /** Starts or restarts the node with a fresh engine. */
   public void start(List<String> seeds) {
     if (isUp()) {
       throw new IllegalStateException(name + " is up already");
@@ -199,10 +198,10 @@ public final class VirtualNode {
   }
 
   /**
-   * Kills its process without a leave.
+   * Kills the process without a graceful leave.
    *
-   * @param systemAnswers whether its system stays up, closes the connections of the process, and
-   *     refuses what is sent to it
+   * @param systemAnswers whether the host stays up, so that it closes the process's connections and
+   *     refuses new traffic
    */
   public void crash(boolean systemAnswers) {
     simulation.note(name + (systemAnswers ? " crashes" : " loses power"));
@@ -210,13 +209,13 @@ public final class VirtualNode {
     stop();
   }
 
-  /** Kills its process. The system closes its connections, then its address vanishes. */
+  /** Kills the process. The host closes its connections and then becomes unreachable. */
   public void crashWithAddress() {
     crash(true);
     hostAnswers = false;
   }
 
-  /** Resets the watches from and to this node; returns their number. */
+  /** Resets this node's inbound and outbound watch connections, and returns how many there were. */
   public int resetWatches() {
     simulation.note("the watches of " + name + " are reset");
     List<VirtualStream> watches = process().keptStreams();
@@ -224,7 +223,7 @@ public final class VirtualNode {
     return watches.size();
   }
 
-  /** A NAT silently forgets the watches from and to this node; returns their number. */
+  /** Silently drops this node's watch connections, like a NAT timeout, and returns their count. */
   public int forgetWatches() {
     simulation.note("a NAT forgets the watches of " + name);
     List<VirtualStream> watches = process().keptStreams();
@@ -232,7 +231,7 @@ public final class VirtualNode {
     return watches.size();
   }
 
-  /** Sets whether a firewall refuses new connections to it, although its process runs. */
+  /** Sets whether a firewall refuses new connections to this node while it is running. */
   public void rejectStreams(boolean value) {
     simulation.note(name + (value ? " rejects" : " accepts") + " connections");
     rejectsStreams = value;
@@ -264,21 +263,21 @@ public final class VirtualNode {
     distanceNanos = roundTrip.toNanos() / 2;
   }
 
-  /** The delay that its distance adds to each packet. */
+  /** Returns the extra one-way latency of this node's packets. */
   long distanceNanos() {
     return distanceNanos;
   }
 
-  /** Everything that it does from now on is late by this much. */
+  /** Delays all of the node's processing by the given time. */
   public void lag(long nanos) {
     simulation.note(name + " is late by " + Trace.seconds(nanos));
     lagNanos = nanos;
   }
 
   /**
-   * Gives its engine a command.
+   * Sends a command to the engine.
    *
-   * @throws IllegalArgumentException if the engine refuses it; nothing has changed then
+   * @throws IllegalArgumentException if the engine rejects it, in which case nothing changes
    */
   public void command(Command command) {
     simulation.note(name + " is told: " + command);
@@ -301,7 +300,7 @@ public final class VirtualNode {
     return lastEpoch;
   }
 
-  /** Ends its process because it has left. */
+  /** Stops the process after a graceful leave. */
   void finishLeave() {
     simulation.note(name + " has left");
     hostAnswers = true;
@@ -322,7 +321,7 @@ public final class VirtualNode {
 
   // Inputs
 
-  /** The running process; anything that belongs to another one is from an earlier run. */
+  /** Returns the current process. Each restart creates a new one. */
   VirtualProcess process() {
     VirtualProcess running = process;
     if (running == null) {
@@ -339,7 +338,7 @@ public final class VirtualNode {
     return rejectsStreams;
   }
 
-  /** Whether its process runs and handles its input at once. */
+  /** Returns whether the process is running and handles input without delay. */
   boolean isResponsive() {
     return runState == RunState.UP && lagNanos == 0 && process().backlog().isEmpty();
   }
@@ -349,7 +348,7 @@ public final class VirtualNode {
     return hostAnswers;
   }
 
-  /** Runs an input now, or late, or when the process is resumed; drops it if there is none. */
+  /** Delivers an input after any lag or pause. Drops it if the node is down. */
   void whenAwake(Runnable input) {
     if (lagNanos > 0 && runState == RunState.UP) {
       simulation.after(lagNanos, () -> runOrWait(input));
@@ -381,7 +380,7 @@ public final class VirtualNode {
     }
   }
 
-  /** Asks for a wake-up at a time of its own clock, in place of the one before. */
+  /** Schedules a wake-up at the given local time, replacing the previous one. */
   void wakeAt(long localNanos) {
     long atNanos = Math.max(clock.virtual(localNanos), simulation.nowNanos());
     if (!wakeup.isScheduled() || atNanos != wakeup.atNanos) {

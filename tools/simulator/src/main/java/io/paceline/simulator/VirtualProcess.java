@@ -130,7 +130,7 @@ final class VirtualProcess implements Outbox {
     return node.localNanos();
   }
 
-  /** After each input: tell the checkers what it led to, and ask for the next wake-up. */
+  /** Reports the effects of an input to the checkers and schedules the next wake-up. */
   private void settle() {
     inTransition = false;
     long deadline = engine.nextDeadline();
@@ -179,14 +179,14 @@ final class VirtualProcess implements Outbox {
 
   // Streams
 
-  /** Names a new stream of a peer. */
+  /** Accepts an inbound stream and assigns it an ID. */
   StreamId accept(VirtualStream stream) {
     StreamId id = new StreamId(false, ++incomingStreams);
     streams.put(id, stream);
     return id;
   }
 
-  /** A stream whose opener does not read the reply. */
+  /** Delivers a stream message whose sender does not read the reply. */
   void onOneWayStream(Message message) {
     onStream(new StreamId(false, ++incomingStreams), message);
   }
@@ -285,7 +285,7 @@ final class VirtualProcess implements Outbox {
         });
   }
 
-  /** Without a {@link Forger}, every peer is a correct engine. */
+  /** Fails the run on a protocol error, which only a {@link Forger} should be able to cause. */
   @Override
   public void fault(String kind, PeerAddress peer, String detail) {
     if (!simulation.hasForger()) {

@@ -8,11 +8,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection between two nodes: opened, one message there, perhaps one back, closed or kept. It
- * may be refused, time out, or break at any of these steps. Not thread-safe.
+ * A simulated TCP connection. It carries one request and an optional reply, and is then closed or
+ * kept open. It can be refused, time out or break at any step. Not thread-safe.
  */
 final class VirtualStream {
-  /** Where a stream breaks that is to break half-way. */
+  /** The point at which an injected failure breaks the stream. */
   enum BreakPoint {
     NOWHERE,
     BEFORE_REQUEST,
@@ -105,7 +105,7 @@ final class VirtualStream {
     }
   }
 
-  /** The first segment of the connection arrives. */
+  /** Handles the arrival of the SYN at the target node. */
   private void sendSyn(VirtualNode to, Message first) {
     if (to.isUp() && !to.rejectsStreams()) {
       hop(to, opener.node, () -> hop(opener.node, to, () -> accept(to, first)));
@@ -134,7 +134,7 @@ final class VirtualStream {
     }
   }
 
-  /** The acceptor answers, and closes unless it keeps the stream. */
+  /** Sends the reply, then closes the accepting end unless it is being kept open. */
   void reply(Message message) {
     End end = acceptor;
     if (end == null || !end.isOpen()) {
@@ -169,7 +169,7 @@ final class VirtualStream {
     end.shut();
     VirtualNode to = target;
     if (end == opener && to != null) {
-      // The handshake may still be under way: what was sent before takes three hops.
+      // The handshake may still be in progress, so allow three hops for earlier data to arrive.
       hop(end.node, to, () -> hop(to, end.node, () -> hop(end.node, to, this::onAccepted)));
     } else if (end != opener) {
       hop(end.node, opener.node, () -> opener.closed(CloseReason.CLOSED_BY_PEER));
@@ -191,7 +191,7 @@ final class VirtualStream {
     }
   }
 
-  /** Whether both ends keep it, as they do with a watch. */
+  /** Returns whether both ends keep the connection open, as they do for a watch. */
   boolean isKept() {
     End end = acceptor;
     return opener.kept && end != null && end.kept;
@@ -202,7 +202,7 @@ final class VirtualStream {
     end(CloseReason.IO_ERROR);
   }
 
-  /** A NAT forgets the connection. Neither end notices, and nothing passes any more. */
+  /** Simulates a NAT timeout: all further data is dropped, and neither end is notified. */
   void forget() {
     forgotten = true;
   }
@@ -221,7 +221,7 @@ final class VirtualStream {
     }
   }
 
-  /** Does something when a segment has arrived, never before an earlier one; perhaps never. */
+  /** Sends a segment and runs the callback if it arrives. Segments arrive in order. */
   private void hop(VirtualNode from, VirtualNode to, Runnable arrive) {
     long nanos = simulation.network().segmentNanos(from, to);
     if (nanos < 0 || forgotten) {

@@ -4,25 +4,27 @@ import io.paceline.gossip.message.Message;
 import io.paceline.gossip.wire.MessageCodec;
 import java.util.List;
 
-/** What happens to messages between the sender's engine and the receiver's. One thread owns it. */
+/** Carries messages between engines, optionally through the codec. Not thread-safe. */
 interface Wire {
-  /** memberlist's budget for a datagram, labels and encryption included, a checksum not. */
+  /**
+   * memberlist's datagram size limit, which includes labels and encryption but not the checksum.
+   */
   int DATAGRAM_BYTES_MAX = 1400;
 
   /**
-   * Carries one packet.
+   * Transmits one packet.
    *
-   * @return what the receiver reads of it
+   * @return the messages as the receiver decodes them
    */
   List<Message> packet(List<Message> parts, boolean checksum);
 
-  /** Carries one message of a stream, by its opener or back. */
+  /** Transmits one stream message in either direction. */
   Message stream(Message message, boolean byOpener);
 
   /** Bytes that this wire adds to every datagram. */
   int overheadBytes();
 
-  /** The size of a message, as the engine wants to know it. */
+  /** Returns the encoded size of a message, which the engine uses to fill packets. */
   default int bytes(Message message) {
     return MessageCodec.encodedBytes(message);
   }
@@ -35,7 +37,7 @@ interface Wire {
     };
   }
 
-  /** Hands the records over as they are: they are immutable. */
+  /** Passes messages by reference, which is safe because they are immutable. */
   final class Records implements Wire {
     @Override
     public List<Message> packet(List<Message> parts, boolean checksum) {

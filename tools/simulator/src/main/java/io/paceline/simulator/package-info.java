@@ -1,4 +1,4 @@
-/** Virtual time and a virtual network: many real engines in one thread. */
+/** Runs many production engines on one thread, in virtual time and on a virtual network. */
 @NullMarked
 package io.paceline.simulator;
 

@@ -38,11 +38,11 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** Each checker sees what it is there for, and nothing else. */
+/** Verifies that each checker detects its own violation and raises no false alarms. */
 class CheckersTest {
   private final FakeWorld world = new FakeWorld(NetworkOptions.calm());
 
-  /** What made a snapshot and makes the next one of its node. */
+  /** Tracks the builder of each snapshot, so that the node's next snapshot can reuse it. */
   private final IdentityHashMap<CatalogSnapshot, SnapshotBuilder> builders =
       new IdentityHashMap<>();
 
@@ -255,7 +255,7 @@ class CheckersTest {
     register(owner, instance);
   }
 
-  /** The node's engine replaces what it shows, within an input as it must. */
+  /** Replaces the node's view while its engine is handling an input, as the contract requires. */
   private void show(String name, ServiceInstance... instances) {
     world.engine(name).catalog = with(world.engine(name).catalog, instances);
     world.act(name, out -> {});

@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /**
- * The same seed does the same in processes of their own: what differs from one JVM run to the next,
- * such as the order of {@code Set.of} or identity hash codes, shows here and nowhere else.
+ * Verifies that a seed produces the same run in separate JVMs. Only this test catches a dependency
+ * on {@code Set.of} order or identity hash codes.
  */
 class DeterminismTest {
   private static final Path THIS_JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
@@ -46,7 +46,7 @@ class DeterminismTest {
     assertThat(trace(THIS_JAVA, 1)).isNotEqualTo(trace(THIS_JAVA, 2));
   }
 
-  /** All that the command prints: the options, the hash, how many events, how it ended. */
+  /** Returns the command's full output: options, trace hash, event count and result. */
   private static String trace(Path java, long seed) throws IOException, InterruptedException {
     Path out = Files.createTempFile("simulator", ".txt");
     try {

@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** An engine that writes down its inputs, and does with its outbox what a test says. */
+/** An engine that records its inputs and lets tests control its outbox. */
 final class FakeEngine implements GossipEngine {
   final VirtualNode node;
   final Outbox out;

@@ -44,7 +44,7 @@ final class FakeWorld {
     return engine;
   }
 
-  /** Has the node's engine do something, within an input as it must. */
+  /** Runs an action while the node's engine is handling an input, as the contract requires. */
   void act(String name, Consumer<Outbox> act) {
     engine(name).onCommand = act;
     simulation.node(name).command(new Command.Leave());

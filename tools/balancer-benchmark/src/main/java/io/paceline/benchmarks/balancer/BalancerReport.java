@@ -16,9 +16,7 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
-/**
- * Runs the benchmarks, and prints their ratios beside the goals. JMH's log goes to standard error.
- */
+/** Runs the benchmarks and prints each ratio next to its target. JMH logs to standard error. */
 public final class BalancerReport {
   private static final List<String> TABLES = List.of("spring", "picks", "requests");
 
@@ -103,7 +101,7 @@ public final class BalancerReport {
         .run();
   }
 
-  /** Returns the score of the run that has all these labels, as its method or its parameters. */
+  /** Returns the score of the run whose method name and parameters match all the labels. */
   private static double nanos(Collection<RunResult> results, String... labels) {
     for (RunResult result : results) {
       List<String> own = new ArrayList<>(List.of(result.getPrimaryResult().getLabel()));

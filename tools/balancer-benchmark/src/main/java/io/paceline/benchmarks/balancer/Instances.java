@@ -10,7 +10,7 @@ final class Instances {
   /** No instance is ever idle, so a least-loaded pick cannot stop at its first candidate. */
   static final int IN_FLIGHT_EACH = 2;
 
-  /** Two of three instances have this tag. */
+  /** A tag that two thirds of the instances have. */
   static final String TAG = "blue";
 
   private Instances() {}

@@ -26,7 +26,8 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * One pick. For Paceline, it also begins a request and ends the oldest one, so the load is steady.
+ * Measures the cost of picking an instance. Each Paceline pick also starts a request and completes
+ * the oldest one, which keeps the load steady.
  */
 public class PickBenchmark {
   /** A chooser with its default settings. */

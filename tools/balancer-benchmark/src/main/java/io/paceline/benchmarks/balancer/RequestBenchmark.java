@@ -26,8 +26,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * The CPU time of HTTP requests to three instances on loopback, half of them POSTs. The two sides
- * alternate in one JVM, so they share the host's compiled code and the machine's noise.
+ * Measures the CPU time of HTTP requests (half of them POSTs) to three instances on loopback. Runs
+ * with and without Paceline alternate in one JVM, so they share compiled code and background noise.
  *
  * <p>It counts all Java threads except those of the servers, and so leaves out the JIT compiler and
  * the garbage collector.
@@ -46,7 +46,7 @@ public class RequestBenchmark {
   private Host.Client plain;
   private Host.Client paceline;
 
-  /** The sums of one iteration. */
+  /** The totals for one JMH iteration. */
   @State(Scope.Thread)
   @AuxCounters(AuxCounters.Type.EVENTS)
   public static class Totals {

@@ -24,9 +24,7 @@ import org.springframework.http.HttpMethod;
 import org.springframework.web.reactive.function.client.ClientRequest;
 import reactor.core.publisher.Mono;
 
-/**
- * One pick by the load balancer that a Spring application gets by default. Spring's has its cache.
- */
+/** Measures a pick by a Spring application's default load balancer, with Spring's cache enabled. */
 @State(Scope.Thread)
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup
 public class SpringPickBenchmark {
@@ -43,7 +41,7 @@ public class SpringPickBenchmark {
   private ConfigurableApplicationContext application;
   private ReactiveLoadBalancer<ServiceInstance> balancer;
 
-  /** Starts the application, and requests that stay in flight. */
+  /** Starts the application and opens requests that stay in flight. */
   @Setup
   public void start() {
     application = SpringApplications.builder(side, Instances.create(instances)).run();

@@ -26,8 +26,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * The catalog in memory: 10,000 instances of 1,000 services, owned by 100 nodes, at one replica.
- * Run it with {@code -prof gc} for the bytes of each operation.
+ * Benchmarks in-memory catalog operations on a replica with 10,000 instances, 1,000 services and
+ * 100 owners. Add {@code -prof gc} to see allocations per operation.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -84,11 +84,11 @@ public class CatalogBenchmark {
     return catalog.lookup("service-7", filter).entries();
   }
 
-  /** One changed record: made, encoded and sent by its owner, taken in and shown by the replica. */
+  /** Measures one update end to end: the owner encodes and sends it, and the replica applies it. */
   @Benchmark
   public CatalogSnapshot changeAndApply() {
     port = (port + 1) % 65_536;
-    changing.pass(20); // beyond what would share a packet
+    changing.pass(20); // long enough to prevent batching
     changing.catalog.register(changing.nowNanos, Replica.instance(7, 7, port));
     replica.pass(20);
     replica.receive(changing, changing.sent);
@@ -97,7 +97,7 @@ public class CatalogBenchmark {
     return replica.catalog.snapshot();
   }
 
-  /** The timer's turn: a digest of 10,000 records of 100 owners is folded and encoded. */
+  /** Measures computing and encoding the periodic digest of 10,000 records from 100 owners. */
   @Benchmark
   public int digest() {
     replica.pass(DIGEST_MILLIS);

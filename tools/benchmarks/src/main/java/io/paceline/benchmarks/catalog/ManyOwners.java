@@ -33,7 +33,7 @@ public final class ManyOwners {
     members = new VirtualMembers(random, REPLICAS, OWNERS - REPLICAS);
   }
 
-  /** Runs it. */
+  /** Runs the benchmark and prints the results. */
   public static void main(String[] args) {
     new ManyOwners(args.length == 0 ? 1 : Long.parseLong(args[0])).run();
   }
@@ -47,7 +47,7 @@ public final class ManyOwners {
     heap();
   }
 
-  /** All owners start within ten seconds. */
+  /** Starts all owners over a period of ten seconds. */
   private void fill() {
     List<VirtualMember> owners = members.all();
     for (int i = 0; i < owners.size(); i++) {
@@ -57,7 +57,7 @@ public final class ManyOwners {
     }
     members.runFor(START);
     Duration took = await(() -> allShow(INSTANCES));
-    say("filled in 10 s: all replicas show all %d ms after the last start", took.toMillis());
+    say("filled in 10 s: all replicas converged %d ms after the last start", took.toMillis());
     say("  sent: %,d bytes in %d streams and packets", members.bytes(), members.messages());
   }
 
@@ -96,17 +96,17 @@ public final class ManyOwners {
     }
     Arrays.sort(millis);
     say(
-        "a change at all replicas: median %d ms, slowest of %d %d ms",
+        "time for a change to reach all replicas: median %d ms, slowest of %d %d ms",
         millis[CHANGES / 2], CHANGES, millis[CHANGES - 1]);
   }
 
-  /** A replica loses its memory. */
+  /** Restarts a replica with an empty catalog and measures how long it takes to catch up. */
   private void join() {
     members.resetCounts();
     VirtualMember joiner = members.restart(REPLICAS - 1);
     registerAll(joiner, (REPLICAS - 1) * INSTANCES_PER_OWNER);
     Duration took = await(() -> joiner.showing() == INSTANCES);
-    say("a replica that starts empty shows all after %d ms", took.toMillis());
+    say("an empty replica caught up after %d ms", took.toMillis());
     say("  all replicas sent %,d bytes meanwhile, %d streams", members.bytes(), members.streams());
     await(() -> allShow(INSTANCES));
   }

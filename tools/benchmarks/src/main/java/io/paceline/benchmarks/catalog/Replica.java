@@ -20,7 +20,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
 
-/** One catalog protocol whose messages are kept instead of sent. */
+/** A catalog replica that records its outgoing messages instead of sending them. */
 final class Replica implements CatalogOutbox {
   final List<Bytes> sent = new ArrayList<>();
   final CatalogProtocol catalog;
@@ -49,7 +49,7 @@ final class Replica implements CatalogOutbox {
     catalog.onMemberUp(nowNanos, other.self);
   }
 
-  /** Time passes and what is due happens. */
+  /** Advances the clock and runs the timers that are due. */
   void pass(long millis) {
     nowNanos += TimeUnit.MILLISECONDS.toNanos(millis);
     timers.run(nowNanos);

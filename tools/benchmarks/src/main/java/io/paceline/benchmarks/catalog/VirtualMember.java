@@ -64,7 +64,7 @@ final class VirtualMember implements CatalogOutbox {
             other.name, other.address, node, CatalogProtocol.VERSION, Suspicion.NONE, null));
   }
 
-  /** How many instances it shows. */
+  /** Returns the number of instances in this member's catalog. */
   int showing() {
     CatalogSnapshot snapshot = catalog.snapshot();
     if (snapshot != counted) {
@@ -74,7 +74,7 @@ final class VirtualMember implements CatalogOutbox {
     return showing;
   }
 
-  /** Whether it shows that state of an instance. */
+  /** Returns whether this member's catalog contains the given version of an instance. */
   boolean shows(String node, ServiceInstance wanted) {
     for (ServiceEntry entry : catalog.snapshot().service(wanted.service()).entries()) {
       ServiceInstance shown = entry.instance();
@@ -85,7 +85,7 @@ final class VirtualMember implements CatalogOutbox {
     return false;
   }
 
-  /** Lets go of everything that it holds. */
+  /** Discards the catalog so that it can be garbage collected. */
   void forget() {
     timers = new DeadlineQueue();
     catalog = blank();
@@ -104,7 +104,7 @@ final class VirtualMember implements CatalogOutbox {
 
   @Override
   public void epochChosen(long epoch) {
-    // not persisted
+    // The benchmark does not persist state.
   }
 
   @Override

@@ -15,18 +15,18 @@ import java.util.function.ObjLongConsumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Catalogs in one thread and in virtual time, on a network that delays by 0.5 to 1.5 ms and loses
- * nothing.
+ * Runs many catalogs on one thread in virtual time, over a lossless network with 0.5 to 1.5 ms of
+ * latency.
  *
  * <p>A full replica holds everything. A stub only broadcasts its own services. It shares the
  * address of a replica, which receives its messages. So the replicas know as many members as there
  * are owners, while broadcasts and digests run among the replicas only.
  */
 final class VirtualMembers {
-  /** The kind of a message, its third byte; see docs/reference/wire.md. */
+  /** The type code (third byte) of a digest message; see docs/reference/wire.md. */
   static final int DIGEST = 1;
 
-  /** The first of the two kinds that carry records. */
+  /** The first of the two message types that carry records. */
   private static final int BLOCKS = 4;
 
   private static final int KINDS = 10;
@@ -69,7 +69,7 @@ final class VirtualMembers {
     others.forEach(other -> replica.knows(now(), other));
   }
 
-  /** The replicas, then the stubs. */
+  /** Returns all members, with the replicas before the stubs. */
   List<VirtualMember> all() {
     List<VirtualMember> all = new ArrayList<>(replicas);
     all.addAll(stubs);
@@ -80,7 +80,7 @@ final class VirtualMembers {
     return Collections.unmodifiableList(replicas);
   }
 
-  /** A replica starts again with nothing. */
+  /** Restarts a replica with an empty catalog. */
   VirtualMember restart(int index) {
     VirtualMember old = replicas.get(index);
     VirtualMember renewed = new VirtualMember(old.name, old.address, false, this);
@@ -166,7 +166,6 @@ final class VirtualMembers {
     streams += stream ? 1 : 0;
   }
 
-  /** All counts begin at zero again. */
   void resetCounts() {
     Arrays.fill(countByKind, 0);
     Arrays.fill(bytesByKind, 0);

@@ -1,6 +1,4 @@
-/**
- * What the catalog's operations in memory cost: reading, choosing, applying, comparing, encoding.
- */
+/** Benchmarks for in-memory catalog operations: lookups, picks, updates, digests and encoding. */
 @NullMarked
 package io.paceline.benchmarks.catalog;
 

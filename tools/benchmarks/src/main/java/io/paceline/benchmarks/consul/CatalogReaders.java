@@ -19,9 +19,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Hosts that each register the service {@code app} and watch some services of Consul, all in this
- * process. Host {@code h} watches {@code svc-(h * WATCHED)} and those that follow. They run until
- * the process is killed.
+ * Simulates many hosts in one process. Each registers the {@code app} service and watches a range
+ * of Consul services, which starts at {@code svc-(h * WATCHED)} for host {@code h}. Runs until the
+ * process is killed.
  *
  * <pre>
  * CatalogReaders gossip HOSTS WATCHED SERVER   a Paceline member for each host, in one cluster
@@ -39,10 +39,10 @@ public final class CatalogReaders {
   private final List<String> seeds = new ArrayList<>();
   private final Semaphore loaded = new Semaphore(0);
 
-  /** One thread runs all listeners, because a growing pool would spoil the count of threads. */
+  /** Runs all listeners on one thread, because a growing pool would distort the thread count. */
   private final Executor listeners = Executors.newSingleThreadExecutor();
 
-  /** Starts to watch one service at one host. */
+  /** A simulated host that can watch services. */
   private interface Host {
     void watch(String service);
   }

@@ -12,9 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /**
- * Measures what the change of one instance costs a member that merges gossip with Consul's catalog.
- * It prints the CPU time and the allocated bytes of all Java threads, for each number of services.
- * A peer in the same JVM owns the other instances.
+ * Measures the cost of one instance update on a member that merges gossip with Consul's catalog. It
+ * prints the CPU time and the allocated bytes of all Java threads, for each number of services. A
+ * peer in the same JVM owns the other instances.
  *
  * <pre>
  * ChangeCost SERVER CHANGES SERVICES...
@@ -78,7 +78,7 @@ public final class ChangeCost {
     return sum(THREADS.getThreadAllocatedBytes(THREADS.getAllThreadIds()));
   }
 
-  /** A thread that has just ended has the value -1. */
+  /** Sums per-thread counters, skipping the -1 reported for threads that have just exited. */
   private static long sum(long[] perThread) {
     return Arrays.stream(perThread).filter(value -> value > 0).sum();
   }

@@ -12,9 +12,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Members that own services and change them: the first has the first instance of each service, the
- * second the second. Arguments: the gossip address of the agent that is measured, how many
- * services, how many instances of each, how many changes a second. Runs until it is ended.
+ * Runs the members that register and update services for the DNS benchmark, until the process is
+ * killed. Member n owns instance n of every service. The arguments are the gossip address of the
+ * agent under test, the service count, the instances per service, and the changes per second.
  */
 public final class Owners {
   private static final int ADDRESSES_PER_NET = 250;
@@ -34,11 +34,11 @@ public final class Owners {
       }
       CompletableFuture.allOf(registered).join();
     }
-    // Only now: each tells all that it has at once.
+    // Join after registering, so that each member sends all its services in one batch.
     nodes.forEach(node -> node.join(List.of(seed)).join());
   }
 
-  /** Begins. */
+  /** Starts the members and keeps updating their services. */
   public static void main(String[] args) throws IOException {
     Owners owners = new Owners(args[0], Integer.parseInt(args[1]), Integer.parseInt(args[2]));
     int changes = Integer.parseInt(args[3]);
@@ -48,7 +48,7 @@ public final class Owners {
     }
   }
 
-  /** Gives one instance after the other another port. */
+  /** Changes the port of the next instance, in round-robin order. */
   private void change() {
     int next = changed++ % (services * nodes.size());
     register(next / nodes.size(), next % nodes.size(), 9000 + changed % 1000);
@@ -63,7 +63,7 @@ public final class Owners {
             ServiceInstance.builder("svc" + service).address(address(number)).port(port).build());
   }
 
-  /** Those of the rivals' zone. */
+  /** Returns an instance's IP address, matching the zone that the other DNS servers load. */
   private static String address(int number) {
     int net = number / ADDRESSES_PER_NET;
     return "10.%d.%d.%d"

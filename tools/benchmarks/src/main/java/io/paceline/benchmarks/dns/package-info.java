@@ -1,4 +1,4 @@
-/** What {@code tools/benchmarks/dns/run} needs beside shell: the members that own the services. */
+/** The members that own the services for {@code tools/benchmarks/dns/run}. */
 @NullMarked
 package io.paceline.benchmarks.dns;
 

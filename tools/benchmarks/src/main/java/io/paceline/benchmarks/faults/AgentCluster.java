@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** A cluster of one kind of agent on a network of its own. One thread uses it. */
+/** A cluster of Paceline or Serf agents on a dedicated network. Not thread-safe. */
 final class AgentCluster implements AutoCloseable {
   private static final Duration SETTLE_MAX = Duration.ofSeconds(90);
   private static final Duration LEAVE_MAX = Duration.ofSeconds(30);
@@ -26,8 +26,10 @@ final class AgentCluster implements AutoCloseable {
   private final int[] generations;
 
   /**
-   * @param network has a place for each member; closed with the cluster
-   * @param logs a folder for what the agents write
+   * Creates a cluster without starting its agents.
+   *
+   * @param network provides a host for each member; closed with the cluster
+   * @param logs the directory for agent logs
    */
   AgentCluster(AgentKind kind, String profile, Network network, int size, Path logs) {
     this.kind = kind;
@@ -93,12 +95,16 @@ final class AgentCluster implements AutoCloseable {
     return false;
   }
 
-  /** When the member's latest process could be reached, by {@link System#nanoTime}; else 0. */
+  /**
+   * Returns the {@link System#nanoTime} at which the member's latest process bound its port, or 0.
+   */
   long boundNanos(int member) {
     return boundNanos.get(member);
   }
 
-  /** Sends SIGTERM, by default a leave, and waits for the end. */
+  /**
+   * Sends SIGTERM, which triggers a graceful leave by default, and waits for the process to exit.
+   */
   void terminate(int member) {
     agent(member).terminate();
     if (!agent(member).endsWithin(LEAVE_MAX)) {
@@ -130,7 +136,9 @@ final class AgentCluster implements AutoCloseable {
     return views.await(this::allSeeAll, SETTLE_MAX);
   }
 
-  /** The same, but each member joins before the next starts: 60 JVMs at once would starve. */
+  /**
+   * Like {@link #settle}, but starts one member at a time: 60 JVMs at once would overload the CPU.
+   */
   boolean settleInTurn() throws IOException, InterruptedException {
     network.heal();
     for (int i = 0; i < size(); i++) {
@@ -145,7 +153,7 @@ final class AgentCluster implements AutoCloseable {
     return settle();
   }
 
-  // ---- what they say ----
+  // ---- membership views ----
 
   boolean allSeeAll() {
     return all().allMatch(this::isUpAtOthers);
@@ -159,7 +167,7 @@ final class AgentCluster implements AutoCloseable {
     return others(member).stream().allMatch(o -> views.isFailed(name(o), name(member)));
   }
 
-  /** The number of failures reported since then by any observer, except for these members. */
+  /** Counts the failures reported since the given time, excluding members expected to fail. */
   int deathsSince(long nanos, List<Integer> expected) {
     List<String> names = expected.stream().map(AgentCluster::name).toList();
     return views

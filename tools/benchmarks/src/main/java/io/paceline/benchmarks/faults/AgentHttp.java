@@ -12,7 +12,7 @@ record AgentHttp(Network network, int member) {
     network.host(member).check(curl(path, "-X", "PUT", "-d", body));
   }
 
-  /** Reads the changes of the catalog until the service has a passing instance. */
+  /** Follows the catalog's change stream until the service has a passing instance. */
   void awaitPassing(String service) throws IOException {
     String path = "/v1/paceline/changes?topic=services&service=" + service;
     Process changes =

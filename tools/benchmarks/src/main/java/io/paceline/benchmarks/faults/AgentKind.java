@@ -6,23 +6,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A kind of agent, and how one is started. Both run with the same timing and join through the same
- * two seeds.
+ * Describes how to launch a Paceline or Serf agent. Both use the same timing and the same two
+ * seeds.
  *
- * @param label for the table
+ * @param label the name in the results table
  * @param program the command without its options
- * @param bound the log text that shows it is listening
- * @param serf whether it takes Serf's options, else Paceline's
+ * @param bound the log text that shows the agent is listening
+ * @param serf whether the agent takes Serf's options rather than Paceline's
  */
 record AgentKind(String label, List<String> program, String bound, boolean serf) {
   private static final int PORT = 7946;
 
-  /** Many of them share this machine: they are kept small, and compile little. */
+  /** Limits heap size and JIT compilation, because many agents share one machine. */
   static final List<String> JVM_FLAGS =
       List.of("-XX:TieredStopAtLevel=1", "-Xmx64m", "-XX:+UseSerialGC");
 
   /**
-   * The sidecar.
+   * Describes the Paceline agent.
    *
    * @param archive class data to share, made by {@code -XX:ArchiveClassesAtExit}
    */
@@ -35,7 +35,7 @@ record AgentKind(String label, List<String> program, String bound, boolean serf)
     return new AgentKind("Paceline", program, "listening on", false);
   }
 
-  /** The working directory of an agent is the root. */
+  /** Makes a path absolute, because agents run in the root directory. */
   private static String absolute(String path) {
     return Path.of(path).toAbsolutePath().toString();
   }
@@ -45,10 +45,10 @@ record AgentKind(String label, List<String> program, String bound, boolean serf)
   }
 
   /**
-   * One agent to be started.
+   * The launch parameters of one agent.
    *
    * @param profile {@code lan} or {@code local}
-   * @param generation how many times it was started before: a tag, by which a restart can be seen
+   * @param generation the restart count, published as a tag so that peers can see a restart
    */
   record Launch(String name, String address, List<String> seeds, String profile, int generation) {}
 

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.DoubleStream;
 
-/** When each survivor of an {@link Outage} first reported each victim as failed. */
+/** Records when each survivor of an {@link Outage} first reported each victim as failed. */
 final class Detections {
   private record Report(String observer, String subject) {}
 
@@ -23,7 +23,7 @@ final class Detections {
     stoppedNanos.put(victim, atNanos);
   }
 
-  /** Repeated reports are ignored. */
+  /** Records a failure report, ignoring duplicates. */
   void onFailed(String observer, String subject, long atNanos) {
     Long stopped = stoppedNanos.get(subject);
     if (stopped == null || atNanos - stopped < 0) {
@@ -37,14 +37,14 @@ final class Detections {
     return Math.max(0, survivors * stoppedNanos.size() - seconds.size());
   }
 
-  /** One value for each survivor and victim; infinite if the report is missing. */
+  /** Returns the detection time for each survivor and victim, or infinity if never detected. */
   DoubleStream seconds() {
     return DoubleStream.concat(
         seconds.values().stream().mapToDouble(Double::doubleValue),
         DoubleStream.generate(() -> Double.POSITIVE_INFINITY).limit(missing()));
   }
 
-  /** Running members that were reported as failed. */
+  /** Returns the number of running members that were reported as failed. */
   int falseFailures() {
     return falselyFailed.size();
   }

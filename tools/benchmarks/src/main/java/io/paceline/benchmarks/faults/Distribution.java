@@ -23,7 +23,7 @@ record Distribution(List<Duration> sorted) {
     return quantile(0.95);
   }
 
-  /** The smallest that at least this part of all does not exceed. */
+  /** Returns the given quantile (0 to 1), using the nearest-rank method. */
   private Duration quantile(double part) {
     int index = (int) Math.ceil(part * sorted.size()) - 1;
     return sorted.get(Math.max(0, index));
@@ -39,7 +39,7 @@ record Distribution(List<Duration> sorted) {
     return String.format(Locale.ROOT, "%.2f", duration.toMillis() / 1e3);
   }
 
-  /** Seconds without superfluous digits: {@code 0.4}, {@code 30}. */
+  /** Formats a duration as seconds without trailing zeros, such as {@code 0.4} or {@code 30}. */
   static String text(Duration duration) {
     return BigDecimal.valueOf(duration.toMillis(), 3).stripTrailingZeros().toPlainString();
   }

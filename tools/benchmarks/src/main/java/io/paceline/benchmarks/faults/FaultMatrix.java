@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
  * Runs the fault matrix: clusters of Paceline and of Serf with LAN timing, at the same time on the
  * same machine, under the same faults. Needs root, {@code ip} and {@code iptables}.
  *
- * <p>{@code tools/benchmarks/faults/run} builds what it needs and runs it; the README beside it
- * says what the rows mean.
+ * <p>{@code tools/benchmarks/faults/run} builds what it needs and runs it; its README describes the
+ * rows.
  */
 public final class FaultMatrix {
   private static final int LOAD_SECONDS = 10;
@@ -73,7 +73,7 @@ public final class FaultMatrix {
   }
 
   /**
-   * On exit the threads are interrupted, so that they end their agents and remove their networks.
+   * Waits for the threads. JVM shutdown interrupts them so that they clean up agents and networks.
    */
   private static void join(List<Thread> threads) throws InterruptedException {
     Thread onExit = new Thread(() -> interrupt(threads));

@@ -18,9 +18,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * All members but three are restarted in turn without a leave, while those three are asked for
- * every service by DNS. Each service has one instance with a check, so that no other instance can
- * hide a gap.
+ * Restarts all but three members one at a time, without a graceful leave, while querying those
+ * three for every service over DNS. Each service has a single health-checked instance, so any gap
+ * in availability shows.
  */
 record GaplessRestartRow() implements Row {
   static final int OBSERVERS = 3;
@@ -34,7 +34,7 @@ record GaplessRestartRow() implements Row {
 
   @Override
   public String expected() {
-    return "zero failed; every DNS response names a healthy instance";
+    return "no false failures; every DNS response names a healthy instance";
   }
 
   @Override
@@ -89,7 +89,7 @@ record GaplessRestartRow() implements Row {
     long signalledNanos = System.nanoTime();
     cluster.terminate(owner);
     start(cluster, owner, trial);
-    // An observer that shows this service has replaced the records of the old process.
+    // Register a marker service. Once an observer sees it, the old process's records are gone.
     register(cluster, owner, "restarted-" + owner);
     return Duration.ofNanos(cluster.boundNanos(owner) - signalledNanos);
   }
@@ -107,7 +107,7 @@ record GaplessRestartRow() implements Row {
     }
   }
 
-  /** Returns when all observers show the service. Its check passes only because of one report. */
+  /** Registers a service, marks its check as passing once, and waits until all observers see it. */
   private static void register(AgentCluster cluster, int owner, String service) throws IOException {
     String body = "{\"Name\":\"" + service + "\",\"Port\":80,\"Check\":{\"TTL\":\"1h\"}}";
     AgentHttp http = new AgentHttp(cluster.network(), owner);
@@ -133,7 +133,7 @@ record GaplessRestartRow() implements Row {
         healthy + " of " + queries + " responses name a healthy instance");
   }
 
-  /** Asks one member for the SRV records of some services every 100 ms, through one {@code dig}. */
+  /** Sends SRV queries to one member every 100 ms, using a single {@code dig} process. */
   private static final class DnsProbe implements AutoCloseable {
     private static final long PERIOD_MILLIS = 100;
     private static final long END_SECONDS_MAX = 60;
@@ -144,10 +144,10 @@ record GaplessRestartRow() implements Row {
     private final Path records;
 
     /**
-     * Starts to ask.
+     * Starts querying.
      *
-     * @param services each has one instance
-     * @param records a file for what {@code dig} prints
+     * @param services the services to look up, each with one instance
+     * @param records the output file for {@code dig}
      */
     DnsProbe(Network network, int member, List<String> services, Path records) throws IOException {
       String program = RealProgram.DIG.path().toString();
@@ -163,7 +163,7 @@ record GaplessRestartRow() implements Row {
     }
 
     private void ask(List<String> services) {
-      queries.addAndGet(services.size()); // first: those that dig does not take count as unanswered
+      queries.addAndGet(services.size()); // count first, so unsent queries count as failed
       try {
         for (String service : services) {
           dig.outputWriter().write(service + ".service.consul SRV\n");
@@ -178,7 +178,7 @@ record GaplessRestartRow() implements Row {
       return queries.get();
     }
 
-    /** Stops asking, and returns the number of responses that named the instance. */
+    /** Stops querying and returns the number of responses that contained the instance. */
     long finish() throws IOException, InterruptedException {
       timer.shutdown();
       timer.awaitTermination(END_SECONDS_MAX, TimeUnit.SECONDS);

@@ -9,15 +9,15 @@ import java.util.random.RandomGenerator;
 /**
  * A temporary network fault that must not cause a false failure.
  *
- * @param name short, without spaces
- * @param fault what is done to the network
- * @param hold for how long
+ * @param name the row name, without spaces
+ * @param fault the fault to inject
+ * @param hold how long the fault lasts
  */
 record HoldRow(String name, Fault fault, Duration hold) implements Row {
-  /** Something that happens to a network. */
+  /** A network fault that can be injected into a cluster. */
   interface Fault {
     /**
-     * Brings it about.
+     * Injects the fault.
      *
      * @param one a random member
      * @param other another random one
@@ -65,7 +65,7 @@ record HoldRow(String name, Fault fault, Duration hold) implements Row {
 
   @Override
   public String expected() {
-    return "zero failed in " + Distribution.text(hold) + " s";
+    return "no false failures in " + Distribution.text(hold) + " s";
   }
 
   @Override

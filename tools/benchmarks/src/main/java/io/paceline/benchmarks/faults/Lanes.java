@@ -14,21 +14,20 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The trials of one kind of agent: several lanes, each with a cluster of its own, take them from
- * one queue. A cluster that does not heal after a trial is replaced.
+ * Runs the trials for one kind of agent in parallel. Each worker ("lane") has its own cluster and
+ * takes trials from a shared queue. A cluster that does not recover after a trial is replaced.
  */
 final class Lanes {
   private static final int SETTLED_MILLIS = 3_000;
 
-  /** About what a trial takes besides its row's own time. */
+  /** The approximate overhead of a trial, on top of the row's own duration. */
   private static final Duration SETTLING = Duration.ofSeconds(8);
 
   private static final int PHASE_MILLIS = 1_000;
 
-  /** So many clusters start at a time, of both kinds: a start is heavy. */
+  /** Limits how many clusters start concurrently, because startup is CPU-intensive. */
   private static final Semaphore STARTS = new Semaphore(3);
 
-  /** One trial to be done. */
   record Trial(Row row, int number) {}
 
   private final AgentKind kind;
@@ -67,13 +66,13 @@ final class Lanes {
         }
       }
     } catch (InterruptedException e) {
-      // the run is to end, and with it this thread
+      // The run was canceled, so let the thread exit.
     } finally {
       discard(cluster);
     }
   }
 
-  /** The next trial that can be over in time; null if there is none. */
+  /** Returns the next trial that fits in the time budget, or null if there is none. */
   private @Nullable Trial next() {
     Trial trial = trials.poll();
     while (trial != null && !fits(trial.row().length().plus(SETTLING))) {
@@ -117,19 +116,19 @@ final class Lanes {
     }
   }
 
-  /** Does one trial; returns the cluster if it is healthy afterwards. */
+  /** Runs one trial and returns the cluster, or null if it did not recover. */
   private @Nullable AgentCluster runTrial(Trial trial, AgentCluster cluster)
       throws IOException, InterruptedException {
-    // both kinds get the same victims
+    // Seed by row and trial number, so that Paceline and Serf get the same victims.
     RandomGenerator random =
         new SplittableRandom(options.seed + 31L * trial.row().name().hashCode() + trial.number());
-    // a restart is in step with the probing: begin at a random moment of the period
+    // Add a random delay so that the fault is not synchronized with the probe cycle.
     TimeUnit.MILLISECONDS.sleep(SETTLED_MILLIS + random.nextInt(PHASE_MILLIS));
     Outcome outcome = trial.row().run(cluster, random);
     record(trial, outcome);
     boolean healed = cluster.settle();
     if (!healed) {
-      System.err.println(kind.label() + " does not heal after " + trial.row().name());
+      System.err.println(kind.label() + " did not recover after " + trial.row().name());
     }
     return healed ? cluster : discard(cluster);
   }

@@ -6,9 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The matrix as a Markdown table; the rows that the first kind loses stand first. */
+/** Renders the results as a Markdown table, starting with the rows where Paceline does worse. */
 final class MatrixTable {
-  /** So much later than the rival is not yet a loss. */
+  /** How much slower than Serf a result may be before it counts as a loss. */
   private static final Duration TOLERANCE = Duration.ofMillis(300);
 
   private final Results results;
@@ -87,13 +87,13 @@ final class MatrixTable {
     return all;
   }
 
-  /** Empty while there is no trial. */
+  /** Returns the verdict for a Paceline-only row, or an empty string if it has no trials. */
   private String verdictAlone(String row) {
     List<Outcome> our = results.of(ours, row);
     return our.isEmpty() ? "" : share(our) < 1 ? "LOST: not always as expected" : "held";
   }
 
-  /** Empty while one of the two has no trial. */
+  /** Returns the verdict for a row, or an empty string unless both systems have trials. */
   private String verdict(String row) {
     List<Outcome> our = results.of(ours, row);
     List<Outcome> their = results.of(theirs, row);

@@ -14,9 +14,7 @@ import java.util.regex.Pattern;
  * @param type what happened to it
  */
 record MemberEvent(long atNanos, String observer, String subject, Type type) {
-  /**
-   * Both kinds of agent have the same events: {@code member-join: x}, {@code EventMemberJoin: x}.
-   */
+  /** Matches both log formats: {@code member-join: x} and Serf's {@code EventMemberJoin: x}. */
   private static final Pattern LINE =
       Pattern.compile("(?:member-|EventMember)(\\w+)(?: \\(forced\\))?: (\\S+)");
 
@@ -32,7 +30,7 @@ record MemberEvent(long atNanos, String observer, String subject, Type type) {
     }
   }
 
-  /** Nothing if the line is about something else. */
+  /** Parses a log line. Returns empty if the line is not a member event. */
   static Optional<MemberEvent> read(long atNanos, String observer, String line) {
     Matcher matcher = LINE.matcher(line);
     if (!matcher.find()) {

@@ -24,29 +24,29 @@ final class MemberViews {
     return observer + " of " + subject;
   }
 
-  /** An agent's view does not survive its restart. */
+  /** Clears an agent's view when the agent restarts. */
   synchronized void forget(String observer) {
     last.keySet().removeIf(key -> key.startsWith(observer + " of "));
   }
 
-  /** Whether the observer's last word about the member is that it is up. */
+  /** Returns whether the observer last reported the member as alive. */
   synchronized boolean isUp(String observer, String subject) {
     MemberEvent latest = last.get(key(observer, subject));
     return latest != null && latest.type().isUp();
   }
 
-  /** Whether it is that the member failed. */
+  /** Returns whether the observer last reported the member as failed. */
   synchronized boolean isFailed(String observer, String subject) {
     MemberEvent latest = last.get(key(observer, subject));
     return latest != null && latest.type() == MemberEvent.Type.FAILED;
   }
 
-  /** What was said from a time on and passes the filter, in the order of its coming. */
+  /** Returns the matching events since the given time, in arrival order. */
   synchronized List<MemberEvent> since(long nanos, Predicate<MemberEvent> filter) {
     return all.stream().filter(s -> s.atNanos() - nanos >= 0).filter(filter).toList();
   }
 
-  /** Waits until the condition holds; false if it does not within the bound. */
+  /** Waits until the condition is true. Returns false on timeout. */
   synchronized boolean await(BooleanSupplier condition, Duration bound)
       throws InterruptedException {
     long deadlineNanos = System.nanoTime() + bound.toNanos();

@@ -10,9 +10,9 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * The network of one cluster: an {@link IsolatedHost} for each member, and one as their router.
- * Every packet between two members passes the router once, with the sender's own address on it,
- * over TCP too; so one rule there is a fault in exactly one direction. Needs root.
+ * A cluster's network, with an {@link IsolatedHost} for each member and one for the router. Every
+ * UDP or TCP packet crosses the router once and keeps its source address, so a firewall rule there
+ * affects exactly one direction. Requires root.
  *
  * <p>A member has two addresses and uses one of them: {@link #move} makes it use the other one.
  */
@@ -33,7 +33,7 @@ final class Network implements AutoCloseable {
     }
   }
 
-  /** Where the member gossips now. */
+  /** Returns the member's current gossip address. */
   String address(int member) {
     RoutedNetwork.Host host = hosts.get(member);
     return hasMoved[member] ? host.subnet() + ".3" : host.address();
@@ -45,30 +45,30 @@ final class Network implements AutoCloseable {
 
   // ---- faults ----
 
-  /** Nothing gets from these to those; the way back stays open. */
+  /** Drops all traffic from {@code from} to {@code to}. The reverse direction is unaffected. */
   void block(List<Integer> from, List<Integer> to) throws IOException {
     drop("-s " + addresses(from) + " -d " + addresses(to));
   }
 
-  /** No datagram gets from these to those; TCP does. */
+  /** Drops UDP traffic from {@code from} to {@code to}. TCP is unaffected. */
   void blockUdp(List<Integer> from, List<Integer> to) throws IOException {
     drop("-p udp -s " + addresses(from) + " -d " + addresses(to));
   }
 
-  /** This part of all packets is lost, on every way in each direction. */
+  /** Drops the given fraction of packets on every link, in both directions. */
   void lose(double part) throws IOException {
     drop(String.format(Locale.ROOT, "-m statistic --mode random --probability %.3f", part));
   }
 
-  /** Every datagram arrives twice. */
+  /** Duplicates every UDP packet. */
   void duplicate() throws IOException {
     for (int i = 0; i < hosts.size(); i++) {
-      // sent to the very place where it goes anyway
+      // TEE sends a copy to the packet's original destination.
       iptables("-t mangle -A FORWARD -p udp -d " + address(i) + " -j TEE --gateway " + address(i));
     }
   }
 
-  /** The member's address is gone, and nothing answers there; it has another one now. */
+  /** Moves the member to its other address and makes the old one unreachable. */
   void move(int member) throws IOException {
     drop("-d " + address(member));
     host(member).ip("address delete " + address(member) + "/24 dev " + hosts.get(member).link());
@@ -76,7 +76,7 @@ final class Network implements AutoCloseable {
     hosts.get(member).configure(address(member));
   }
 
-  /** No fault any more; who has moved stays there. */
+  /** Removes all network faults. Members that have moved keep their new addresses. */
   void heal() throws IOException {
     iptables("-F FORWARD");
     iptables("-t mangle -F FORWARD");

@@ -13,7 +13,9 @@ import picocli.CommandLine.Option;
 final class Options {
   private static final Duration LONG = Duration.ofMinutes(5);
 
-  /** Long trials come earlier than their number says, so that none is left alone at the end. */
+  /**
+   * Moves long trials forward in the queue, so that the run does not end waiting for one of them.
+   */
   private static final double HASTE = 0.6;
 
   @Option(names = "--jar", required = true, description = "the sidecar's jar")
@@ -21,7 +23,7 @@ final class Options {
 
   @Option(
       names = "--archive",
-      description = "class data that the sidecars share, which makes their start cheaper")
+      description = "a shared class data archive that speeds up agent startup")
   Optional<String> archive = Optional.empty();
 
   @Option(names = "--serf", required = true, description = "the Serf binary")
@@ -33,12 +35,12 @@ final class Options {
   @Option(
       names = "--compare",
       split = ",",
-      description = "instead of the rows: clusters of these sizes beside the simulator")
+      description = "compare real clusters of these sizes with the simulator")
   List<Integer> compare = new ArrayList<>();
 
   @Option(
       names = "--trials",
-      description = "of each row, for each kind (default: 30; 3 with --compare)")
+      description = "trials per row and system (default: 30; 3 with --compare)")
   private Optional<Integer> trials = Optional.empty();
 
   @Option(
@@ -49,7 +51,7 @@ final class Options {
   @Option(names = "--lanes", description = "parallel clusters of each kind")
   int lanes = 3;
 
-  @Option(names = "--nodes", description = "in each cluster")
+  @Option(names = "--nodes", description = "members per cluster")
   int nodes = 6;
 
   @Option(names = "--profile", description = "the timing: lan or local")
@@ -64,7 +66,9 @@ final class Options {
   @Option(names = "--logs", description = "a folder for the agents' logs (default: RESULTS.logs)")
   private Optional<Path> logs = Optional.empty();
 
-  /** The last of repeated options applies, so that the user's replace those of the script. */
+  /**
+   * Parses the arguments. The last value of an option wins, so users can override script defaults.
+   */
   static Options parse(String... args) {
     Options options = new Options();
     new CommandLine(options)
@@ -82,7 +86,7 @@ final class Options {
     return logs.orElse(Path.of(results + ".logs")).toAbsolutePath();
   }
 
-  /** All trials in the order in which they should be begun. */
+  /** Returns all trials in start order. */
   List<Lanes.Trial> plan() {
     List<Lanes.Trial> plan = new ArrayList<>();
     for (Row row : rows) {

@@ -28,7 +28,7 @@ record Outage(String name, boolean pauses, double loss) {
           new Outage("kill", false, 0),
           new Outage("kill with 20 % loss", false, 0.2));
 
-  /** The golden section of the probe interval spreads the victims evenly over its phases. */
+  /** The delay between victims. A golden-ratio step spreads them evenly over the probe interval. */
   private static final Duration GAP = Duration.ofMillis(382);
 
   private static final Duration QUIET = Duration.ofSeconds(15);
@@ -42,12 +42,12 @@ record Outage(String name, boolean pauses, double loss) {
    */
   record Measured(Detections detections, double processorWait) {}
 
-  /** The last members, because the first ones are the seeds. */
+  /** Returns the number of victims. They are the last members, because the first ones are seeds. */
   static int victims(int members) {
     return Math.max(1, members / 5);
   }
 
-  /** Runs on a settled cluster, which has to settle again afterwards. */
+  /** Runs the outage on a converged cluster. The caller must let the cluster recover afterward. */
   Measured measure(AgentCluster cluster) throws IOException, InterruptedException {
     int survivors = cluster.size() - victims(cluster.size());
     List<Path> processes =
@@ -75,7 +75,7 @@ record Outage(String name, boolean pauses, double loss) {
     return measured;
   }
 
-  /** Polls, because a check after each log line would compete with the agents for the processor. */
+  /** Polls for the detections, because checking after every log line would take CPU from agents. */
   private static void await(AgentCluster cluster, Detections detections, long startNanos)
       throws InterruptedException {
     for (long i = TIMEOUT.dividedBy(POLL); i > 0 && detections.missing() > 0; i--) {

@@ -20,7 +20,7 @@ record Outcome(
     measurements = Collections.unmodifiableMap(new LinkedHashMap<>(measurements));
   }
 
-  /** Nothing was measured but deaths, of which there should be none. */
+  /** Creates the outcome of a trial that only counts false failures and expects none. */
   static Outcome deaths(int wrongDeaths) {
     return new Outcome(wrongDeaths == 0, wrongDeaths, Map.of(), "");
   }

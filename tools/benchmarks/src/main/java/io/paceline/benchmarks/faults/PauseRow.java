@@ -16,14 +16,14 @@ import java.util.random.RandomGenerator;
  * @param verdict whether the member may be declared dead
  */
 record PauseRow(Duration pause, Verdict verdict) implements Row {
-  /** Longer than the longest suspicion: what the pause began is over then. */
+  /** How long to keep watching after the pause. This exceeds the maximum suspicion timeout. */
   private static final Duration AFTER = Duration.ofSeconds(26);
 
   private static final Duration BACK_MAX = Duration.ofSeconds(5);
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   enum Verdict {
-    NEVER_FAILED("zero failed"),
+    NEVER_FAILED("no false failures"),
     MAY_FAIL("no peer failed; alive at all peers 5 s after the pause"),
     MUST_FAIL("failed at all peers, no peer failed; alive again 5 s after the pause");
 
@@ -73,7 +73,7 @@ record PauseRow(Duration pause, Verdict verdict) implements Row {
     return verdict == Verdict.NEVER_FAILED ? Map.of() : Map.of("back at each", delays);
   }
 
-  /** For each of the others, from the resumption to its word that the member is up again. */
+  /** Returns how long each peer took to report the member as alive after it resumed. */
   private static List<Duration> back(AgentCluster cluster, int victim, long resumedNanos) {
     String name = AgentCluster.name(victim);
     List<Duration> delays = new ArrayList<>();

@@ -20,7 +20,7 @@ record RestartRow(boolean declaredDead, boolean moved) implements Row {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final Duration SAME_ADDRESS_MAX = Duration.ofSeconds(1);
   private static final Duration NEW_ADDRESS_MAX = Duration.ofSeconds(30);
-  private static final int SEEDS = 2; // these do not move: the others would not find them
+  private static final int SEEDS = 2; // seeds must keep their addresses
 
   @Override
   public String name() {

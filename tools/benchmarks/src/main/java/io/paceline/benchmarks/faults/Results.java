@@ -22,13 +22,13 @@ final class Results {
   private final List<Entry> entries = new ArrayList<>();
 
   /**
-   * One trial of one kind of agent.
+   * The result of one trial.
    *
-   * @param label the kind's
+   * @param label identifies the kind of agent
    */
   record Entry(String label, String row, int trial, Outcome outcome) {}
 
-  /** Takes in what the file holds already. */
+  /** Loads any existing results from the file. */
   Results(Path file) throws IOException {
     this.file = file;
     if (Files.exists(file)) {

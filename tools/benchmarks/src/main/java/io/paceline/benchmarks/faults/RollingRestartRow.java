@@ -21,7 +21,7 @@ record RollingRestartRow() implements Row {
 
   @Override
   public String expected() {
-    return "zero failed; each visible at all peers within 1 s";
+    return "no false failures; each visible at all peers within 1 s";
   }
 
   @Override

@@ -6,13 +6,13 @@ import java.util.random.RandomGenerator;
 
 /** One row of the matrix: a fault, its expected outcome, and the steps of a trial. */
 interface Row {
-  /** Short, without spaces: it is typed. */
+  /** Returns the row's command-line name, which has no spaces. */
   String name();
 
-  /** For the table. */
+  /** Describes the expected outcome for the results table. */
   String expected();
 
-  /** About how long a trial takes, for planning. */
+  /** Returns the approximate duration of a trial, for scheduling. */
   Duration length();
 
   /** False for a row that needs services, which Serf does not have. */
@@ -20,9 +20,7 @@ interface Row {
     return true;
   }
 
-  /**
-   * Does one trial in a healthy cluster. Whatever it leaves behind, the cluster is healed after it.
-   */
+  /** Runs one trial on a healthy cluster. The caller repairs any remaining faults afterward. */
   Outcome run(AgentCluster cluster, RandomGenerator random)
       throws IOException, InterruptedException;
 }

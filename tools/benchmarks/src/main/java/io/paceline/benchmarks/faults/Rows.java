@@ -36,7 +36,6 @@ final class Rows {
 
   private Rows() {}
 
-  /** The row of that name. */
   static Row named(String name) {
     return ALL.stream()
         .filter(row -> row.name().equals(name))

@@ -24,7 +24,9 @@ import java.util.stream.LongStream;
  * For serf, the simulated engine uses only Lifeguard's mechanisms.
  */
 final class SimulatorComparison {
-  /** A trial does not count if a thread waited for a processor for more of its time. */
+  /**
+   * A trial is discarded if any thread spent more than this fraction of its time waiting for CPU.
+   */
   private static final double WAIT_MAX = 0.05;
 
   private static final int SIMULATIONS = 30;
@@ -62,7 +64,7 @@ final class SimulatorComparison {
     this.options = options;
   }
 
-  /** Returns the table. A cluster that does not converge ends its trials early. */
+  /** Runs the comparison and returns its table. Stops testing a cluster that fails to converge. */
   String run(List<AgentKind> kinds) throws IOException, InterruptedException {
     for (int members : options.compare) {
       for (AgentKind kind : kinds) {

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
-/** All members are killed at once and started again, as after a power cut. */
+/** Kills all members at once and restarts them, as in a power outage. */
 record TotalRestartRow() implements Row {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
   private static final Duration WHOLE_MAX = Duration.ofSeconds(10);
@@ -20,7 +20,7 @@ record TotalRestartRow() implements Row {
 
   @Override
   public String expected() {
-    return "zero failed; all see all 10 s after the last start";
+    return "no false failures; converged 10 s after the last start";
   }
 
   @Override

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** When the peers first saw a restarted member. */
+/** Measures how long peers take to see a restarted member. */
 final class Visibility {
   private final AgentCluster cluster;
   private final int member;
@@ -24,7 +24,7 @@ final class Visibility {
     return events().size() == cluster.size() - 1;
   }
 
-  /** The first word of each of the others. */
+  /** Returns each peer's first event about the restarted member. */
   private List<MemberEvent> events() {
     String name = AgentCluster.name(member);
     List<MemberEvent> first = new ArrayList<>();
@@ -42,7 +42,7 @@ final class Visibility {
     return first;
   }
 
-  /** From when it can be reached, which does not count the start of its process. */
+  /** Returns the delays since the member bound its port, which excludes process startup. */
   List<Duration> sinceBound() {
     return delays(cluster.boundNanos(member));
   }

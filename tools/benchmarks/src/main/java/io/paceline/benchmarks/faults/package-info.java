@@ -1,6 +1,6 @@
 /**
- * The fault matrix: Paceline and Serf under the same faults at the same time, each cluster on a
- * small network of its own made of network namespaces.
+ * Compares Paceline and Serf under identical faults. The clusters run concurrently, each in its own
+ * network namespaces.
  */
 @NullMarked
 package io.paceline.benchmarks.faults;

@@ -22,8 +22,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Starts each system several times into a cluster with 100 services, and reads from /proc its idle
- * resource use. Run it by {@code tools/benchmarks/footprint/run}.
+ * Starts each system several times in a cluster with 100 services, and reads its idle resource
+ * usage from /proc. Run it with {@code tools/benchmarks/footprint/run}.
  */
 @Command(name = "tools/benchmarks/footprint/run", sortOptions = false)
 public final class FootprintBenchmark implements Callable<Integer> {
@@ -50,18 +50,18 @@ public final class FootprintBenchmark implements Callable<Integer> {
   @Option(names = "--serf", required = true)
   private String serf = "";
 
-  @Option(names = "--members", description = "of each cluster")
+  @Option(names = "--members", description = "members per cluster")
   private int members = 30;
 
   @Option(
       names = "--seconds",
-      description = "a period: memory is read one after a start, and idle CPU is measured for one")
+      description = "the delay before reading memory, and the length of the idle CPU measurement")
   private long periodSeconds = 30;
 
-  @Option(names = "--starts", description = "of each system")
+  @Option(names = "--starts", description = "how many times to start each system")
   private int starts = 7;
 
-  @Option(names = "--rest", description = "periods in which a JVM compiles, before idle CPU counts")
+  @Option(names = "--rest", description = "JIT warm-up periods before idle CPU is measured")
   private int restPeriods = 5;
 
   private final Path work =
@@ -90,7 +90,7 @@ public final class FootprintBenchmark implements Callable<Integer> {
     TimeUnit.SECONDS.sleep(periodSeconds);
     System.out.printf("%d members, %d services; load %s%n%n", members, SERVICES, load());
     List<Row> rows = systems().stream().map(Row::new).toList();
-    // In turns, so that background load affects all systems alike.
+    // Interleave the systems so that background load affects them equally.
     for (int round = 0; round < starts; round++) {
       for (Row row : rows) {
         row.restart();
@@ -192,7 +192,7 @@ public final class FootprintBenchmark implements Callable<Integer> {
 
   // ---- the two clusters ----
 
-  /** One Paceline with all services, and Serf agents, which cost little. */
+  /** Starts one Paceline agent with all services, and fills the cluster with cheap Serf agents. */
   private void startPaceline() throws IOException, InterruptedException {
     Path services = Files.createDirectory(work.resolve("services"));
     StringBuilder definitions = new StringBuilder("services:\n");
@@ -262,7 +262,7 @@ public final class FootprintBenchmark implements Callable<Integer> {
     return process;
   }
 
-  // ---- what /proc says ----
+  // ---- /proc readers ----
 
   private static long kilobytes(Process process, String field) throws IOException {
     return Files.readAllLines(Path.of("/proc", "" + process.pid(), "smaps_rollup")).stream()
@@ -276,21 +276,21 @@ public final class FootprintBenchmark implements Callable<Integer> {
   }
 
   /**
-   * A program that joins a cluster on an address of its own and answers there.
+   * An agent under test, which runs on its own IP address.
    *
-   * @param answersDns by UDP at port 8600; Serf does not, and is asked for a connection to its port
-   *     7373 instead
+   * @param answersDns whether it serves DNS on UDP port 8600. Serf does not, so it is probed by
+   *     connecting to port 7373
    */
   private record MeasuredProgram(
       String name, String ip, boolean answersDns, List<String> command, List<String> listMembers) {
-    /** {@code consul. SOA}, which needs no service. */
+    /** A query for {@code consul. SOA}, which succeeds even if no service is registered. */
     private static final byte[] QUERY = {
       1, 2, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0, 6, 'c', 'o', 'n', 's', 'u', 'l', 0, 0, 6, 0, 1
     };
 
     private static final int RCODE = 0x0f;
 
-    /** Asks until there is an answer; the resolution is about a millisecond. */
+    /** Polls about once per millisecond until the agent responds. */
     void awaitAnswer(Process process) throws IOException, InterruptedException {
       while (!(answersDns ? answers() : accepts())) {
         if (!process.isAlive()) {

@@ -39,7 +39,7 @@ final class CatalogMemory {
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   /**
-   * What an agent has needed from its start until it was ready, and its memory after some reads.
+   * An agent's resource usage from startup to readiness, and its memory after serving some reads.
    */
   record Joined(
       Duration time,
@@ -51,7 +51,7 @@ final class CatalogMemory {
 
   private CatalogMemory() {}
 
-  /** Lets an agent join, with the launcher's options and the chart's limit of memory. */
+  /** Measures an agent that joins with the launcher's JVM options and the Helm memory limit. */
   static Joined ofAgent(int instances) throws IOException, WireFormatException {
     InetSocketAddress address = new InetSocketAddress(IP, GOSSIP_PORT);
     try (StandIns standIns = new StandIns(OWNERS + 1, address);
@@ -126,7 +126,7 @@ final class CatalogMemory {
     }
   }
 
-  /** Repeats a request until it succeeds. The stand-ins answer the agent meanwhile. */
+  /** Retries a request until it succeeds, while the stand-ins keep responding to the agent. */
   private static String read(String path, StandIns standIns)
       throws IOException, WireFormatException {
     for (long start = System.nanoTime(); ; requirePatience(start, path)) {
@@ -151,7 +151,7 @@ final class CatalogMemory {
         .timeout(PATIENCE);
   }
 
-  /** The body is absent unless the status is 200. */
+  /** Sends a request and returns the response body, or empty if the status is not 200. */
   static CompletableFuture<Optional<String>> send(HttpRequest.Builder request) {
     return HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
         .handle(

@@ -15,12 +15,12 @@ import java.util.stream.Stream;
 
 /** Measures one Consul server, without clients, that holds the catalog of {@link CatalogMemory}. */
 final class ConsulMemory {
-  /** Each takes up to three of the 64 operations of a transaction. */
+  /** Consul allows 64 operations per transaction, and each instance needs up to three. */
   private static final int INSTANCES_PER_TRANSACTION = 20;
 
   private ConsulMemory() {}
 
-  /** Returns the server's peak of resident memory when its catalog reaches each rising size. */
+  /** Grows the catalog to each size and returns the server's peak resident memory at that point. */
   static List<Long> peakBytes(List<Integer> sizes) throws IOException, InterruptedException {
     Path data = Files.createTempDirectory("consul");
     Process server =
@@ -90,7 +90,7 @@ final class ConsulMemory {
     }
     var body = HttpRequest.BodyPublishers.ofString(new Gson().toJson(operations));
     if (CatalogMemory.send(CatalogMemory.request("/v1/txn").PUT(body)).join().isEmpty()) {
-      throw new IOException("Consul has rejected the instances from " + first);
+      throw new IOException("Consul rejected the batch starting at instance " + first);
     }
   }
 

@@ -23,7 +23,8 @@ public final class FleetReport {
       throws IOException, InterruptedException, WireFormatException {
     for (String part : arguments) {
       if (!part.matches("[a-z]+=[1-9]\\d+")) {
-        throw new IllegalArgumentException("expected PART=SIZE with a size from 10, got " + part);
+        throw new IllegalArgumentException(
+            "expected PART=SIZE with a size of at least 10, got " + part);
       }
       int size = Integer.parseInt(part.substring(part.indexOf('=') + 1));
       String result =
@@ -54,7 +55,7 @@ public final class FleetReport {
     return text(CatalogMemory.ofAgent(instances));
   }
 
-  /** Measures an agent and a Consul server at three sizes, and draws the chart of the page. */
+  /** Measures an agent and a Consul server at three catalog sizes, and draws the memory chart. */
   private static String chart(int instances)
       throws IOException, InterruptedException, WireFormatException {
     if (instances % 10_000 != 0) {

@@ -23,21 +23,21 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Measures one change of a service, together with the next choice and the next DNS responses. */
+/** Measures the cost of a service update, including the first pick and DNS queries after it. */
 final class LargeService {
 
-  /** Each size gets the same work, so that the JIT compiler gets equally far. */
+  /** Keeps the total work the same for every service size, so that JIT warm-up is comparable. */
   private static final int CHANGES_TIMES_INSTANCES = 1_000_000;
 
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
   private static final int TIMEOUT_MILLIS = 60_000;
 
-  /** The mean CPU time of the change with the next choice, and that of each query at the server. */
+  /** The mean CPU time of an update plus the next pick, and the server's CPU time per DNS query. */
   record Costs(Duration choice, Duration addressQuery, Duration srvQuery) {}
 
   private LargeService() {}
 
-  /** Measures a series of changes, after as many for the JIT compiler. */
+  /** Measures a series of updates after an equally long JIT warm-up. */
   static Costs cpuPerChange(int instances) throws IOException {
     SnapshotBuilder builder = new SnapshotBuilder();
     for (int i = 0; i < instances; i++) {
@@ -75,7 +75,9 @@ final class LargeService {
     }
   }
 
-  /** The client's time does not count: it is the same at each size, and would hide the growth. */
+  /**
+   * Returns the server's CPU time for a query. The client's constant cost would mask its growth.
+   */
   private static long serverNanos(DatagramSocket client, int type) throws IOException {
     Record question = Record.newRecord(Name.fromString("web.service.consul."), type, DClass.IN);
     byte[] query = Message.newQuery(question).toWire();

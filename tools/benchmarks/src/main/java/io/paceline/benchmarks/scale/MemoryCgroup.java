@@ -7,9 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * A cgroup whose processes the kernel kills at a limit of memory, as in a container. Needs root.
- */
+/** A cgroup that enforces a memory limit, as a container does. Requires root. */
 final class MemoryCgroup implements AutoCloseable {
   private static final String ROOT = "/sys/fs/cgroup";
 
@@ -22,7 +20,7 @@ final class MemoryCgroup implements AutoCloseable {
             .filter(fields -> fields[1].equals("memory"))
             .map(fields -> Path.of(ROOT, "memory", fields[2]))
             .findFirst();
-    // In version 2, a cgroup with processes cannot limit its children.
+    // In cgroup v2, a cgroup that contains processes cannot set limits on its children.
     directory = Files.createTempDirectory(version1.orElse(Path.of(ROOT)), "paceline-");
     try {
       set(version1.isPresent() ? "memory.limit_in_bytes" : "memory.max", limitBytes);

@@ -107,7 +107,7 @@ public final class OneAmongMany {
     return agent.info().totalCpuDuration().orElseThrow().toNanos();
   }
 
-  /** The histogram collects first, and ends with the total size. Probes are answered meanwhile. */
+  /** Reads the live heap size from a class histogram, which forces a GC. Keeps acking probes. */
   static long heapBytes(Process agent, StandIns standIns) throws IOException, WireFormatException {
     Path histogram = Files.createTempFile("histogram", ".txt");
     try {

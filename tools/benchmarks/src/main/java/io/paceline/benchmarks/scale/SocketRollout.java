@@ -81,7 +81,9 @@ final class SocketRollout {
         OptionalLong.empty());
   }
 
-  /** Compression is off, because the simulator counts the bytes before it. */
+  /**
+   * Creates a node with compression disabled, to match the simulator's uncompressed byte counts.
+   */
   private DefaultGossipNode bind(int seed) throws IOException {
     GossipConfig.Builder config =
         GossipConfig.lan(SampleFleet.pod(nodes.size()))

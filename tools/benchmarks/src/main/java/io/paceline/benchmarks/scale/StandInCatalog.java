@@ -19,15 +19,15 @@ import java.util.function.ObjLongConsumer;
 import java.util.stream.IntStream;
 
 /**
- * Gives {@link StandIns} instances. One real {@link CatalogProtocol} holds the logs of all of them,
- * and answers whichever of them the agent asks.
+ * Adds service instances to {@link StandIns}. A single {@link CatalogProtocol} holds all their logs
+ * and responds on behalf of any of them.
  */
 final class StandInCatalog {
   private static final long PUBLISHED_NANOS = Duration.ofSeconds(1).toNanos();
 
   private StandInCatalog() {}
 
-  /** The first stand-in owns nothing, and each of the others this many instances. */
+  /** Gives every stand-in except the first the given number of instances. */
   static void attach(StandIns standIns, int instancesEach, String agent, PeerAddress agentAddress) {
     List<CatalogPeer> all =
         standIns.members().stream().map(member -> peer(member.name(), member.address())).toList();

@@ -47,8 +47,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The peers of one agent, each with its own loopback address, but without an engine. They ack its
- * pings, answer its push/pulls, refute its suspicions, and ignore its other broadcasts. One thread
- * owns them.
+ * pings, answer its push/pulls, refute its suspicions, and ignore its other broadcasts. Not
+ * thread-safe.
  */
 final class StandIns implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 30_000;
@@ -71,8 +71,8 @@ final class StandIns implements AutoCloseable {
   private long pushPulls;
 
   /**
-   * Listens at the addresses that follow the agent's. One wildcard listener takes all streams,
-   * which halves the file descriptors.
+   * Binds the addresses that follow the agent's. A single wildcard listener accepts all TCP
+   * connections, which halves the number of file descriptors.
    */
   StandIns(int count, InetSocketAddress agent) throws IOException {
     this.agent = agent;
@@ -135,12 +135,12 @@ final class StandIns implements AutoCloseable {
     return packetsReceived;
   }
 
-  /** Push/pulls that either side opened. */
+  /** Returns the number of push/pulls initiated by either side. */
   long pushPulls() {
     return pushPulls;
   }
 
-  /** A random stand-in probes the agent. */
+  /** Pings the agent from a random stand-in. */
   void ping(String agentName) throws IOException {
     int from = random.nextInt(members.size());
     send(
@@ -165,7 +165,7 @@ final class StandIns implements AutoCloseable {
     announce(index, fresh);
   }
 
-  /** A member receives a broadcast as often as each member sends it. */
+  /** Sends a broadcast to the agent as many times as it would arrive in a real cluster. */
   private void broadcast(Message message) throws IOException {
     int multiplier = SwimConfig.lan().gossip().retransmitMultiplier();
     for (int i = SwimMath.retransmitLimit(multiplier, members.size() + 1); i > 0; i--) {
@@ -189,7 +189,7 @@ final class StandIns implements AutoCloseable {
     }
   }
 
-  /** Never equals the agent's own state, so the agent has to merge every member. */
+  /** Builds a push/pull state that differs from the agent's, forcing it to merge every member. */
   private PushPull state() {
     Map<String, Long> lTimes = new LinkedHashMap<>();
     members.forEach(member -> lTimes.put(member.name(), 1L));
@@ -231,7 +231,7 @@ final class StandIns implements AutoCloseable {
     return members.stream().anyMatch(member -> member.name().equals(name));
   }
 
-  /** On a busy machine, the ack of a probe that arrives during a push/pull can be late. */
+  /** Refutes a suspicion. On a busy machine, a push/pull can delay an ack enough to cause one. */
   private void refute(Suspect suspect) throws IOException {
     for (int i = 0; i < members.size(); i++) {
       PushPullNode old = members.get(i);

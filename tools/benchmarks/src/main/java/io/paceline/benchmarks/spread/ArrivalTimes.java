@@ -7,7 +7,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** When each member first saw an event. Members report from their own threads. */
+/** Records when each member first saw an event. Members report from their own threads. */
 final class ArrivalTimes {
   private static final Duration BOUND = Duration.ofMinutes(3);
 
@@ -24,7 +24,7 @@ final class ArrivalTimes {
     return nanos.length();
   }
 
-  /** What is to be seen happens now. */
+  /** Starts the clock. Call this when the event occurs. */
   void begin() {
     begin = System.nanoTime();
   }
@@ -42,9 +42,9 @@ final class ArrivalTimes {
   }
 
   /**
-   * Milliseconds from the beginning, as {@code KIND MEDIAN MAXIMUM}.
+   * Formats the propagation times in milliseconds as {@code KIND MEDIAN MAXIMUM}.
    *
-   * @param origin who need not be told, and does not count; -1 if all count
+   * @param origin the originating member, which is excluded, or -1 to include all members
    */
   String line(String kind, int origin) {
     long[] took = new long[nanos.length() - (origin < 0 ? 0 : 1)];

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A main class of this class path in a process of its own, which ends with this one. */
+/** Runs a main class from this class path in a child process that exits with its parent. */
 final class JavaProcess {
   private JavaProcess() {}
 

@@ -20,7 +20,7 @@ public final class PacelineTrial implements SystemUnderTest {
   private static final String SERVICE = "web";
   private static final String VICTIM = "victim-";
 
-  /** What members wait to see. */
+  /** A condition to wait for at each member, and the times at which it became true. */
   private record Wanted(IntPredicate shown, ArrivalTimes seen) {}
 
   private final List<GossipNode> nodes = new ArrayList<>();
@@ -29,7 +29,7 @@ public final class PacelineTrial implements SystemUnderTest {
 
   private PacelineTrial() {}
 
-  /** With {@code victim NUMBER SEED} this process is the victim. */
+  /** Runs the trial or, given {@code victim NUMBER SEED}, the member that will be killed. */
   public static void main(String[] args) throws Exception {
     if (args[0].equals("victim")) {
       beVictim(VICTIM + args[1], args[2]);

@@ -14,14 +14,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Agents of serf, each a process. A change is a user event, and begins when its origin logs it, so
- * that the start of the command that fires it does not count. A victim is gone when a member logs
- * that it failed. The program is named by the property {@code serf}.
+ * Runs the trial on Serf, with one process per agent. A change is a user event, timed from the
+ * origin's log entry to exclude CLI startup. A failure is detected when a member logs it. The
+ * {@code serf} system property names the executable.
  */
 public final class SerfTrial implements SystemUnderTest {
   private static final String SERF = System.getProperty("serf", "serf");
 
-  /** A thing that a log may say, and who waits for it. */
+  /** A log message to wait for, and the times at which the members logged it. */
   private record Wanted(String text, int origin, ArrivalTimes seen) {}
 
   private final List<Integer> rpcPorts = new ArrayList<>();

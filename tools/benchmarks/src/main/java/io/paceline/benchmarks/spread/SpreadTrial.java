@@ -3,8 +3,8 @@ package io.paceline.benchmarks.spread;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks one contestant for changes, one after the other, then for deaths, and prints a line for each
- * (see {@link ArrivalTimes#line}).
+ * Makes a series of changes in one system, then kills members, and prints the propagation time of
+ * each event (see {@link ArrivalTimes#line}).
  */
 final class SpreadTrial {
   private static final long SETTLE_SECONDS = 15;
@@ -13,7 +13,7 @@ final class SpreadTrial {
   private SpreadTrial() {}
 
   /**
-   * Runs it, and ends this process.
+   * Runs the trial and exits the process.
    *
    * @param args MEMBERS CHANGES KILLS; the victim is one of the members
    */
@@ -26,7 +26,7 @@ final class SpreadTrial {
       system.change(i, i % members, seen);
       seen.await();
       System.out.println(seen.line("change", i % members));
-      TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS + 37L * i % 200); // not in step with any ticker
+      TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS + 37L * i % 200); // avoid syncing with timers
     }
     for (int i = 0; i < Integer.parseInt(args[2]); i++) {
       Process victim = system.startVictim(i);

@@ -2,15 +2,15 @@ package io.paceline.benchmarks.spread;
 
 /** A cluster that makes a change or kills a member on request, and reports when members see it. */
 interface SystemUnderTest {
-  /** Starts so many members; returns when each knows all. */
+  /** Starts the members and waits until they have all discovered each other. */
   void start(int members) throws Exception;
 
-  /** A member changes something that carries this number; the sightings begin with that. */
+  /** Makes a numbered change at the origin member and records when the other members see it. */
   void change(int number, int origin, ArrivalTimes seen) throws Exception;
 
-  /** Starts one more member, as a process of its own; returns when all others know it. */
+  /** Starts one more member in a separate process and waits until all peers have discovered it. */
   Process startVictim(int number) throws Exception;
 
-  /** Who does not see that victim any more from now on reports it. */
+  /** Starts recording when each member removes the victim from its view. */
   void watchForRemoval(int number, ArrivalTimes removed);
 }

@@ -1,4 +1,4 @@
-/** How fast a change and a death become known to 60 members: Paceline, ScaleCube and serf. */
+/** Measures how fast changes and failures reach 60 members in Paceline, ScaleCube and Serf. */
 @NullMarked
 package io.paceline.benchmarks.spread;
 

@@ -53,7 +53,7 @@ class FaultMatrixIT {
     return AgentKind.paceline(jar.toString(), Optional.empty());
   }
 
-  /** A firewall that drops UDP: a service gets from that member to the others, and from them. */
+  /** Services replicate in both directions even if a firewall drops a member's UDP traffic. */
   private static void requireServicesWithoutUdp(Network network, AgentCluster cluster)
       throws IOException {
     network.blockUdp(List.of(0), cluster.others(0));

@@ -11,11 +11,11 @@ final class BadInstanceTrial {
   private static final Duration WINDOW = Duration.ofSeconds(30);
 
   /**
-   * The calls of both parts.
+   * The requests from both phases of the trial.
    *
-   * @param port that of the bad instance
-   * @param slow at 20 calls a second, while it needs 200 ms and the others 2 ms
-   * @param rejecting at 200 calls a second, while it answers at once with status 429
+   * @param port the bad instance's port
+   * @param slow 20 requests per second, while it takes 200 ms and the others take 2 ms
+   * @param rejecting 200 requests per second, while it immediately returns 429
    */
   record Result(int port, List<Call> slow, List<Call> rejecting) {}
 
@@ -28,7 +28,9 @@ final class BadInstanceTrial {
         calls(deployment, "/rejecting", 200));
   }
 
-  /** The instance turns bad when the window begins, so the calls to learn that from count too. */
+  /**
+   * Degrades the instance and records requests, including those sent before the balancer adapts.
+   */
   private static List<Call> calls(OrdersDeployment deployment, String path, int rate)
       throws Exception {
     CallerProcess caller =

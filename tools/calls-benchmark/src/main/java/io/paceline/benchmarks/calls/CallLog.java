@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** The calls that a caller has printed, in the order in which they ended. Thread-safe. */
+/** The requests that a caller process has logged, in completion order. Thread-safe. */
 final class CallLog implements Predicate<String> {
   /**
    * How a call ended.
@@ -17,7 +17,7 @@ final class CallLog implements Predicate<String> {
    */
   record Result(String client, List<Integer> ports, String error) {}
 
-  /** One call; its time is that of {@link System#nanoTime}. */
+  /** One request, with its start time from {@link System#nanoTime}. */
   record Call(long beganNanos, Result result) {
     boolean failed() {
       return !result.error.isEmpty();
@@ -34,12 +34,12 @@ final class CallLog implements Predicate<String> {
 
   private final List<Call> calls = new ArrayList<>();
 
-  /** A million calls have a few dozen different results. */
+  /** Interns results to save memory: a million requests have only a few dozen distinct ones. */
   private final Map<String, Result> results = new HashMap<>();
 
   private long announced = -1;
 
-  /** Takes a line of the caller's output. */
+  /** Parses a line of the caller's output. */
   @Override
   public synchronized boolean test(String line) {
     String[] words = line.split(" ", 3);
@@ -66,12 +66,12 @@ final class CallLog implements Predicate<String> {
     return calls.size();
   }
 
-  /** The calls that ended after the log had this size. */
+  /** Returns the requests logged after the first {@code size} entries. */
   synchronized List<Call> after(int size) {
     return List.copyOf(calls.subList(size, calls.size()));
   }
 
-  /** Whether the caller has ended, and every one of its calls is here. */
+  /** Returns whether the caller has finished and all of its requests have been logged. */
   synchronized boolean isComplete() {
     return announced == calls.size();
   }

@@ -9,17 +9,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** A running caller, and its calls. */
+/** A running load generator and its request log. */
 record CallerProcess(ChildProcess process, CallLog log) {
   /**
-   * How much a caller calls, with each of its clients.
+   * The load that a caller generates with each of its clients.
    *
-   * @param rate calls per second
-   * @param threads the limit of concurrent calls
-   * @param timeout of one call, in whole seconds
+   * @param rate requests per second
+   * @param threads the maximum number of concurrent requests
+   * @param timeout the request timeout, in whole seconds
    */
   record Load(int rate, int threads, Duration timeout) {
-    /** Returns the options of the JVM by which {@code CallLoad} learns of this load. */
+    /** Returns the JVM options that pass these settings to {@code CallLoad}. */
     List<String> properties() {
       return List.of(
           "-Dload.rate=" + rate,
@@ -28,10 +28,10 @@ record CallerProcess(ChildProcess process, CallLog log) {
     }
   }
 
-  /** The caller's rate rises for 5 s. */
+  /** Covers the caller's 5 s ramp-up. */
   private static final Duration WARM_UP = Duration.ofSeconds(6);
 
-  /** Starts a caller with these arguments of the JVM. */
+  /** Starts a caller with the given JVM arguments. */
   static CallerProcess start(ProcessGroup group, Load load, List<String> arguments)
       throws IOException {
     CallLog log = new CallLog();
@@ -39,7 +39,7 @@ record CallerProcess(ChildProcess process, CallLog log) {
     return new CallerProcess(group.start("caller", command, log), log);
   }
 
-  /** Waits until the rate has risen, and each of these instances responds. */
+  /** Waits until ramp-up is complete and each of the instances has responded. */
   void warmUp(List<Integer> ports) throws Exception {
     process.await("the first call", () -> log.size() > 0);
     Thread.sleep(WARM_UP.toMillis());
@@ -48,9 +48,7 @@ record CallerProcess(ChildProcess process, CallLog log) {
     }
   }
 
-  /**
-   * Waits until the caller keeps its rate without a failure. Cold JVMs on a busy machine do not.
-   */
+  /** Waits until the caller sustains its rate without errors, which takes a while on cold JVMs. */
   void awaitSteady(Load load) {
     process.await(
         "a steady rate",
@@ -69,7 +67,7 @@ record CallerProcess(ChildProcess process, CallLog log) {
     awaitCall("a response from " + port, call -> !call.failed() && call.endedAt(port));
   }
 
-  /** Waits for such a call that begins from now on. */
+  /** Waits for a matching request that starts after this method is called. */
   void awaitCall(String what, Predicate<Call> wanted) throws Exception {
     int size = log.size();
     long now = System.nanoTime();
@@ -77,7 +75,7 @@ record CallerProcess(ChildProcess process, CallLog log) {
         what, () -> log.after(size).stream().anyMatch(c -> c.beganNanos() > now && wanted.test(c)));
   }
 
-  /** Ends the load, waits for the calls under way, and returns all calls. */
+  /** Stops the load, waits for in-flight requests, and returns all requests. */
   List<Call> finish() throws Exception {
     process.closeInput();
     process.await("the end of the calls", log::isComplete);

@@ -73,19 +73,19 @@ public final class CallsBenchmark implements Callable<Integer> {
               + " haproxy, haproxy_tuned, haproxy_no_keep_alive, paceline_no_keep_alive")
   Set<Contestant> systems = EnumSet.allOf(Contestant.class);
 
-  @Option(names = "--kills", description = "of embedded members")
+  @Option(names = "--kills", description = "how many embedded members to kill")
   int kills = 200;
 
-  @Option(names = "--agent-kills", description = "of applications behind an agent")
+  @Option(names = "--agent-kills", description = "how many applications to kill behind an agent")
   int agentKills = 30;
 
-  @Option(names = "--rival-kills", description = "of each rival's members")
+  @Option(names = "--rival-kills", description = "how many members to kill in each other system")
   int rivalKills = 3;
 
-  @Option(names = "--rounds", description = "of seven faults each, for Paceline")
+  @Option(names = "--rounds", description = "rounds of seven faults for Paceline")
   int rounds = 3;
 
-  @Option(names = "--rival-rounds", description = "of seven faults each, for each rival")
+  @Option(names = "--rival-rounds", description = "rounds of seven faults for each other system")
   int rivalRounds = 1;
 
   @Option(names = "--faults", description = "that overlap")
@@ -93,14 +93,16 @@ public final class CallsBenchmark implements Callable<Integer> {
 
   @Option(
       names = "--seed",
-      description = "of the faults",
+      description = "the random seed for the faults",
       showDefaultValue = CommandLine.Help.Visibility.NEVER)
   long seed = System.currentTimeMillis();
 
-  @Option(names = "--restarts", description = "in the rolling restart")
+  @Option(names = "--restarts", description = "restarts in the rolling restart trial")
   int restarts = 24;
 
-  @Option(names = "--rolling-rate", description = "calls per second of each of its four clients")
+  @Option(
+      names = "--rolling-rate",
+      description = "requests per second per client in the rolling restart")
   int rollingRate = 2_000;
 
   @Option(names = "--help", usageHelp = true, hidden = true)
@@ -116,7 +118,7 @@ public final class CallsBenchmark implements Callable<Integer> {
 
   private CallsBenchmark() {}
 
-  /** Exits with 1 if a trial could not be completed; the tables have the others. */
+  /** Runs the benchmark. If a trial fails, prints the remaining results and exits with status 1. */
   public static void main(String[] args) {
     System.exit(
         new CommandLine(new CallsBenchmark())
@@ -167,10 +169,10 @@ public final class CallsBenchmark implements Callable<Integer> {
     CrashTrial.Subject subject =
         switch (system) {
           case HAZELCAST ->
-              RivalCrashes.library(group, programs.classPath("hazelcast"), "HazelcastMember");
+              AlternativeCrashes.library(group, programs.classPath("hazelcast"), "HazelcastMember");
           case JGROUPS ->
-              RivalCrashes.library(group, programs.classPath("jgroups"), "JGroupsMember");
-          case SERF -> RivalCrashes.serf(group, programs.serf);
+              AlternativeCrashes.library(group, programs.classPath("jgroups"), "JGroupsMember");
+          case SERF -> AlternativeCrashes.serf(group, programs.serf);
           default -> new PacelineCrashes(group, programs.jar, Victim.EMBEDDED_MEMBER);
         };
     report.addRemovals(

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The table of the trials on loopback. In every row, less is better. Not thread-safe. */
+/** The results table for the loopback trials. Lower is better in every row. Not thread-safe. */
 final class CallsReport {
-  /** The value is the one that is compared; a bound if the true one is larger. */
+  /** A table cell and its numeric value, which is only a lower bound if {@code isBound} is set. */
   private record Cell(String text, double value, boolean isBound) {
     Cell(String text, double value) {
       this(text, value, false);
@@ -58,7 +58,7 @@ final class CallsReport {
     rows.computeIfAbsent(row, key -> new EnumMap<>(Contestant.class)).put(system, cell);
   }
 
-  /** Has a column for each system that was measured. */
+  /** Renders the table, with one column per measured system. */
   String table() {
     if (rows.isEmpty()) {
       return "";
@@ -69,7 +69,7 @@ final class CallsReport {
             .toList();
     List<String> headings = new ArrayList<>(List.of(""));
     systems.forEach(system -> headings.add(system.label()));
-    headings.add("best rival ÷ Paceline");
+    headings.add("best alternative ÷ Paceline");
     MarkdownTable table = new MarkdownTable(headings.toArray(String[]::new));
     rows.forEach(
         (title, row) -> {

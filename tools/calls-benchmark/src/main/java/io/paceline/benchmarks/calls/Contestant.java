@@ -45,7 +45,7 @@ enum Contestant {
     return this == HAPROXY || this == HAPROXY_TUNED || this == HAPROXY_NO_KEEP_ALIVE;
   }
 
-  /** Returns the settings in the tuning files whose names end with this text, one for each line. */
+  /** Returns the settings, one per line, from the tuning files with the given suffix. */
   List<String> tuning(String suffix) {
     return tuningFiles.stream()
         .filter(name -> name.endsWith(suffix))

@@ -12,34 +12,33 @@ import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 
 /**
- * Times how long a killed process stays in the views of the others.
+ * Measures how long a killed process remains visible to its peers.
  *
- * <p>Three members stay. Three victims start together, so that no start competes with a
- * measurement, and are killed one by one. Then they start again at the same ports. The clock starts
- * before the signal, and stops when every view of every remaining process has been read without the
- * victim. The views are read one after the other, so each time is an upper bound.
+ * <p>Three members run throughout. Three victims start together, so that startup never competes
+ * with a measurement, and are killed one by one. Then they start again at the same ports. The clock
+ * starts before the signal, and stops when every view of every remaining process has been read
+ * without the victim. The views are read one after the other, so each time is an upper bound.
  */
 final class CrashTrial {
-  /** The system under test. */
   interface Subject {
     /** Starts the three members that are never killed. */
     List<ObservedMember> startSurvivors() throws Exception;
 
-    /** Starts these victims. They need not have joined on return. */
+    /** Starts victims on the given ports. May return before they have joined. */
     List<ObservedMember> startVictims(List<Integer> ports) throws Exception;
   }
 
-  /** The milliseconds of the kills; infinite for one that took more than {@link #REMOVAL_MAX}. */
+  /** The removal time per kill in milliseconds, or infinity if it exceeded {@link #REMOVAL_MAX}. */
   record Removals(int kills, Samples millis) {}
 
   static final Duration REMOVAL_MAX = Duration.ofSeconds(15);
 
-  /** A system that is unexpectedly slow gets fewer kills. */
+  /** The time limit for a trial. An unexpectedly slow system gets fewer kills. */
   private static final Duration TRIAL_MAX = Duration.ofMinutes(3);
 
   private static final int VICTIMS = 3;
 
-  /** Until the new JVMs are idle, and failure detectors have connected to their neighbours. */
+  /** Gives new JVMs time to go idle, and failure detectors time to connect to their neighbors. */
   private static final Duration AFTER_START = Duration.ofMillis(500);
 
   private static final Duration BETWEEN_KILLS = Duration.ofMillis(50);
@@ -103,7 +102,7 @@ final class CrashTrial {
     return total;
   }
 
-  /** A view that has lost the living instances too does not count. */
+  /** Returns whether the view has dropped the victim but still contains all live instances. */
   private static boolean showsOnly(Set<Integer> view, Set<Integer> living, int victim) {
     return view.containsAll(living) && !view.contains(victim);
   }

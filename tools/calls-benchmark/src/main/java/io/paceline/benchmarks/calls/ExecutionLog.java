@@ -4,13 +4,13 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** What all instances of a trial have printed about the requests that they got. Thread-safe. */
+/** Counts the requests that the instances report having received. Thread-safe. */
 final class ExecutionLog implements Predicate<String> {
   private final Set<String> executed = new HashSet<>();
   private int repetitions;
   private long healthChecks;
 
-  /** Takes a line of an instance's output. */
+  /** Parses a line of an instance's output. */
   @Override
   public synchronized boolean test(String line) {
     if (line.startsWith("executed ")) {
@@ -24,12 +24,12 @@ final class ExecutionLog implements Predicate<String> {
     return false;
   }
 
-  /** Returns how many different calls were executed. */
+  /** Returns the number of distinct requests that were executed. */
   synchronized int calls() {
     return executed.size();
   }
 
-  /** Returns how often a call was executed that had been executed before, at any instance. */
+  /** Returns the number of duplicate executions across all instances. */
   synchronized int repetitions() {
     return repetitions;
   }

@@ -38,7 +38,8 @@ final class FaultReport {
   }
 
   private MarkdownTable losses() {
-    List<String> headings = new ArrayList<>(List.of("lost calls per fault (of them in flight)"));
+    List<String> headings =
+        new ArrayList<>(List.of("failed requests per fault (already in flight)"));
     List.of(Kind.values()).forEach(kind -> headings.add(kind.label()));
     MarkdownTable table = new MarkdownTable(headings.toArray(String[]::new));
     faults.forEach(
@@ -53,7 +54,8 @@ final class FaultReport {
   }
 
   private MarkdownTable overlapping() {
-    List<String> headings = new ArrayList<>(List.of("", "faults", "lost calls", "executed twice"));
+    List<String> headings =
+        new ArrayList<>(List.of("", "faults", "failed requests", "executed twice"));
     Kind.SINGLE.forEach(kind -> headings.add(kind.label()));
     MarkdownTable table = new MarkdownTable(headings.toArray(String[]::new));
     overlaps.forEach(
@@ -92,10 +94,10 @@ final class FaultReport {
         new MarkdownTable(
             "",
             "faults",
-            "lost calls",
+            "failed requests",
             "per fault ÷ Paceline's",
             "executed twice",
-            "calls that tried the silent half",
+            "requests sent to the unreachable half",
             "lines of tuning",
             "idle health checks per second",
             "idle packets per second");
@@ -130,7 +132,7 @@ final class FaultReport {
   private MarkdownTable badInstance() {
     MarkdownTable table =
         new MarkdownTable(
-            "one of four", "is slow: its share of the calls", "rejects: failed calls");
+            "one bad instance in four", "slow: share of requests", "rejecting: failed requests");
     bad.forEach(
         (system, result) ->
             table.row(
@@ -157,7 +159,7 @@ final class FaultReport {
     return """
         ```mermaid
         xychart-beta horizontal
-          title "Calls lost per fault: 8 instances, 200 POSTs a second"
+          title "Failed requests per fault: 8 instances, 200 POSTs a second"
           x-axis %s
           y-axis 0 --> %d
           bar %s

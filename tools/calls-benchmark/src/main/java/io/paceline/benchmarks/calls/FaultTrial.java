@@ -19,7 +19,9 @@ final class FaultTrial {
   static final int INSTANCES = 8;
   static final Duration FAULT = Duration.ofSeconds(5);
 
-  /** Half of the calls may wait for their timeout without lowering the rate. */
+  /**
+   * Has enough threads to sustain the rate even if half of the requests hang until they time out.
+   */
   static final CallerProcess.Load LOAD = new CallerProcess.Load(200, 250, Duration.ofSeconds(2));
 
   private static final Duration IDLE = Duration.ofSeconds(10);
@@ -32,10 +34,10 @@ final class FaultTrial {
     SILENCE("silent host"),
     /** Only the caller cannot reach the instance. Its peers and the registry can. */
     PARTITION("partition"),
-    /** Two or three instances, each with one of the first five kinds. */
+    /** Two or three instances fail at once, each with one of the single-instance faults. */
     SEVERAL("several"),
     HALF_SILENT("half silent"),
-    /** Shows the calls that the machine loses by itself. */
+    /** A control that shows how many requests fail without any injected fault. */
     NONE("no fault");
 
     static final List<Kind> SINGLE = List.of(KILL, STOP, FREEZE, SILENCE, PARTITION);
@@ -52,10 +54,10 @@ final class FaultTrial {
   }
 
   /**
-   * One fault, and the calls from shortly before it until the next one.
+   * A fault and the requests sent from just before it until the next fault.
    *
-   * @param ports those of the instances that it hit
-   * @param effectiveNanos when it had taken effect; earlier calls were in flight
+   * @param ports the ports of the affected instances
+   * @param effectiveNanos when the fault took effect; earlier requests count as in flight
    */
   record Fault(Kind kind, List<Integer> ports, long effectiveNanos, List<Call> calls) {
     List<Call> lost() {
@@ -75,7 +77,7 @@ final class FaultTrial {
     }
   }
 
-  /** The faults, the repeated executions, and the traffic per second while there are no calls. */
+  /** The injected faults, the number of duplicate executions, and the idle traffic per second. */
   record Result(List<Fault> faults, int repetitions, double idleChecks, double idlePackets) {}
 
   private record Injection(Kind kind, List<Integer> ports, long fromNanos, long effectiveNanos) {}
@@ -95,7 +97,7 @@ final class FaultTrial {
     this.caller = deployment.startCaller("/", LOAD);
   }
 
-  /** Each round has one fault of each kind, in a random order. */
+  /** Runs the trial. Each round injects one fault of each kind, in random order. */
   Result run(int rounds) throws Exception {
     List<Injection> injections = new ArrayList<>();
     for (int round = 0; round < rounds; round++) {
@@ -135,7 +137,7 @@ final class FaultTrial {
 
   private Injection inject(Kind kind) throws Exception {
     Map<Instance, Kind> victims = victims(kind);
-    // A random pause, so that faults are not in step with a system's polling.
+    // Pause for a random time so that faults are not synchronized with a system's polling.
     long from = System.nanoTime();
     Thread.sleep(500 + random.nextInt(1_000));
 
@@ -143,7 +145,7 @@ final class FaultTrial {
     for (Instance instance : deployment.instances()) {
       caller.awaitResponseFrom(instance.port());
     }
-    Thread.sleep(LOAD.timeout().toMillis()); // the calls that this fault has hit are over
+    Thread.sleep(LOAD.timeout().toMillis()); // let the affected requests finish
     List<Integer> ports = victims.keySet().stream().map(Instance::port).toList();
     return new Injection(kind, ports, from, effective);
   }

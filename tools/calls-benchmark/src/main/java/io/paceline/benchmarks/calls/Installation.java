@@ -7,12 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 
-/** Where the programs are. The script {@code run} sets these options. */
+/** The locations of the programs under test, as passed in by the {@code run} script. */
 final class Installation {
   /** The package of the sources in {@code rivals/}. */
   static final String RIVALS = "io.paceline.benchmarks.calls.rivals.";
 
-  /** Has the applications with Paceline's adapters. */
+  /** The class path for running the applications with Paceline's adapters. */
   static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
 
   @Option(names = "--jar", hidden = true)
@@ -37,7 +37,9 @@ final class Installation {
             Installation.class.getProtectionDomain().getCodeSource().getLocation().toString()));
   }
 
-  /** Has the applications with a rival's libraries, and none of Paceline's. */
+  /**
+   * Returns a class path with the applications and another system's libraries, but not Paceline.
+   */
   String classPath(String rival) throws IOException {
     return String.join(
         File.pathSeparator,

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** An HTTP server on 127.0.0.1. Any status but 200 is an {@link IOException}. */
+/** A client for an HTTP server on 127.0.0.1. Any status but 200 throws {@link IOException}. */
 record LoopbackHttp(int port) {
   private static final Pattern PORT = Pattern.compile("\"Port\": ?(\\d+)");
 

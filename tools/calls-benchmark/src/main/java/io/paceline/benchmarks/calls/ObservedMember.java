@@ -9,10 +9,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * A process of a crash trial.
+ * A process in a crash trial.
  *
- * @param port by which the views know it
- * @param views each returns the ports that one of its interfaces shows now
+ * @param port identifies the process in the views
+ * @param views one reader per API, each returning the ports that are currently visible
  */
 record ObservedMember(ChildProcess process, int port, List<Callable<Set<Integer>>> views) {
   /** The ports in the last line of the form {@code view PORT PORT} that a process has printed. */

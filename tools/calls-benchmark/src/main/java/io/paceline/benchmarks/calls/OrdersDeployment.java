@@ -20,16 +20,16 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * A caller and the instances of {@code orders}, each on its own host, with what one system needs to
- * connect them. The Spring applications have the same classes for all systems. Not thread-safe.
+ * Deploys a caller and the {@code orders} instances on separate hosts, along with the discovery
+ * system under test. All systems use the same Spring application code. Not thread-safe.
  */
 final class OrdersDeployment {
-  /** An instance. Each has another port, by which the caller's log names it. */
+  /** A service instance. Its unique port identifies it in the caller's log. */
   record Instance(Host host, int port, ChildProcess process) {
     /** Waits until the instance is ready, and gives all its threads the normal CPU priority. */
     Instance awaitStart() throws IOException {
       process.awaitOutput(ProcessGroup.READY);
-      // Its exit status is ignored, because a thread may end meanwhile.
+      // Ignore the exit status: renice fails if a thread exits in the meantime.
       host.namespace().run("sh", "-c", "cd " + process.procFolder() + "/task && renice 0 -p *");
       return this;
     }
@@ -103,7 +103,7 @@ final class OrdersDeployment {
     return executions;
   }
 
-  /** Waits until the instances have printed an execution for each of these calls that succeeded. */
+  /** Waits until the instances have logged an execution for every successful request. */
   void awaitExecutions(List<CallLog.Call> calls) {
     long succeeded = calls.stream().filter(call -> !call.failed()).count();
     instances.get(0).process().await("every execution", () -> executions.calls() >= succeeded);
@@ -123,7 +123,7 @@ final class OrdersDeployment {
     return caller;
   }
 
-  /** Makes the first instance slow or rejecting, depending on a call's path, or good again. */
+  /** Degrades or restores the first instance. The request path selects slowness or rejection. */
   void turnBad(boolean isBad) throws IOException {
     if (isBad) {
       Files.createFile(badMarker(FIRST_PORT));
@@ -136,10 +136,10 @@ final class OrdersDeployment {
     return group.file("bad-" + port);
   }
 
-  /** One at a time: a start that competes with seven others can miss a registry's timeouts. */
+  /** Starts one instance. Starting all eight at once could exceed a registry's timeouts. */
   private void startInstance(Host host) throws IOException {
     int port = FIRST_PORT + instances.size();
-    // Several plain instances start at once, and must not take the CPU from those that serve.
+    // Use nice so that starting instances do not take CPU from those that are serving requests.
     List<String> command =
         stack == Stack.SPRING
             ? java(springOrders(host, port))
@@ -225,7 +225,7 @@ final class OrdersDeployment {
     };
   }
 
-  /** The addresses and the tuning, for the application on this host. */
+  /** Returns the address and tuning properties for the application on this host. */
   private List<String> properties(Host host) {
     boolean isCaller = host.equals(callerHost);
     String registry = registryHost.address();

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Injects faults and repairs them. Several threads may use it, each for other instances. */
+/** Injects and repairs faults. Safe for concurrent use on different instances. */
 record OrdersFaults(RoutedNetwork network, Host callerHost) {
   /** Blocks until the faults are repaired, and returns the time at which they had taken effect. */
   long inject(Map<Instance, Kind> victims) throws IOException, InterruptedException {

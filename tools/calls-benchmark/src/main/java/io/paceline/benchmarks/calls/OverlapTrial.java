@@ -33,7 +33,7 @@ final class OverlapTrial {
       List.of(KILL, STOP, STOP, FREEZE, FREEZE, FREEZE, SILENCE, SILENCE, PARTITION, PARTITION);
 
   /**
-   * The faults, each with the calls that ended at its instance until that had recovered.
+   * The injected faults, each with the requests that ended at the victim before it recovered.
    *
    * @param calls all calls since the first fault, also those to the other instances
    */
@@ -49,7 +49,7 @@ final class OverlapTrial {
   private final List<Instance> healthy;
   private final List<Fault> faults = new ArrayList<>();
 
-  /** The seed decides the order of the kinds. The victims also depend on which have recovered. */
+  /** Creates a trial. The seed fixes the order of faults; victims also depend on recovery times. */
   OverlapTrial(OrdersDeployment deployment, RoutedNetwork network, long seed) throws Exception {
     this.deployment = deployment;
     this.injector = new OrdersFaults(network, deployment.callerHost());
@@ -58,7 +58,7 @@ final class OverlapTrial {
     this.healthy = new ArrayList<>(deployment.instances());
   }
 
-  /** Injects so many faults, and prints each one when it is over. */
+  /** Injects the given number of faults and prints each result as it completes. */
   Result run(int count) throws Exception {
     int warmUpCalls = caller.log().size();
     ExecutorService threads = Executors.newCachedThreadPool();
@@ -69,7 +69,7 @@ final class OverlapTrial {
           onRecovery(recoveries.take().get());
         }
         Instance victim = healthy.remove(random.nextInt(healthy.size()));
-        int pauseMillis = random.nextInt(1_000); // not in step with a system's polling
+        int pauseMillis = random.nextInt(1_000); // avoid syncing with polling
         var unused = recoveries.submit(() -> inject(kind, victim, pauseMillis));
       }
       while (faults.size() < count) {
@@ -83,7 +83,7 @@ final class OverlapTrial {
         faults, caller.log().after(warmUpCalls), deployment.executions().repetitions());
   }
 
-  /** Shuffles each repetition of the mix by itself, so that a short run has every kind. */
+  /** Returns the fault sequence, shuffled in batches so that even a short run covers every kind. */
   private List<Kind> kinds(int count) {
     List<Kind> kinds = new ArrayList<>();
     while (kinds.size() < count) {

@@ -29,11 +29,11 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
- * Paceline in a crash trial. Two agents are read over DNS and HTTP, and one embedded member in Java
- * and over DNS. The victims serve no DNS, which would add a quarter to their start.
+ * Runs the crash trial on Paceline. It queries two agents over DNS and HTTP, and one embedded
+ * member through the Java API and DNS. Victims run without DNS, which would add 25% to their
+ * startup time.
  */
 final class PacelineCrashes implements CrashTrial.Subject {
-  /** What is killed. */
   enum Victim {
     EMBEDDED_MEMBER,
     APPLICATION_BEHIND_AGENT
@@ -56,7 +56,9 @@ final class PacelineCrashes implements CrashTrial.Subject {
     archive = group.file("classes.jsa");
   }
 
-  /** The JVM archives classes only from jars. */
+  /**
+   * Packs the applications into a jar, because class data sharing only archives classes from jars.
+   */
   private Path packApplications() throws IOException {
     Path classes = Installation.applications();
     Path packed = group.file("applications.jar");
@@ -104,7 +106,9 @@ final class PacelineCrashes implements CrashTrial.Subject {
     member.process().awaitExit();
   }
 
-  /** The JVM ignores an archive that does not exist. */
+  /**
+   * Returns the JVM option for the class data archive. The JVM ignores it if the file is missing.
+   */
   private String archived() {
     return "-XX:SharedArchiveFile=" + archive;
   }

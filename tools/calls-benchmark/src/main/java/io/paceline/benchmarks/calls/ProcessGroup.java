@@ -10,17 +10,15 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 
-/**
- * Starts the processes of one trial, with their logs in one directory, and kills them at its end.
- */
+/** Starts a trial's processes, logs their output to one directory, and kills them when closed. */
 final class ProcessGroup implements AutoCloseable {
   /** What each of the benchmark's own programs prints when it has started. */
   static final String READY = "ready for calls";
 
   /**
-   * For every JVM, also the rivals'. Ten of them share two cores, so they neither verify classes
-   * nor use the optimizing compiler. With a parallelism of 1, the JDK's HTTP client would start a
-   * thread for each call.
+   * The JVM command for all systems. Bytecode verification and the optimizing compiler are off
+   * because ten JVMs share two cores. With a common pool parallelism of 1, the JDK HTTP client
+   * would start a thread per request.
    */
   private static final List<String> JVM =
       List.of(
@@ -46,7 +44,7 @@ final class ProcessGroup implements AutoCloseable {
     return command(JVM, command(arguments));
   }
 
-  /** The words as strings; a list among them stands for its elements. */
+  /** Builds a command line by converting the arguments to strings and flattening lists. */
   static List<String> command(Object... words) {
     List<String> command = new ArrayList<>();
     for (Object word : words) {

@@ -22,7 +22,7 @@ import java.util.List;
  * restart begins when the last one is complete, without a pause.
  */
 final class RollingRestart {
-  /** The calls that began after the first restart did. */
+  /** The requests sent since the first restart began, and the number of restarts. */
   record Result(List<Call> calls, int restarts) {
     List<Call> failures() {
       return calls.stream().filter(Call::failed).toList();
@@ -33,7 +33,7 @@ final class RollingRestart {
     void run() throws Exception;
   }
 
-  /** Two instances of each service: while one restarts, a single mistake fails a call. */
+  /** With only two instances per service, any routing mistake during a restart fails a request. */
   private static final int INSTANCES = 2;
 
   /** HAProxy queries DNS once a second. */
@@ -63,8 +63,8 @@ final class RollingRestart {
   }
 
   /**
-   * Starts the deployment. Each way to drain has a service of its own, so that the time which the
-   * drain allows for HAProxy cannot cover for the others.
+   * Starts the deployment. Each drain method is tested on a separate service, so that the delay
+   * allowed for HAProxy cannot mask a problem in the others.
    *
    * <ul>
    *   <li>{@code orders}: Spring applications, called by Spring and by the JDK's client
@@ -143,17 +143,17 @@ final class RollingRestart {
         "--paceline.join=" + String.join(",", seeds));
   }
 
-  /** With eight threads for each client, a start got too little of the two cores. */
+  /** Uses four threads per client. Eight left too little CPU for a restart on two cores. */
   private static CallerProcess.Load load(int rate) {
     return new CallerProcess.Load(rate, 4, Duration.ofSeconds(30));
   }
 
-  /** The number of restarts after which every process has had its turn. */
+  /** Returns the number of restarts needed to restart every process once. */
   int round() {
     return turns.size();
   }
 
-  /** Makes so many restarts, and ends the calls. */
+  /** Performs the given number of restarts, then stops the load. */
   Result run(int restarts) throws Exception {
     long began = System.nanoTime();
     for (int i = 0; i < restarts; i++) {
@@ -172,7 +172,7 @@ final class RollingRestart {
     caller.awaitResponseFrom(instance.port());
   }
 
-  /** As a unit of systemd does with {@code ExecStop} and {@code ExecStartPost}. */
+  /** Restarts an instance like a systemd unit with {@code ExecStop} and {@code ExecStartPost}. */
   private void restartBehindAgent(
       ServerProcess instance, TrialAgent agent, ProcessGroup group, Path jar) throws Exception {
     ChildProcess drain =
@@ -203,7 +203,7 @@ final class RollingRestart {
     process.startAgain();
   }
 
-  /** The first argument of the program is its port. */
+  /** Starts a server, passing a free port as its first argument. */
   private static ServerProcess start(ProcessGroup group, Class<?> main, Object... arguments)
       throws IOException {
     int port = Ports.free();

@@ -8,9 +8,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A Paceline agent, set up for a restart without a gap as docs/how-to/upgrade.md says. */
+/** A Paceline agent configured for zero-downtime restarts, as in docs/how-to/upgrade.md. */
 record TrialAgent(ChildProcess process, int gossipPort, int dnsPort, LoopbackHttp http) {
-  /** Starts one that joins through these members, and does not wait for it. */
+  /** Starts an agent with the given seeds, without waiting for it to be ready. */
   static TrialAgent start(ProcessGroup group, Path jar, List<TrialAgent> seeds) throws IOException {
     int gossip = Ports.free();
     int dns = Ports.free();
@@ -28,7 +28,7 @@ record TrialAgent(ChildProcess process, int gossipPort, int dnsPort, LoopbackHtt
     return new TrialAgent(group.start(name, command), gossip, dns, new LoopbackHttp(http));
   }
 
-  /** For members that join through it. */
+  /** Returns the gossip address, which other members use as a seed. */
   String address() {
     return "127.0.0.1:" + gossipPort;
   }
@@ -42,7 +42,7 @@ record TrialAgent(ChildProcess process, int gossipPort, int dnsPort, LoopbackHtt
     register(port, "");
   }
 
-  /** Registers an instance of {@code web} with an HTTP check at the command line's interval. */
+  /** Registers a {@code web} instance with an HTTP check at the CLI's default interval. */
   void registerWithCheck(int port) throws IOException {
     register(port, ",\"Check\":{\"HTTP\":\"http://127.0.0.1:" + port + "/\",\"Interval\":\"10s\"}");
   }

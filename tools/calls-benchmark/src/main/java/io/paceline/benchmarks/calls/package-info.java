@@ -1,6 +1,7 @@
 /**
- * Counts failed calls, and times the removal of killed instances, for Paceline and its rivals. It
- * starts real processes and reads what they print. An instance is identified by its port.
+ * Counts failed calls, and times the removal of killed instances, for Paceline and the
+ * alternatives. It starts real processes and reads what they print. An instance is identified by
+ * its port.
  */
 @NullMarked
 package io.paceline.benchmarks.calls;

@@ -31,7 +31,7 @@ public final class BalancerReport {
     this.standings = standings;
   }
 
-  /** Runs one situation for each seed, including both ends. */
+  /** Runs one situation for each seed in the inclusive range. */
   public static BalancerReport of(long firstSeed, long lastSeed) {
     return new BalancerReport(
         firstSeed,
@@ -39,7 +39,7 @@ public final class BalancerReport {
             LongStream.rangeClosed(firstSeed, lastSeed).mapToObj(Situation::random).toList()));
   }
 
-  /** Prints the tables and the situations that Paceline loses, and writes two charts. */
+  /** Prints the tables and the situations in which Paceline does worse, and writes two charts. */
   public void write(PrintStream out, Path folder) throws IOException {
     out.println(summary());
     out.println(namedSituations());

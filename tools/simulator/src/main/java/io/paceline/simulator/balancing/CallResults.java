@@ -12,14 +12,14 @@ package io.paceline.simulator.balancing;
  */
 record CallResults(
     int calls, int failed, double p99, double p99Max, int sentToFaulty, double imbalance) {
-  /** A difference of a tenth counts as noise. */
+  /** Differences of up to 10% are treated as noise. */
   private static final double NOISE = 1.1;
 
   double failedShare() {
     return failed / (double) calls;
   }
 
-  /** Small counts vary by their square root, so three standard deviations are allowed besides. */
+  /** Compares failure counts, allowing an extra three standard deviations for Poisson noise. */
   boolean failsMoreThan(CallResults other) {
     return failed > other.failed * NOISE + 3 * Math.sqrt(other.failed + 1.0);
   }

@@ -15,7 +15,9 @@ import java.time.Instant;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Paceline's real chooser with its default settings. It gets the reports that an adapter makes. */
+/**
+ * Wraps Paceline's production balancer with default settings, reporting results like an adapter.
+ */
 final class ChooserBalancer implements CallBalancer {
   private static final String SERVICE = "orders";
 

@@ -12,7 +12,7 @@ enum Contender {
   LEAST_REQUESTS("least requests"),
   PEAK_EWMA("peak EWMA"),
   OUTLIER_DETECTION("Envoy's outlier detection"),
-  /** A second round robin, which begins at other instances. Its differences are the noise. */
+  /** A second round robin with different starting points, used to measure the noise level. */
   CONTROL("round robin again");
 
   final String title;
@@ -30,10 +30,10 @@ enum Contender {
   CallBalancer create(ServiceCatalog catalog, int instances, RandomGenerator random) {
     return switch (this) {
       case PACELINE -> new ChooserBalancer(catalog, "caller-" + random.nextLong());
-      case ROUND_ROBIN, CONTROL -> new RoundRobinRival(instances, random);
-      case LEAST_REQUESTS -> new LeastRequestsRival(instances, random);
-      case PEAK_EWMA -> new PeakEwmaRival(instances, random);
-      case OUTLIER_DETECTION -> new OutlierDetectionRival(instances, random);
+      case ROUND_ROBIN, CONTROL -> new RoundRobinBalancer(instances, random);
+      case LEAST_REQUESTS -> new LeastRequestsBalancer(instances, random);
+      case PEAK_EWMA -> new PeakEwmaBalancer(instances, random);
+      case OUTLIER_DETECTION -> new OutlierDetectionBalancer(instances, random);
     };
   }
 }

@@ -15,15 +15,15 @@ record InstanceFault(Kind kind, double severity, double from, double until) {
 
   enum Kind {
     NONE,
-    /** The process is gone: its calls break, and its port refuses connections. */
+    /** The process has died: in-flight requests fail and new connections are refused. */
     LOST,
-    /** The process is paused or its host is silent: nothing responds. */
+    /** The process is hung or its host is unreachable, so requests get no response. */
     FROZEN,
     /** Each call takes {@code severity} times as long. */
     SLOW,
     /** The first call takes {@code severity} times as long, and each further one a bit less. */
     COLD,
-    /** A share of {@code severity} of the calls ends with the status 500. */
+    /** A fraction of the requests, given by {@code severity}, fail with status 500. */
     FAILING,
     /** Each call is rejected at once, with the status {@code severity}. */
     REJECTING

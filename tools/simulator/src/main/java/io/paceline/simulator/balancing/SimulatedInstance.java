@@ -13,7 +13,7 @@ final class SimulatedInstance {
 
   private static final double ROUND_TRIP = 0.000_5;
 
-  /** After this many calls, a cold instance has lost 1/e of its slowness. */
+  /** The decay constant of a cold instance's slowdown, in requests. */
   private static final double WARM_UP_CALLS = 50;
 
   /**
@@ -26,7 +26,7 @@ final class SimulatedInstance {
    */
   record Request(int caller, double start, double work, int status, double luck) {}
 
-  /** What the caller sees, and when. */
+  /** The status that the caller receives, and its arrival time. */
   record Reply(int status, double time) {}
 
   private final Situation situation;
@@ -42,7 +42,7 @@ final class SimulatedInstance {
     this.fault = fault;
   }
 
-  /** Takes a call. The times of successive calls must not decrease. */
+  /** Handles a request. Requests must be submitted in time order. */
   Reply call(Request request, double now) {
     Kind active = fault.isActive(now) ? fault.kind() : Kind.NONE;
     double deadline = request.start() + situation.timeout();

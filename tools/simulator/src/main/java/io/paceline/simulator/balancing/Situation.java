@@ -40,15 +40,15 @@ record Situation(
     double errorShare,
     List<InstanceFault> faults) {
 
-  /** The calls of a random situation. This bounds the cost of simulating it. */
+  /** The number of requests in a random situation, which bounds the cost of simulating it. */
   static final int CALLS = 30_000;
 
-  /** Keeps a run at least 30 times as long as a call. */
+  /** Caps concurrency so that a run lasts at least 30 times as long as a request. */
   private static final double OUTSTANDING_MAX = CALLS / 30.0;
 
-  /** Distributions of a call's duration, each with the mean 1. */
+  /** Request duration distributions, each normalized to a mean of 1. */
   enum Work {
-    /** Between a half and one and a half. */
+    /** Uniform between 0.5 and 1.5. */
     STEADY,
     EXPONENTIAL,
     /** Log-normal; one call in a hundred takes ten times as long as the median. */
@@ -72,7 +72,7 @@ record Situation(
     }
   }
 
-  /** Returns the situation of a seed. */
+  /** Generates a random situation from the seed. */
   static Situation random(long seed) {
     SeededRandom random = new SeededRandom(seed).split();
     int instances = (int) logUniform(random, 2, 201);
@@ -80,8 +80,8 @@ record Situation(
     double rate = logUniform(random, 1, 10_000);
     double load = 0.05 + 1.15 * random.nextDouble();
 
-    // Whole workers cannot give the load exactly, so the duration is then adjusted. If few calls
-    // are spread over many instances, it reaches its limit, and the load is lower.
+    // The worker count is an integer, so adjust the request duration to reach the target load. With
+    // few requests and many instances, the duration hits its cap and the load is lower.
     double longest = Math.min(5, OUTSTANDING_MAX / rate);
     double wanted = logUniform(random, 0.001, longest);
     int workers = (int) Math.max(1, Math.round(rate * wanted / load / instances));
@@ -103,7 +103,7 @@ record Situation(
         randomFaults(random, instances, CALLS / rate));
   }
 
-  /** Up to three faults. Each hits any number of instances together, and more often few. */
+  /** Generates up to three faults. Each affects a random number of instances, usually a few. */
   private static List<InstanceFault> randomFaults(
       RandomGenerator random, int instances, double seconds) {
     List<InstanceFault> faults =
@@ -126,7 +126,7 @@ record Situation(
     return faults.size();
   }
 
-  /** Returns the work that arrives, as a share of what all instances can do while healthy. */
+  /** Returns the offered load as a fraction of the total healthy capacity. */
   double load() {
     return rate * meanWork / workers / instances();
   }

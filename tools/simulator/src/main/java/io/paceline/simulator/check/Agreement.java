@@ -37,9 +37,9 @@ public final class Agreement {
     return difference().isEmpty();
   }
 
-  /** The first difference that is found, for people; empty if all agree. */
+  /** Describes the first difference found, or returns empty if all nodes agree. */
   public Optional<String> difference() {
-    Map<String, Member> up = new HashMap<>(); // looked up only
+    Map<String, Member> up = new HashMap<>(); // never iterated, for determinism
     List<ServiceInstance> services = new ArrayList<>();
     for (VirtualNode node : simulation.nodes()) {
       if (node.isUp()) {

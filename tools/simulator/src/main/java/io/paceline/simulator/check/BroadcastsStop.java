@@ -94,7 +94,7 @@ public final class BroadcastsStop implements Checker {
     }
   }
 
-  /** The limit among two members, as a quick test that nearly always suffices. */
+  /** Returns the limit for a two-member cluster, a cheap lower bound that usually suffices. */
   private int transmitsMin() {
     return 2 * SwimMath.retransmitLimit(multiplier(), 2);
   }

@@ -8,7 +8,7 @@ import java.util.List;
 public final class Checkers {
   private Checkers() {}
 
-  /** One of each, for one simulation. */
+  /** Creates all standard checkers for a simulation. */
   public static List<Checker> all(Simulation simulation) {
     return List.of(
         new IncarnationsNeverDecrease(simulation),
@@ -17,7 +17,7 @@ public final class Checkers {
         new PacketsFit(simulation),
         new EventsMatchMembers(simulation),
         new ServicesNeverRegress(simulation),
-        new CutOffIsNotCurrent(simulation),
+        new IsolatedIsNotCurrent(simulation),
         new ReachableIsNotHidden(simulation),
         new TrafficIsBounded(simulation),
         new UserEventsArriveOnce(simulation));

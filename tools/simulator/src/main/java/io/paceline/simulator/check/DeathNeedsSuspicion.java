@@ -70,8 +70,8 @@ public final class DeathNeedsSuspicion implements Checker {
   }
 
   /**
-   * The engine counts at least the members that are up, as its events told until this one: the view
-   * may have grown since, within the same input.
+   * Returns the minimum suspicion timeout. It takes the cluster size from the events so far,
+   * because the member list may have grown later in the same input.
    */
   private long leastNanos(VirtualNode node) {
     int members = Math.max(1, up.of(node).size());

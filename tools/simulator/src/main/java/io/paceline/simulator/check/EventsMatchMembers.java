@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * and every change has an event.
  */
 public final class EventsMatchMembers implements Checker {
-  /** What an event tells; an incarnation may rise without one. */
+  /** The member state that events report. It omits the incarnation, which can change silently. */
   private record Reported(
       PeerAddress address, Map<String, String> tags, MemberStatus status, boolean suspect) {
     private static Reported of(Member member) {

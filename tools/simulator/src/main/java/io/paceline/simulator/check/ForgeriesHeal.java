@@ -34,17 +34,17 @@ public final class ForgeriesHeal implements Checker {
   private static final int ATTEMPTS = 3;
 
   private final Simulation simulation;
-  private final Set<String> reached = new HashSet<>(); // looked up only
-  private final Set<String> responded = new HashSet<>(); // looked up only
+  private final Set<String> reached = new HashSet<>(); // never iterated, for determinism
+  private final Set<String> responded = new HashSet<>(); // never iterated, for determinism
   private int rounds;
 
-  /** Watches the simulation, all of whose nodes must be up for {@link #verify}. */
+  /** Attaches the checker to a simulation. All nodes must be up when {@link #verify} is called. */
   public ForgeriesHeal(Simulation simulation) {
     this.simulation = simulation;
     simulation.watch(this);
   }
 
-  /** Call it after the last forged message; it runs the simulation. */
+  /** Runs the simulation and checks that the cluster recovers. Call this after the last forgery. */
   public void verify() {
     simulation.run(HEALING);
     requireTruth("a minute after the last forgery");

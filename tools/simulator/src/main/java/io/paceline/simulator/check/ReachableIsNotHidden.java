@@ -19,13 +19,13 @@ import java.util.Set;
 /**
  * No node hides the instances of a member that it can reach (rule S1). The member must be
  * {@linkplain Simulation#isReachable unreachable} at that moment, or have been so when the node
- * pinged it. Hiding is complete, and causes no denial: the member's services are not current
- * afterwards.
+ * pinged it. All of its instances must be hidden, and its services must no longer be current, to
+ * avoid a false negative.
  */
 public final class ReachableIsNotHidden implements Checker {
   private final Simulation simulation;
 
-  /** The members that each node has pinged in vain since their last refutation. */
+  /** For each node, the members that have missed one of its pings since their last refutation. */
   private final PerNode<Set<String>> missed = new PerNode<>(HashSet::new);
 
   private boolean hiding;
@@ -84,7 +84,7 @@ public final class ReachableIsNotHidden implements Checker {
         .anyMatch(NodeEntry::crashed);
   }
 
-  /** A forger also invents names. */
+  /** Returns whether the node can reach the member, whose name a forger may have made up. */
   private boolean reaches(VirtualNode node, String member) {
     return simulation.nodes().stream()
         .anyMatch(other -> other.name().equals(member) && simulation.isReachable(node, other));

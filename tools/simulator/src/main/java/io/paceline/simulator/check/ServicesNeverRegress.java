@@ -75,7 +75,7 @@ public final class ServicesNeverRegress implements Checker {
     }
   }
 
-  /** The owner's own catalog shows exactly what it has registered, as long as it has not left. */
+  /** Checks that an owner that has not left sees exactly the instances that it registered. */
   private void requireOwn(VirtualNode node) {
     if (!node.localMember().status().isUp()) {
       return;
@@ -136,7 +136,7 @@ public final class ServicesNeverRegress implements Checker {
         .anyMatch(r -> r.number <= lastForgotten && r.instance.equals(instance));
   }
 
-  /** The latest revision that says this: the same record may be registered again. */
+  /** Returns the latest matching revision, since the same record can be registered repeatedly. */
   private long number(VirtualNode node, Key key, ServiceInstance instance) {
     List<Revision> revised = history.getOrDefault(key, List.of());
     for (int i = revised.size() - 1; i >= 0; i--) {

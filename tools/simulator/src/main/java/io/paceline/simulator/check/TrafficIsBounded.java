@@ -8,7 +8,9 @@ import java.util.List;
 
 /** The packet rate of each node is bounded. A broadcast storm would overload a real network. */
 public final class TrafficIsBounded implements Checker {
-  /** Far above what probes, gossip and the catalog need, far below a storm. */
+  /**
+   * A limit well above normal probe, gossip and catalog traffic, but well below a broadcast storm.
+   */
   private static final int PACKETS_PER_SECOND = 2_000;
 
   private static final int PACKETS_PER_SECOND_AND_NODE = 50;

@@ -30,10 +30,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.TypeConversionException;
 
-/** The simulator's command line: runs seeds, replays one, measures. */
+/** The simulator's command line, which runs or replays seeds and runs the experiments. */
 @Command(
     name = "simulator.jar",
-    description = "Runs clusters under the faults that each seed determines.",
+    description = "Simulates clusters under random, reproducible faults.",
     sortOptions = false,
     footer = "%nExit code: 0 all passed, 1 a run failed, 2 wrong usage.")
 public final class SimulatorMain implements Callable<Integer> {
@@ -56,7 +56,7 @@ public final class SimulatorMain implements Callable<Integer> {
       paramLabel = "N",
       description =
           "link this many pools of --nodes each: up to 5, or 64 with --calm, which then measures"
-              + " what a member pays for them (default: 1)")
+              + " the cost per member (default: 1)")
   private int datacenters = 1;
 
   @Option(
@@ -71,12 +71,10 @@ public final class SimulatorMain implements Callable<Integer> {
       description = "parallel simulations (default: all processors)")
   private int threads = Runtime.getRuntime().availableProcessors();
 
-  @Option(
-      names = "--trace",
-      description = "print everything that happens, with virtual time and node")
+  @Option(names = "--trace", description = "print every event with its virtual time and node")
   private boolean trace;
 
-  @Option(names = "--trace-hash", description = "print the hash of everything that happens")
+  @Option(names = "--trace-hash", description = "print a hash of all events")
   private boolean traceHash;
 
   @Option(names = "--calm", description = "inject no faults: measure how fast a large cluster runs")
@@ -109,7 +107,7 @@ public final class SimulatorMain implements Callable<Integer> {
     System.exit(new SimulatorMain(System.out, System.err).execute(arguments));
   }
 
-  /** Does what is asked; returns the exit code. */
+  /** Runs the command and returns its exit code. */
   int execute(String... arguments) {
     return parser.execute(arguments);
   }
@@ -139,7 +137,7 @@ public final class SimulatorMain implements Callable<Integer> {
               defaultValue = "1",
               description = "one round for each seed; nine cover the paper's grid (default: 1)")
           Seeds rounds,
-      @Option(names = "--reduced", description = "use the small grid of CI") boolean reduced,
+      @Option(names = "--reduced", description = "use the smaller CI grid") boolean reduced,
       @Mixin Charts charts) {
     return runExperiment(
         () -> LifeguardReport.of(reduced, rounds.first(), rounds.last()).write(out, charts.folder),
@@ -199,7 +197,7 @@ public final class SimulatorMain implements Callable<Integer> {
               description = "one situation for each seed (default: 1..100)")
           Seeds situations,
       @Mixin Charts charts) {
-    // The choosers would log thousands of ejections.
+    // Silence the balancers, which would otherwise log thousands of ejections.
     System.setProperty("org.slf4j.simpleLogger.log.io.paceline.catalog.balancer", "error");
     return runExperiment(
         () -> BalancerReport.of(situations.first(), situations.last()).write(out, charts.folder),

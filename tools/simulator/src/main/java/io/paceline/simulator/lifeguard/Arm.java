@@ -13,7 +13,9 @@ import java.util.Set;
 
 /** A named configuration of the engine that an experiment compares with others. */
 record Arm(String name, SwimConfig swim, Set<Mechanism> removed) {
-  /** α = 5, β = 6, K = α - 2 = 3, and S = 8, which stretches a probe by up to 9. */
+  /**
+   * The paper's settings: α = 5, β = 6, K = α - 2 = 3, and S = 8 (probes take up to 9x as long).
+   */
   private static final SwimConfig PAPER =
       SwimConfig.lan()
           .withSuspicion(new SwimConfig.Suspicion(5, 6))
@@ -30,7 +32,7 @@ record Arm(String name, SwimConfig swim, Set<Mechanism> removed) {
   static final List<Arm> REPRODUCTION =
       List.of(SWIM, WITH_PROBE, WITH_SUSPICION, WITH_BUDDY, LIFEGUARD, PACELINE, SHIPPED);
 
-  /** Paceline without each of its own additions to failure detection. */
+  /** Configurations that each disable one of Paceline's additions to failure detection. */
   static final List<Arm> ADDITIONS =
       List.of(
           LIFEGUARD,

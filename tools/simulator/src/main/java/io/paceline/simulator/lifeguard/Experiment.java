@@ -16,8 +16,8 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.LongStream;
 
 /**
- * Rounds over a grid, one for each seed. Trials run when a result is first needed, on all
- * processors; the results do not depend on their number. Not thread-safe.
+ * Runs one round of a parameter grid per seed. Trials run lazily on all processors, and the results
+ * do not depend on the processor count. Not thread-safe.
  */
 final class Experiment {
   private record Key(Arm arm, Anomaly anomaly) {}
@@ -51,7 +51,7 @@ final class Experiment {
     this.lastSeed = lastSeed;
   }
 
-  /** The results of the Interval experiment, by round, D and I. */
+  /** Returns the Interval experiment's results, ordered by round, anomaly duration and interval. */
   List<Trial.Counts> counts(Arm arm, Anomaly anomaly) {
     return counts.computeIfAbsent(
         new Key(arm, anomaly),

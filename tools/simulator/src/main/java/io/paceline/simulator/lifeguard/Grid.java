@@ -20,7 +20,7 @@ record Grid(
     List<Integer> durationsMillis,
     List<Integer> intervalsMillis) {
 
-  /** The values of C are ordered so that consecutive rounds mix small and large ones. */
+  /** The paper's grid, ordered so that consecutive rounds mix few and many slow members. */
   static final Grid PAPER =
       new Grid(
           128,
@@ -28,7 +28,7 @@ record Grid(
           List.of(128, 512, 2048, 8192, 16384, 32768),
           List.of(1, 4, 16, 64, 256, 1024, 4096, 16384));
 
-  /** Long anomalies, which cause nearly all false positives. */
+  /** A smaller grid with only long anomalies, which cause nearly all false positives. */
   static final Grid REDUCED =
       new Grid(128, List.of(8, 16), List.of(16384, 32768), List.of(4, 64, 1024));
 
@@ -48,7 +48,10 @@ record Grid(
     return cells;
   }
 
-  /** One round of the Threshold experiment. A shorter D would only cut the same run short. */
+  /**
+   * Returns a round of the Threshold experiment. Only the longest anomaly is needed, because
+   * shorter ones would truncate the same run.
+   */
   List<Cell> thresholdCells(long seed) {
     SeededRandom seeds = new SeededRandom(seed).split();
     int longest = durationsMillis.get(durationsMillis.size() - 1);

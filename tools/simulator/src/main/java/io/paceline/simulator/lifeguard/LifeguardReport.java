@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 
-/** The command {@code lifeguard}: runs all experiments, prints tables and writes charts. */
+/** The {@code lifeguard} command, which runs all experiments, prints tables and writes charts. */
 public final class LifeguardReport {
   /** From the paper's tables IV to VI: medians in seconds, all else in % of SWIM. */
   private record Published(
@@ -61,7 +61,7 @@ public final class LifeguardReport {
   }
 
   /**
-   * Takes minutes, and prints each table when it is complete.
+   * Runs the experiments, which takes minutes, and prints each table as it completes.
    *
    * @throws IOException if the folder for the charts cannot be created or written
    */
@@ -76,7 +76,7 @@ public final class LifeguardReport {
     out.println("The charts are in " + folder);
   }
 
-  // Tables, beside the paper's
+  // Tables that compare our results with the paper's
 
   private MarkdownTable falsePositives() {
     MarkdownTable table =

@@ -33,8 +33,8 @@ final class Trial implements Checker {
   record Counts(Grid.Cell cell, int falsePositives, int atHealthy, double messages, double bytes) {}
 
   /**
-   * The result of the Threshold experiment for one slow member, in seconds. What has not happened
-   * when the anomaly ends counts with the anomaly's duration.
+   * The detection times for one slow member in the Threshold experiment, in seconds. They are
+   * capped at the duration of the anomaly.
    *
    * @param first until a healthy member declares it dead
    * @param full until all healthy members have

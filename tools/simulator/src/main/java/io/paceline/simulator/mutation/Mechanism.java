@@ -41,11 +41,13 @@ public enum Mechanism {
   ADDRESS_REUSE_GUARD,
   /** Rule M9: a dead member is alive again only after an ack. */
   VERIFIED_RETURN,
-  /** Rule M5: a member that lags behind its input repeats a suspicion instead of ending it. */
+  /** Rule M5: a member with an input backlog restarts a suspicion instead of letting it expire. */
   LAG_AWARE_SUSPICION,
   /** Rule S1: members watch each other through idle connections, and report crashes. */
   CRASH_WATCHES,
-  /** Rule M6: a death without warning waits for a refutation; an isolated member announces none. */
+  /**
+   * Rule M6: an unexpected dead message leaves time to refute it, and isolated members send none.
+   */
   REFUTABLE_DEATHS;
 
   /** Returns all mechanisms except the given ones. */

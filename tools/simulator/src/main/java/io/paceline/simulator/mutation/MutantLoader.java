@@ -71,12 +71,12 @@ public final class MutantLoader extends ClassLoader {
         .newInstance(values.toArray());
   }
 
-  /** At once, since what is thrown in the middle of a run would pass for a bug that was found. */
+  /** Applies the mutation eagerly, because an error during a run would look like a detected bug. */
   private void requireFits(Mutation wanted) {
     try {
       loadClass(wanted.className());
     } catch (ClassNotFoundException e) {
-      throw new IllegalStateException("the mutation fits no longer: " + wanted, e);
+      throw new IllegalStateException("the mutation no longer applies: " + wanted, e);
     }
   }
 

@@ -18,8 +18,8 @@ import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.VarInsnNode;
 
 /**
- * A change to the bytecode of one method of the production engine. The sources stay as they are; a
- * method that is not there any more is an error, so that no mutation dies unnoticed.
+ * A bytecode change to one method of the production engine. A missing target method is an error, so
+ * that a refactoring cannot silently disable a mutation.
  *
  * @param effect what it makes the engine do
  * @param className the class, for instance {@code io.paceline.gossip.swim.Membership}
@@ -28,17 +28,17 @@ import org.objectweb.asm.tree.VarInsnNode;
  */
 record Mutation(String effect, String className, String method, Consumer<MethodNode> change) {
 
-  /** The method does nothing and returns zero, false or null. */
+  /** Replaces the method body with one that returns zero, false or null. */
   static Consumer<MethodNode> doesNothing() {
     return method -> replaceBody(method, code(zero(Type.getReturnType(method.desc))));
   }
 
-  /** The method does nothing and returns this. */
+  /** Replaces the method body with one that returns the given value. */
   static Consumer<MethodNode> returns(int value) {
     return method -> replaceBody(method, code(new LdcInsnNode(value)));
   }
 
-  /** The method finds this in an int parameter, whatever it is called with. */
+  /** Overwrites an int parameter with a constant on method entry. */
   static Consumer<MethodNode> parameterIs(int slot, int value) {
     return method -> {
       InsnList start = new InsnList();
@@ -48,7 +48,7 @@ record Mutation(String effect, String className, String method, Consumer<MethodN
     };
   }
 
-  /** The method finds an empty list in a parameter, whatever it is called with. */
+  /** Overwrites a parameter with an empty list on method entry. */
   static Consumer<MethodNode> listIsEmpty(int slot) {
     return method -> {
       InsnList start = new InsnList();
@@ -60,14 +60,14 @@ record Mutation(String effect, String className, String method, Consumer<MethodN
     };
   }
 
-  /** What the method gets from calls of a method that returns a long is divided. */
+  /** Divides the long result of each call to the named method. */
   static Consumer<MethodNode> dividesResultOf(String called, long by) {
     return atCallsOf(
         called,
         (code, call) -> code.insert(call, code(new LdcInsnNode(by), new InsnNode(Opcodes.LDIV))));
   }
 
-  /** The method gets zero, false or null from its calls of another method. */
+  /** Replaces the result of each call to the named method with zero, false or null. */
   static Consumer<MethodNode> getsZeroFrom(String called) {
     return atCallsOf(
         called,
@@ -78,7 +78,7 @@ record Mutation(String effect, String className, String method, Consumer<MethodN
         });
   }
 
-  /** The method calls another method of the same class and signature in place of one. */
+  /** Redirects calls to another method with the same class and signature. */
   static Consumer<MethodNode> redirects(String called, String replacement) {
     return atCallsOf(called, (code, call) -> call.name = replacement);
   }
@@ -117,7 +117,7 @@ record Mutation(String effect, String className, String method, Consumer<MethodN
     };
   }
 
-  /** The class file with the change in it. */
+  /** Returns the class file with the mutation applied. */
   byte[] apply(byte[] classFile) {
     ClassNode node = new ClassNode();
     new ClassReader(classFile).accept(node, 0);
@@ -159,7 +159,7 @@ record Mutation(String effect, String className, String method, Consumer<MethodN
 
   private static void require(boolean condition, String what) {
     if (!condition) {
-      throw new IllegalStateException("the mutation fits no longer: " + what);
+      throw new IllegalStateException("the mutation no longer applies: " + what);
     }
   }
 

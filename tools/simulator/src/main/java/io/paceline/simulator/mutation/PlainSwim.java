@@ -25,7 +25,7 @@ public final class PlainSwim {
     gossip.set("nextTickNanos", nowNanos + random.nextLong(intervalNanos(dissemination)));
   }
 
-  /** The ticker has no jitter. */
+  /** Returns the gossip interval without jitter. */
   public static long nextIntervalNanos(Object dissemination) {
     return intervalNanos(dissemination);
   }

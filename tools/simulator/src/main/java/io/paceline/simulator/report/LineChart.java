@@ -29,18 +29,18 @@ import org.w3c.dom.Document;
 public final class LineChart {
   private static final Dimension SIZE = new Dimension(800, 380);
 
-  /** Okabe and Ito's palette, which colour-blind readers can tell apart. */
-  private static final List<Integer> COLOURS =
+  /** Okabe and Ito's palette, which color-blind readers can tell apart. */
+  private static final List<Integer> COLORS =
       List.of(0x000000, 0xe69f00, 0x56b4e9, 0xcc79a7, 0xd55e00, 0x009e73, 0x0072b2);
 
   /** An axis whose range follows the data. */
   public record Axis(String title, boolean isLogarithmic) {
-    /** Starts at 0. */
+    /** Returns a linear axis that starts at 0. */
     public static Axis linear(String title) {
       return new Axis(title, false);
     }
 
-    /** Nearly linear below 10, so that it can show 0. */
+    /** Returns a logarithmic axis that is nearly linear below 10, so that it can show 0. */
     public static Axis logarithmic(String title) {
       return new Axis(title, true);
     }
@@ -60,7 +60,7 @@ public final class LineChart {
   private final Axis yAxis;
   private final Map<String, XYSeries> lines = new LinkedHashMap<>();
 
-  /** A chart without lines. */
+  /** Creates an empty chart. */
   public LineChart(String title, Axis xAxis, Axis yAxis) {
     this.title = title;
     this.xAxis = xAxis;
@@ -86,7 +86,7 @@ public final class LineChart {
     try {
       return DocumentBuilderFactory.newDefaultInstance().newDocumentBuilder().newDocument();
     } catch (ParserConfigurationException e) {
-      throw new IllegalStateException("the JDK's default configuration is valid", e);
+      throw new IllegalStateException("could not create an XML document", e);
     }
   }
 
@@ -95,7 +95,7 @@ public final class LineChart {
     lines.values().forEach(data::addSeries);
     XYLineAndShapeRenderer renderer = new XYLineAndShapeRenderer();
     for (int i = 0; i < lines.size(); i++) {
-      renderer.setSeriesPaint(i, new Color(COLOURS.get(i % COLOURS.size())));
+      renderer.setSeriesPaint(i, new Color(COLORS.get(i % COLORS.size())));
       renderer.setSeriesStroke(i, new BasicStroke(2));
     }
     XYPlot plot = new XYPlot(data, xAxis.create(), yAxis.create(), renderer);

@@ -7,14 +7,14 @@ public final class MarkdownTable {
   private final StringBuilder text = new StringBuilder();
   private final int columns;
 
-  /** A table without rows. */
+  /** Creates an empty table with the given headings. */
   public MarkdownTable(String... headings) {
     columns = headings.length;
     row(headings);
     text.append("|---".repeat(columns)).append("|\n");
   }
 
-  /** A cell with grouped thousands, the same in every locale; a dash if the value is not finite. */
+  /** Formats a number with thousands separators in any locale, or as a dash if it is not finite. */
   public static String number(double value, int decimals) {
     return Double.isFinite(value) ? String.format(Locale.ROOT, "%,." + decimals + "f", value) : "-";
   }

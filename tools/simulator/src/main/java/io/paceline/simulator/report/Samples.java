@@ -11,18 +11,18 @@ public final class Samples {
     this.sorted = sorted;
   }
 
-  /** Consumes the stream. */
+  /** Collects the values of a stream. */
   public static Samples of(DoubleStream values) {
     return new Samples(values.sorted().toArray());
   }
 
-  /** The smallest value that at least this share of all, 0 to 1, does not exceed. */
+  /** Returns the given quantile (0 to 1), using the nearest-rank method. */
   public double quantile(double share) {
     int rank = Math.max(1, (int) Math.ceil(share * sorted.length));
     return sorted.length == 0 ? Double.NaN : sorted[rank - 1];
   }
 
-  /** The lower of the two middle values if their number is even. */
+  /** Returns the median, using the lower middle value if the count is even. */
   public double median() {
     return quantile(0.5);
   }

@@ -24,28 +24,30 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The command {@code crash}: how long the instance of a killed process stays in any catalog, and
- * what an idle member sends, with and without watches (rule S1). The network is calm, and engines
- * need no CPU time.
+ * The {@code crash} command, which measures how long the instance of a killed process stays in any
+ * catalog, and what an idle member sends, with and without watches (rule S1). The network is
+ * lossless, and engines need no CPU time.
  */
 public final class CrashRun implements Checker {
-  /** The mean life of a watch, so that each is renewed once on average. */
+  /** The idle measurement window. It equals the mean lifetime of a watch connection. */
   private static final Duration IDLE = Duration.ofMinutes(3);
 
   /**
-   * The window then has the first renewal of each watch, which comes after 150 to 210 s, and no
-   * second.
+   * Delays the measurement so that it covers each watch's first renewal (after 150 to 210 s) but
+   * not its second.
    */
   private static final Duration SETTLE = Duration.ofSeconds(60);
 
   private static final Duration BOUND = Duration.ofMinutes(15);
 
-  /** Handshake 3, request and response with their acks 4, close 3. */
+  /**
+   * Three packets for the handshake, four for the request, response and acks, and three to close.
+   */
   private static final int PACKETS_PER_CONNECTION = 10;
 
   /**
-   * The watches of a member cost the same in any cluster. Simulating the push/pulls of 5,000
-   * members for that long takes over five minutes.
+   * Caps the cluster size for the idle measurement. The per-member cost of watches does not depend
+   * on size, and simulating 5,000 members would take over five minutes.
    */
   private static final int IDLE_MEMBERS_MAX = 500;
 
@@ -82,7 +84,7 @@ public final class CrashRun implements Checker {
     simulation.watch(this);
   }
 
-  /** Measures both and prints them. */
+  /** Measures and prints the removal time and the idle traffic. */
   public static void run(long seed, int members, PrintStream out) {
     Hidden hidden = kills(seed, members, true);
     out.printf(

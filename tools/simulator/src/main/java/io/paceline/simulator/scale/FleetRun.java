@@ -24,8 +24,8 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Measures what deployments cost a simulated cluster of {@link SampleFleet}. Bytes are counted as
- * by {@link Traffic#bytes}. Use an object for one measurement.
+ * Measures the cost of deployments in a simulated {@link SampleFleet} cluster, counting bytes like
+ * {@link Traffic#bytes}. Each instance supports one measurement.
  */
 public final class FleetRun {
   /** The traffic of a rollout is counted for this long. */
@@ -127,7 +127,7 @@ public final class FleetRun {
     return traffic.bytes();
   }
 
-  /** Returns what each member sends for each change, if one owner adds and removes many at once. */
+  /** Returns the bytes sent per member and change when an owner adds and removes many instances. */
   public long burstBytes(int instances) {
     VirtualNode owner = first.get(0);
     simulation.run(SETTLE);
@@ -188,7 +188,9 @@ public final class FleetRun {
     owner.command(new Command.AwaitAcks(1));
   }
 
-  /** Plays listeners that return at once. An engine holds its acks back until then. */
+  /**
+   * Simulates listeners that return immediately. An engine only acks after its listeners return.
+   */
   private final class Deliveries implements Checker {
     @Override
     public void onEvent(VirtualNode node, EngineEvent event) {

@@ -6,7 +6,7 @@ import io.paceline.catalog.ServiceInstance;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Members and instances of the size that they have in Kubernetes. */
+/** Generates members and instances with sizes typical of Kubernetes. */
 public final class SampleFleet {
   private SampleFleet() {}
 

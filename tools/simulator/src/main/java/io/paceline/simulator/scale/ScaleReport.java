@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The command {@code scale}: measures clusters of several sizes, one after the other, for the
+ * The {@code scale} command, which measures clusters of several sizes, one after the other, for the
  * tables and charts of docs/explanation/scale.md. Not thread-safe.
  */
 public final class ScaleReport {
-  /** The smallest cluster. Churn replaces a smaller one faster than its changes converge. */
+  /** The minimum cluster size. In a smaller cluster, churn would outpace convergence. */
   public static final int MEMBERS_MIN = 10;
 
   private static final List<Integer> SIZES = List.of(MEMBERS_MIN, 100, 1_000, 5_000, 10_000);
@@ -68,7 +68,7 @@ public final class ScaleReport {
     return new LineChart(title, Axis.logarithmic("members"), Axis.linear(unit));
   }
 
-  /** Adds a cluster that is larger than the previous one. */
+  /** Adds the results for one cluster. Call this in order of increasing size. */
   void add(ScaleRun.Result result, long heapBytes) {
     int members = result.members();
     add(members, "without", result.quiet());

@@ -25,9 +25,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * The measurement of one cluster size, from a converged start, with the LAN profile and no loss.
- * Its unit is a replacement: the oldest member loses power, a new one joins, and another one
- * registers a service.
+ * Measures one cluster size, starting converged, with the LAN profile and no packet loss. Each step
+ * is a replacement: the oldest member loses power, a new one joins, and another registers a
+ * service.
  */
 final class ScaleRun implements Checker {
   private static final Duration SETTLE = Duration.ofSeconds(3);
@@ -45,11 +45,11 @@ final class ScaleRun implements Checker {
   /** Longer than two push/pull intervals of 10,000 members. */
   private static final Duration BOUND = Duration.ofMinutes(15);
 
-  /** The seconds until the last member knew of each change, and the cost. */
+  /** The convergence times in seconds for each kind of change, and the per-member cost. */
   record Phase(Samples crash, Samples join, Samples registration, Cost cost) {}
 
   /**
-   * The result.
+   * The results for one cluster size.
    *
    * @param quiet times of replacements that do not overlap, and the cost without any change
    * @param churn times and cost with overlapping replacements
@@ -97,7 +97,7 @@ final class ScaleRun implements Checker {
     return replacements.phase(idle);
   }
 
-  /** The cost is measured once the first crash is known, when suspicions both begin and end. */
+  /** Runs the churn phase. Cost is measured in steady state, after the first crash is detected. */
   private Phase churn() {
     Replacements replacements = new Replacements();
     Duration lead = CHURN_INTERVAL.multipliedBy(4);
@@ -122,7 +122,7 @@ final class ScaleRun implements Checker {
     }
   }
 
-  /** The heap of the whole process after a collection, while this cluster is in it. */
+  /** Returns the JVM's heap usage after a GC, keeping this cluster reachable. */
   long heapBytes() {
     try {
       return Heap.usedBytes();
@@ -161,7 +161,7 @@ final class ScaleRun implements Checker {
       join.begin(node -> seesUp(node, joiner));
     }
 
-    /** One of the younger half, which is not replaced soon. */
+    /** Picks a member from the newer half of the cluster, which will not be replaced soon. */
     private VirtualNode youngMember() {
       return simulation.nodes().get(simulation.nodes().size() - 1 - random.nextInt(members / 2));
     }
@@ -230,7 +230,7 @@ final class ScaleRun implements Checker {
       this.simulation = simulation;
     }
 
-    /** A change was made just now. */
+    /** Starts timing a change that was just made. */
     void begin(Predicate<VirtualNode> knows) {
       begun++;
       poll(simulation.now(), new ArrayDeque<>(simulation.nodes()), knows);

@@ -15,8 +15,8 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * A large cluster in a calm network, to measure how fast the simulator is: all nodes know each
- * other from the start, and some of them register services.
+ * Measures the simulator's speed on a large cluster without faults. The cluster starts converged,
+ * and some nodes register services.
  */
 public final class SteadyStateRun {
   private static final int OWNERS = 10;
@@ -25,7 +25,7 @@ public final class SteadyStateRun {
   private SteadyStateRun() {}
 
   /**
-   * Runs and prints it.
+   * Runs the simulation and prints the results.
    *
    * @return whether all nodes agree at the end
    */

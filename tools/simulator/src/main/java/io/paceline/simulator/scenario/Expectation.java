@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** What one member of a {@link Scenario} must see. */
+/** An assertion about one member's view in a {@link Scenario}. */
 public final class Expectation {
   private final Scenario scenario;
   private final VirtualNode node;
@@ -27,12 +27,14 @@ public final class Expectation {
     return new Expectation(scenario, node, bound);
   }
 
-  /** Another member, whose state {@link MemberExpectation#as} names. */
+  /** Starts an assertion about another member. Complete it with {@link MemberExpectation#as}. */
   public MemberExpectation sees(String member) {
     return new MemberExpectation(member);
   }
 
-  /** The node shows the service at exactly these owners, in any order; at none without any. */
+  /**
+   * Expects the service on exactly these owners, in any order. Pass none to expect no instances.
+   */
   public Scenario finds(String service, String... owners) {
     List<String> wanted = List.of(owners).stream().sorted().toList();
     return require(
@@ -41,7 +43,7 @@ public final class Expectation {
         () -> "at " + owners(service));
   }
 
-  /** The member that is looked at. */
+  /** An assertion about the state of another member. */
   public final class MemberExpectation {
     private final String member;
 
@@ -57,7 +59,7 @@ public final class Expectation {
           () -> "as " + state());
     }
 
-    /** The node does not know the member at all. */
+    /** Expects the member to be unknown to the node. */
     public Scenario not() {
       return require(
           "does not see " + member, () -> node.member(member).isEmpty(), () -> "as " + state());

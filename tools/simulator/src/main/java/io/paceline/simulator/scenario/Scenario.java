@@ -18,8 +18,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * A test told in steps: each is done when it is called, in virtual time, and prints itself. The
- * engines are the production ones, and all checkers watch. Not thread-safe.
+ * A fluent API for cluster tests in virtual time. Each step runs immediately and is printed.
+ * Scenarios use the production engine with all checkers enabled. Not thread-safe.
  *
  * <pre>{@code
  * Scenario.cluster(5)
@@ -34,10 +34,10 @@ import java.util.function.Consumer;
  * <p>A step that fails throws an {@link AssertionError} that lists the steps until then.
  */
 public final class Scenario {
-  /** Members are named a, b, c …; beyond that many they need names of the caller's. */
+  /** Members are named a to z by default. Larger clusters need explicit names. */
   private static final int LETTERS = 26;
 
-  /** Far beyond what any scenario needs; virtual time costs little. */
+  /** A generous convergence timeout, since virtual time is cheap. */
   private static final Duration CONVERGE_BOUND = Duration.ofMinutes(10);
 
   private final Simulation simulation;
@@ -54,9 +54,9 @@ public final class Scenario {
     simulation.nodes().forEach(this::start);
   }
 
-  // ---- beginning ----
+  // ---- setup ----
 
-  /** A cluster of members a, b, c … in a calm network, with seed 1, that prints to System.out. */
+  /** Creates members a, b, c … on a lossless network, using seed 1 and printing to System.out. */
   public static Scenario cluster(int size) {
     return cluster(size, 1, SimulationOptions.lan());
   }
@@ -72,7 +72,7 @@ public final class Scenario {
     return cluster(names, seed, options, System.out::println);
   }
 
-  /** A cluster of members with names of your own. */
+  /** Creates a cluster with the given member names. */
   public static Scenario cluster(String... names) {
     return cluster(List.of(names), 1, SimulationOptions.lan(), System.out::println);
   }
@@ -99,7 +99,7 @@ public final class Scenario {
     return this;
   }
 
-  /** Lets virtual time pass. */
+  /** Advances virtual time by the given duration. */
   public Scenario hold(Duration duration) {
     step("hold for " + text(duration));
     simulation.run(duration);
@@ -120,7 +120,7 @@ public final class Scenario {
     return split(first, second);
   }
 
-  /** One member is cut off from all others. */
+  /** Isolates one member from all others. */
   public Scenario isolate(String name) {
     List<VirtualNode> others = new ArrayList<>(simulation.nodes());
     others.remove(node(name));
@@ -133,21 +133,21 @@ public final class Scenario {
     return this;
   }
 
-  /** Two members no longer reach each other; all others reach both. */
+  /** Blocks traffic between two members. All other members can still reach both. */
   public Scenario cut(String one, String other) {
     step("cut " + one + " | " + other);
     simulation.split(List.of(List.of(node(one)), List.of(node(other))));
     return this;
   }
 
-  /** Nothing gets from one member to the other; the way back stays open. */
+  /** Drops all traffic from {@code from} to {@code to}. The reverse direction is unaffected. */
   public Scenario mute(String from, String to) {
     step("mute " + from + " -> " + to);
     simulation.block(node(from), node(to));
     return this;
   }
 
-  /** A firewall drops one protocol from one member to the other; the way back stays open. */
+  /** Drops one protocol from one member to another. The reverse direction is unaffected. */
   public Scenario drop(Transport transport, String from, String to) {
     step("drop " + transport + " " + from + " -> " + to);
     simulation.block(node(from), node(to), transport);
@@ -167,7 +167,7 @@ public final class Scenario {
     return this;
   }
 
-  /** Two halves that do not reach each other, though one member reaches all. */
+  /** Partitions the cluster into two halves, both of which can still reach the given member. */
   public Scenario bridge(String name) {
     List<VirtualNode> others = new ArrayList<>(simulation.nodes());
     others.remove(node(name));
@@ -179,7 +179,7 @@ public final class Scenario {
     return this;
   }
 
-  /** What one member sends to the other waits for this long, then arrives in a burst. */
+  /** Holds traffic in one direction for the given duration, then delivers it in a burst. */
   public Scenario clog(String from, String to, Duration duration) {
     step("clog " + from + " -> " + to + " for " + text(duration));
     simulation.clog(node(from), node(to), duration);
@@ -217,14 +217,14 @@ public final class Scenario {
     return this;
   }
 
-  /** The member's machine vanishes; nothing there answers any more. */
+  /** Powers off the member's host, so that it stops responding entirely. */
   public Scenario powerLoss(String name) {
     step("power loss of " + name);
     node(name).crash(false);
     return this;
   }
 
-  /** Starts a member that is down; it registers again what was registered on it. */
+  /** Restarts a stopped member and re-registers its services. */
   public Scenario restart(String name) {
     step("restart " + name);
     start(node(name));
@@ -244,7 +244,7 @@ public final class Scenario {
     return this;
   }
 
-  /** Everything that the member does is late by this much; zero ends it. */
+  /** Delays all of the member's processing by the given lag. Zero restores normal speed. */
   public Scenario slow(String name, Duration lag) {
     step("slow " + name + " by " + text(lag));
     node(name).lag(lag.toNanos());
@@ -258,12 +258,12 @@ public final class Scenario {
     return this;
   }
 
-  /** The member registers an instance with the service's name as its id. */
+  /** Registers an instance on the member, using the service name as its ID. */
   public Scenario register(String name, String service, int port) {
     return register(ServiceInstance.builder(service).node(name).port(port).build());
   }
 
-  /** The member that the instance names registers it. */
+  /** Registers an instance on the member named in its node field. */
   public Scenario register(ServiceInstance instance) {
     String owner = instance.node().orElseThrow();
     step("register " + instance.id() + " at " + owner);
@@ -279,7 +279,7 @@ public final class Scenario {
     return this;
   }
 
-  /** Anything else: the action gets the simulation. */
+  /** Runs a custom step with direct access to the simulation. */
   public Scenario then(String what, Consumer<Simulation> action) {
     step(what);
     action.accept(simulation);
@@ -288,7 +288,7 @@ public final class Scenario {
 
   // ---- assertions ----
 
-  /** What a member must see now, or before some time is over. */
+  /** Starts an assertion about a member's view. */
   public Expectation expect(String name) {
     return new Expectation(this, node(name), Duration.ZERO);
   }
@@ -297,7 +297,7 @@ public final class Scenario {
     return simulation;
   }
 
-  /** The steps until now, as they were printed. */
+  /** Returns the steps printed so far. */
   public List<String> steps() {
     return List.copyOf(steps);
   }

@@ -1,6 +1,6 @@
 /**
- * Tests of failover as a list of steps in virtual time: what happens to a cluster, and what its
- * members must see. For the protocol's own tests and for those of Paceline's users.
+ * Step-by-step failover tests in virtual time, which inject faults and assert what members see.
+ * Intended both for Paceline's protocol tests and for application tests.
  */
 @NullMarked
 package io.paceline.simulator.scenario;

@@ -26,7 +26,7 @@ final class FaultInjector {
   private boolean stopped;
 
   /**
-   * @param restart starts a node again, with what it should have registered
+   * @param restart restarts a node and re-registers its services
    */
   FaultInjector(
       Simulation simulation, SwarmPlan plan, SeededRandom random, Consumer<VirtualNode> restart) {
@@ -54,7 +54,7 @@ final class FaultInjector {
         });
   }
 
-  /** Repairs everything; of the nodes that are down some stay down. */
+  /** Stops injecting faults and repairs them. Some stopped nodes are left down. */
   void stopAndRepair() {
     stopped = true;
     simulation.heal();
@@ -70,7 +70,7 @@ final class FaultInjector {
     keepSeedUp();
   }
 
-  /** Joining requires a seed, and the first one may still have been leaving at the repair. */
+  /** Restarts the first seed if it is down. It may still have been leaving when faults ended. */
   void keepSeedUp() {
     VirtualNode seed = simulation.nodes().get(0);
     if (!seed.isUp()) {
@@ -221,9 +221,7 @@ final class FaultInjector {
     return mixed;
   }
 
-  /**
-   * Does something after a random time of this mean, unless everything has been repaired by then.
-   */
+  /** Runs an action after a random delay with the given mean, unless injection has stopped. */
   private void later(Duration mean, Runnable action) {
     long nanos = 1 + (long) (random.nextDouble() * 2 * mean.toNanos());
     simulation.schedule(
@@ -237,19 +235,19 @@ final class FaultInjector {
 
   /** The faults that a swarm can inject. */
   enum Fault {
-    /** A process dies; its system closes its connections and refuses new ones. */
+    /** A process dies. Its host closes its connections and refuses new ones. */
     CRASH,
-    /** A machine vanishes. */
+    /** A host loses power and stops responding. */
     POWER_LOSS,
     /** A process is paused temporarily. */
     PAUSE,
-    /** A process does everything late for a while. */
+    /** A process temporarily lags. */
     LAG,
     /** The network is partitioned into two halves. */
     HALVES,
-    /** One node is cut off. */
+    /** One node is isolated from all others. */
     ISOLATION,
-    /** Two halves that only one node reaches. */
+    /** The network splits into two halves, with one node that can reach both. */
     BRIDGE,
     /** One node can receive but not send, or the reverse. */
     ONE_WAY,
@@ -259,9 +257,11 @@ final class FaultInjector {
     LOSS_BURST,
     /** A node leaves gracefully. */
     LEAVE,
-    /** The watches of a running node are reset; a firewall may then refuse connections to it. */
+    /**
+     * A node's watch connections are reset, and a firewall may then refuse new connections to it.
+     */
     RESET,
-    /** A NAT silently forgets the watches of a node. */
+    /** A NAT silently drops a node's watch connections. */
     NAT_TIMEOUT
   }
 }

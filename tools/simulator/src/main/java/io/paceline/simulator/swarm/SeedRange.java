@@ -9,10 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
-/**
- * Many seeds, one simulation per thread at a time. The simulations share nothing, so that each does
- * what it would do alone.
- */
+/** Runs a range of seeds in parallel. Simulations share no state, so each stays deterministic. */
 public final class SeedRange {
   private final long first;
   private final long last;
@@ -23,7 +20,7 @@ public final class SeedRange {
   private long events;
 
   /**
-   * @param last the last seed, itself included
+   * @param last the last seed, inclusive
    * @param swarm runs one seed
    */
   public SeedRange(long first, long last, LongFunction<SwarmReport> swarm) {
@@ -33,9 +30,9 @@ public final class SeedRange {
   }
 
   /**
-   * How a range ended.
+   * The combined result of a seed range.
    *
-   * @param agreedAfterMax how long the slowest seed needed to agree again
+   * @param agreedAfterMax the longest time that any seed took to converge
    */
   public record Outcome(
       long passed,
@@ -64,7 +61,7 @@ public final class SeedRange {
   /**
    * Runs all seeds.
    *
-   * @param onReport gets every report, in the order in which they end, one at a time
+   * @param onReport receives the reports one at a time, in completion order
    */
   public Outcome run(int threads, Consumer<SwarmReport> onReport) {
     long start = System.nanoTime();

@@ -1,8 +1,8 @@
 package io.paceline.simulator.swarm;
 
-/** One seed of a swarm. */
+/** A randomized simulation run, determined by one seed. */
 public interface SeedRun {
-  /** What is drawn for this seed, without running it. */
+  /** Describes the settings and faults for this seed without running it. */
   String plan();
 
   /** Runs the seed. An invariant violation is reported, not thrown. */

@@ -15,17 +15,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One seed's run, in two phases as in TigerBeetle's VOPR. Safety: faults and work at random, while
- * all checkers watch. Liveness: everything is repaired, and within a computed bound all views must
- * be equal, and stay so to the end. Not thread-safe; one run per instance.
+ * Runs one seed in two phases, like TigerBeetle's VOPR. The safety phase checks invariants under
+ * random faults and operations. The liveness phase repairs all faults, and requires the views to
+ * converge by a computed deadline and stay converged. Single-use and not thread-safe.
  */
 public final class Swarm implements SeedRun {
-  /** The part of the virtual time in which things go wrong. */
+  /** The fraction of the run during which faults are injected. */
   private static final double SAFETY = 0.4;
 
   private static final Duration STEP = Duration.ofSeconds(1);
 
-  /** How often a node that misses members tries to reach them. */
+  /** The interval at which a node tries to reconnect to lost members. */
   private static final Duration RECONNECT = Duration.ofSeconds(30);
 
   private static final Duration START_WITHIN = Duration.ofSeconds(2);
@@ -37,8 +37,8 @@ public final class Swarm implements SeedRun {
   private final @Nullable Consumer<String> trace;
 
   /**
-   * @param duration how much virtual time, unless agreement needs longer
-   * @param trace gets a line for everything that happens; null for none
+   * @param duration the virtual run time, extended if convergence takes longer
+   * @param trace receives one line per event, or null to disable tracing
    */
   public Swarm(long seed, int nodes, Duration duration, @Nullable Consumer<String> trace) {
     this.seed = seed;

@@ -7,14 +7,14 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one seed's run ended.
+ * The result of running one seed.
  *
- * @param datacenters how many pools it has
- * @param nodes how many nodes each pool has
- * @param duration how much virtual time was asked for
- * @param plan what was drawn for it
- * @param virtualTime how long it ran
- * @param agreedAfter how long after the repair all views were equal
+ * @param datacenters the number of gossip pools
+ * @param nodes the number of nodes per pool
+ * @param duration the requested virtual time
+ * @param plan the generated settings and faults
+ * @param virtualTime the virtual time that actually elapsed
+ * @param agreedAfter the time from the repair to convergence
  * @param failure the violated invariant, or null
  */
 public record SwarmReport(

@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Simulated user operations: register, change and deregister services, change tags, fire events.
- * What a node should have registered is remembered across its crashes and registered again, as a
- * user's process does at its start. Not thread-safe.
+ * Simulates user operations: registering, updating and deregistering services, changing tags and
+ * firing events. A restarted node re-registers its services, as an application does at startup. Not
+ * thread-safe.
  */
 final class Workload {
   private static final int TAG_CHARS_MAX = 480;
@@ -45,7 +45,7 @@ final class Workload {
     stopped = true;
   }
 
-  /** Registers what a node that was just started should have. */
+  /** Re-registers a node's services after a restart. */
   void reregister(VirtualNode node) {
     for (ServiceInstance instance : desired(node).values()) {
       node.command(new Command.Register(instance));
@@ -94,7 +94,7 @@ final class Workload {
     node.command(new Command.Register(instance));
   }
 
-  /** Tags are often short and sometimes as long as they may be, so that few fit into a packet. */
+  /** Sets random tags. Some are close to the size limit, so that few updates fit in a packet. */
   private void setTags(VirtualNode node) {
     int length = random.nextInt(3) == 0 ? random.nextInt(TAG_CHARS_MAX) : 0;
     node.command(new Command.SetTags(Map.of("number", numbers++ + "x".repeat(length))));

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * After the heal, each member shows exactly what the other datacenters export, and nothing is
- * stale.
+ * Checks that once faults are repaired, each member sees exactly what the other datacenters export,
+ * and nothing is stale.
  */
 final class EqualAfterHeal implements WanChecker {
   private final Federation federation;

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Pools in one simulation. Each member's gossip engine feeds its WAN engine. Not thread-safe. */
+/** Simulates linked gossip pools. Each member's gossip feeds its WAN engine. Not thread-safe. */
 final class Federation {
   final Simulation simulation;
   final WanNetwork network;
@@ -57,7 +57,7 @@ final class Federation {
         });
   }
 
-  /** Adds a pool of at least two members, which are down. */
+  /** Adds a pool of at least two members without starting them. */
   List<WanMember> addPool(Site site, int size) {
     return IntStream.range(0, size)
         .mapToObj(i -> add(site, simulation.addNode(site.datacenter() + "-n" + members.size())))
@@ -145,7 +145,7 @@ final class Federation {
     }
   }
 
-  /** Gives a running member other settings, as a restart does that peers do not notice. */
+  /** Changes a running member's settings, like a restart that its peers do not notice. */
   void reconfigure(WanMember member, UnaryOperator<WanConfig.Builder> change) {
     member.config = change.apply(member.config.toBuilder()).build();
     if (member.isRunning()) {
@@ -153,7 +153,7 @@ final class Federation {
     }
   }
 
-  /** Kills the process, or without {@code hostAnswers} the whole host. */
+  /** Kills the process, or the whole host if {@code hostAnswers} is false. */
   void crash(WanMember member, boolean hostAnswers) {
     node(member).crash(hostAnswers);
     member.hostAnswers = hostAnswers;

@@ -7,9 +7,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The production rule of failover chooses the local datacenter while that has an instance. After
- * the heal it chooses the nearest one that has an instance, by the network's true delays. All
- * instances must be passing.
+ * Checks that failover prefers the local datacenter whenever it has an instance. Otherwise, once
+ * faults are repaired, it must pick the lowest-latency datacenter that has one. Assumes that all
+ * instances are passing.
  */
 final class LocalFirst implements WanChecker {
   private final Federation federation;

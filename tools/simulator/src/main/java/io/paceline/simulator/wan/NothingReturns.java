@@ -22,14 +22,16 @@ import org.jspecify.annotations.Nullable;
  * outlive its source by more than the stale time. Ids must be unique in the simulation.
  */
 final class NothingReturns implements WanChecker {
-  /** Each link of the longest route can fail just before its upstream's failure is detected. */
+  /**
+   * The worst-case detection time, when the links of the longest route time out one after another.
+   */
   private static final Duration DETECTION =
       Duration.ofNanos(WanLimits.HOPS * WanLimits.TIMEOUT_NANOS);
 
   private final Federation federation;
   private final Duration staleTime;
 
-  // All are looked up only.
+  // These collections are never iterated, so hash order cannot affect a run.
   private final Map<String, Site> origins = new HashMap<>();
   private final Set<String> removedAtOrigin = new HashSet<>();
   private final Set<String> returnedAtOrigin = new HashSet<>();
@@ -46,7 +48,7 @@ final class NothingReturns implements WanChecker {
     noteAtOrigin(node, before);
     noteAtOrigin(node, after);
     if (federation.member(node).config.isCandidate()) {
-      // A pool shows the old services of a restarted member until it has its new log.
+      // A pool serves a restarted member's old services until it receives the new log.
       List<String> had = ids(before);
       List<String> has = ids(after);
       has.stream()
@@ -93,7 +95,7 @@ final class NothingReturns implements WanChecker {
           .filter(id -> !shown.contains(id))
           .forEach(id -> removed.put(id, federation.simulation.now()));
     }
-    // A datacenter that has expired starts from nothing.
+    // Forget the removals of an expired datacenter, because it is imported again from scratch.
     removed
         .keySet()
         .removeIf(

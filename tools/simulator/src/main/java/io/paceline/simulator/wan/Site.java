@@ -3,7 +3,7 @@ package io.paceline.simulator.wan;
 import java.time.Duration;
 
 /**
- * The place of one pool. Sites lie on a line, so that their true distances are known.
+ * The location of a pool. Sites lie on a line, so the exact distances between them are known.
  *
  * @param datacenter the {@code dc} tag of its members
  * @param positionMillis the difference between two positions is the one-way delay

@@ -4,8 +4,9 @@ import io.paceline.catalog.RemoteDatacenter;
 import java.util.List;
 
 /**
- * After the heal, a pool that was unlinked or shut down is not listed, and reaches no datacenter
- * itself. No member ever shows the gateways of a second pool with a linked datacenter's name.
+ * Checks that once faults are repaired, a pool that was unlinked or shut down is neither listed nor
+ * connected. Also checks that no member accepts the gateways of a second pool that uses a linked
+ * datacenter's name.
  */
 final class StaysOut implements WanChecker {
   private final Federation federation;

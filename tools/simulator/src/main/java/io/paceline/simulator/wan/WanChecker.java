@@ -6,9 +6,9 @@ import java.util.List;
 
 /** An invariant of linked datacenters. */
 interface WanChecker extends Checker {
-  /** What a member shows of other datacenters has changed. */
+  /** Called when a member's view of the other datacenters changes. */
   default void onImportsChanged(WanMember member, List<RemoteDatacenter> before) {}
 
-  /** All faults have been repaired for long enough. */
+  /** Called once all faults are repaired and the cluster has had time to converge. */
   default void onHealed() {}
 }

@@ -33,10 +33,10 @@ final class WanMember implements WanOutbox {
   final String name;
   final String host;
 
-  /** Takes effect at the next start. */
+  /** The WAN configuration to use the next time this member starts. */
   WanConfig config = WanConfig.builder().build();
 
-  /** Its data directory; a test clears it for a member without one. */
+  /** The contents of the data directory. Tests clear it to simulate a member without one. */
   List<String> stored = List.of();
 
   boolean hostAnswers = true;
@@ -66,7 +66,7 @@ final class WanMember implements WanOutbox {
     return tags;
   }
 
-  /** The first call starts the engine. */
+  /** Passes the member list to the engine, starting the engine on the first call. */
   void onMembers(Member local, List<Member> all) {
     if (engine == null) {
       SeededRandom random = federation.random.split();
@@ -103,7 +103,7 @@ final class WanMember implements WanOutbox {
     armedNanos = OptionalLong.empty();
   }
 
-  /** Dropped while the member is down. */
+  /** Delivers an input to the engine, or drops it if the member is down. */
   void input(ObjLongConsumer<WanEngine> input) {
     WanEngine running = engine;
     if (running == null) {
@@ -117,7 +117,9 @@ final class WanMember implements WanOutbox {
     }
   }
 
-  /** With a slow clock the timer is early, and is set again. */
+  /**
+   * Schedules the engine's timer. If the local clock is slow, it fires early and is rescheduled.
+   */
   private void arm(long deadlineNanos) {
     OptionalLong deadline = OptionalLong.of(deadlineNanos);
     if (deadlineNanos != DeadlineQueue.NONE && !deadline.equals(armedNanos)) {

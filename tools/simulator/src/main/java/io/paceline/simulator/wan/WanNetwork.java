@@ -20,11 +20,11 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
- * The long-lived streams of the WAN port. They carry the codec's bytes in order. As with TCP, data
- * waits in a cut and arrives after it, unless its sender has given up.
+ * Simulates long-lived WAN connections that deliver encoded messages in order. As with TCP, data is
+ * buffered during a partition and delivered afterward, unless the sender has given up.
  */
 final class WanNetwork {
-  /** TCP, IP and Ethernet for a segment and its ack, a TLS record and the frame's header. */
+  /** Per-message overhead: TCP/IP and Ethernet for a segment and its ack, plus TLS and framing. */
   private static final int OVERHEAD_BYTES = 2 * 66 + 38 + 3;
 
   private static final Duration RETRANSMIT = Duration.ofMillis(400);
@@ -35,13 +35,13 @@ final class WanNetwork {
 
   private static final int SEGMENT_BYTES = 1_448;
 
-  /** What a stream can have unsent or in flight before it is no longer writable. */
+  /** The number of unsent or in-flight bytes at which a stream stops being writable. */
   private static final int WINDOW_BYTES = 64 << 10;
 
   long bytesBetweenSites;
 
   private final Simulation simulation;
-  private final Map<String, WanMember> byHost = new HashMap<>(); // looked up only
+  private final Map<String, WanMember> byHost = new HashMap<>(); // never iterated, for determinism
   private final List<BiPredicate<WanMember, WanMember>> cuts = new ArrayList<>();
   private Predicate<WanMember> cannotDial = member -> false;
   private final Set<End> open = new LinkedHashSet<>();
@@ -50,8 +50,8 @@ final class WanNetwork {
   private double loss;
   private final SeededRandom random;
 
-  /** When the uplink of each site has sent all that is queued. */
-  private final Map<Site, Duration> busyUntil = new HashMap<>(); // looked up only
+  /** The time at which each site's uplink queue will be empty. */
+  private final Map<Site, Duration> busyUntil = new HashMap<>(); // never iterated, for determinism
 
   WanNetwork(Simulation simulation) {
     this.random = new SeededRandom(simulation.seed());
@@ -62,7 +62,7 @@ final class WanNetwork {
     byHost.put(member.host, member);
   }
 
-  /** Silently blocks traffic between datacenters, in both directions; the result ends that. */
+  /** Drops traffic between datacenters in both directions. Returns an action that restores it. */
   Runnable cut(Predicate<WanMember> one, Predicate<WanMember> other) {
     BiPredicate<WanMember, WanMember> cut =
         (a, b) ->
@@ -72,17 +72,17 @@ final class WanNetwork {
     return () -> cuts.remove(cut);
   }
 
-  /** Cuts all links of a member, also those within its pool. Its gossip goes on. */
+  /** Blocks all of a member's WAN links, including those within its pool. Gossip is unaffected. */
   void cutLinksOf(WanMember member) {
     cuts.add((a, b) -> a.equals(member) || b.equals(member));
   }
 
-  /** These members can accept streams from other datacenters, but not open any. */
+  /** Blocks these members' outbound connections to other datacenters. Inbound ones still work. */
   void blockDialling(Predicate<WanMember> members) {
     cannotDial = members;
   }
 
-  /** Limits the uplink of each site, which its streams share, and lets it lose segments. */
+  /** Sets the bandwidth and loss rate of each site's shared uplink. */
   void degrade(long bitsPerSecond, double lossProbability) {
     timePerByte = Duration.ofSeconds(Byte.SIZE).dividedBy(bitsPerSecond);
     loss = lossProbability;
@@ -109,7 +109,7 @@ final class WanNetwork {
     cuts.clear();
   }
 
-  /** Resets the streams of these members, as a firewall does that has lost its state. */
+  /** Resets these members' connections, like a firewall that has lost its state. */
   void reset(Predicate<WanMember> members) {
     for (End end : List.copyOf(open)) {
       if (members.test(end.owner)) {

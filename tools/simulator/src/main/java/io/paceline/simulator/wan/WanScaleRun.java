@@ -27,9 +27,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Measures what a member pays for more datacenters. {@code dc1} runs in full, the others are {@link
- * StandInPool}s. Each exports a service of ten instances, one of which changes every second. All
- * members of {@code dc1} import that of {@code dc2}; the stand-ins import everything.
+ * Measures how per-member cost grows with the number of datacenters. Only {@code dc1} is fully
+ * simulated; the others are {@link StandInPool}s. Each exports a ten-instance service with one
+ * change per second. Members of {@code dc1} import from {@code dc2}, and the stand-ins import
+ * everything.
  *
  * <p>The stand-in is checked in the same run: {@code dc2} must get the same from the stand-in
  * {@code dc3} as from the full pool. The other stand-ins also change their size every second.
@@ -195,7 +196,7 @@ public final class WanScaleRun {
         .sum();
   }
 
-  /** What the garbage collector frees when the WAN engines of these members are dropped. */
+  /** Measures the heap that these members' WAN engines use by releasing them and forcing a GC. */
   private long heapBytes(List<WanMember> members) {
     long before = Heap.usedBytes();
     members.forEach(WanMember::stop);
@@ -221,7 +222,7 @@ public final class WanScaleRun {
     private final List<Member> members = new ArrayList<>();
     private final SnapshotBuilder catalog = new SnapshotBuilder();
 
-    /** The number, from 2 to 64, determines the addresses. */
+    /** Creates a pool whose addresses are derived from {@code number} (2 to 64). */
     StandInPool(Federation federation, Site site, int number, int size, WanConfig config) {
       this.site = site;
       for (int i = 0; i < size; i++) {
@@ -243,7 +244,7 @@ public final class WanScaleRun {
       gateways.forEach(gateway -> gateway.onCatalog(catalog.snapshot()));
     }
 
-    /** Only this many of the members are in the pool from now on. */
+    /** Sets the number of members in the pool. */
     void resize(int size) {
       for (int i = 0; i < gateways.size(); i++) {
         gateways.get(i).onMembers(members.get(i), members.subList(0, size));

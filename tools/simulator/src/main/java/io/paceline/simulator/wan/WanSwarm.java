@@ -20,10 +20,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One seed's run with several pools, in the two phases of {@link
- * io.paceline.simulator.swarm.Swarm}. The faults are cuts between datacenters, resets, and dying
- * members, mostly gateways, some of which lose their data. Most runs also have one lasting {@link
- * Event}. One run per instance.
+ * Runs one seed across several pools, with the same two phases as {@link
+ * io.paceline.simulator.swarm.Swarm}. It injects WAN partitions, connection resets and crashes
+ * (mostly of gateways, sometimes with data loss). Most runs also include one permanent {@link
+ * Event}. Single-use.
  */
 public final class WanSwarm implements SeedRun {
   private static final List<String> EXPORTED = List.of("web", "db", "queue");
@@ -32,32 +32,38 @@ public final class WanSwarm implements SeedRun {
 
   private static final Duration FIRST_LINKS = Duration.ofSeconds(15);
 
-  /** Includes the pools' own convergence. */
+  /** The deadline for recovery after the repair, including convergence within each pool. */
   private static final Duration HEAL_BOUND = Duration.ofMinutes(2);
 
   /** How long views must stay equal; round trips are measured again meanwhile. */
   private static final Duration STABLE = Duration.ofSeconds(25);
 
-  /** A change that the heal does not undo. Those that remove a datacenter take the last one. */
+  /** A permanent change that is never repaired. Removals always target the last datacenter. */
   private enum Event {
     NONE,
-    /** During the faults, the candidates of the others drop it from their lists, one by one. */
+    /**
+     * During the faults, the other pools' gateway candidates unlist the last datacenter one by one.
+     */
     UNLINK,
-    /** The links have 1 Mbit/s, and lose 2 % of their segments. */
+    /** Links are limited to 1 Mbit/s with 2% packet loss. */
     POOR_LINKS,
     /** During the faults, a second pool with the name of the first datacenter tries to link. */
     TWIN,
-    /** After the heal, its members leave, and the others drop it from their lists. */
+    /**
+     * After the repair, the last datacenter's members leave and the other datacenters unlist it.
+     */
     SHUT_DOWN,
-    /** After the heal, the elected gateways of a datacenter lose their way out. */
+    /**
+     * After the repair, a firewall blocks outbound connections from one pool's elected gateways.
+     */
     FIREWALL
   }
 
   /**
-   * What a seed determines.
+   * The settings generated from a seed.
    *
-   * @param chain whether only neighbours link, so that the others need transit
-   * @param crashes without them, no member may ever be suspected
+   * @param chain whether only neighbors are linked, so that other traffic must be relayed
+   * @param crashes whether members crash; if not, no member may ever be suspected
    */
   private record Plan(
       boolean chain,
@@ -72,7 +78,7 @@ public final class WanSwarm implements SeedRun {
       boolean crashes = random.nextInt(4) > 0;
       int candidates = random.nextInt(1, chain ? 3 : 5);
       Event event = Event.values()[random.nextInt(Event.values().length)];
-      // A name is held for the stale time, and a firewall needs a third candidate.
+      // TWIN needs a long stale time to keep the name reserved. FIREWALL needs a third candidate.
       boolean shortStaleTime = random.nextBoolean() && event != Event.TWIN;
       return new Plan(
           chain && event != Event.FIREWALL,
@@ -97,11 +103,11 @@ public final class WanSwarm implements SeedRun {
   private int registrations;
 
   /**
-   * A run that has not started.
+   * Creates a run without starting it.
    *
    * @param nodes in each datacenter, at least 2
    * @param duration how long faults are injected
-   * @param trace gets a line for everything that happens; null for none
+   * @param trace receives one line per event, or null to disable tracing
    */
   public WanSwarm(
       long seed, int datacenters, int nodes, Duration duration, @Nullable Consumer<String> trace) {
@@ -151,7 +157,7 @@ public final class WanSwarm implements SeedRun {
         List.of(
             equal,
             new NothingReturns(federation, plan.staleTime()),
-            new NothingDenied(federation, EXPORTED),
+            new NoFalseNegatives(federation, EXPORTED),
             new StaysOut(federation),
             new LocalFirst(federation, EXPORTED));
     checkers.forEach(federation::watch);
@@ -221,7 +227,7 @@ public final class WanSwarm implements SeedRun {
     }
   }
 
-  /** Returns whether there is one. */
+  /** Applies the planned post-repair event, and returns whether there was one. */
   private boolean eventAfterHeal() {
     if (plan.event() == Event.SHUT_DOWN) {
       Site last = federation.sites().get(datacenters - 1);
@@ -330,7 +336,7 @@ public final class WanSwarm implements SeedRun {
       default -> {
         if (victim.isRunning()) {
           federation.crash(victim, random.nextBoolean());
-          // A pool that has lost all its data gives a name to the first that claims it.
+          // Keep the data in TWIN runs: without it, a pool accepts the first claimant of a name.
           if (random.nextInt(3) == 0 && plan.event() != Event.TWIN) {
             victim.stored = List.of();
           }
@@ -350,7 +356,9 @@ public final class WanSwarm implements SeedRun {
         });
   }
 
-  /** Most faults last about as long as a link's timeout, some much longer than the stale time. */
+  /**
+   * Schedules a repair, usually after about one link timeout but sometimes after the stale time.
+   */
   private void later(Runnable repair) {
     simulation.schedule(
         Duration.ofMillis(random.nextInt(random.nextInt(6) == 0 ? 90_000 : 10_000)), repair);

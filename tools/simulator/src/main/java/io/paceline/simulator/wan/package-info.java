@@ -1,6 +1,4 @@
-/**
- * Several pools whose members run the production WAN engine: a swarm, its checkers, a large run.
- */
+/** Simulates linked datacenters with the production WAN engine, for fault and scale testing. */
 @NullMarked
 package io.paceline.simulator.wan;
 

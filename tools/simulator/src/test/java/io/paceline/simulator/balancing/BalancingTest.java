@@ -85,7 +85,7 @@ class BalancingTest {
   }
 
   @Test
-  void each_rival_avoids_the_fault_that_it_was_designed_for() {
+  void each_alternative_avoids_the_fault_that_it_was_designed_for() {
     assertThat(NamedSituation.ONE_SILENT.meanSentToFaulty(ROUND_ROBIN, SEED, 1)).isGreaterThan(90);
     assertThat(NamedSituation.ONE_SILENT.meanSentToFaulty(LEAST_REQUESTS, SEED, 1)).isLessThan(20);
     assertThat(NamedSituation.ONE_SLOW.meanSentToFaulty(PEAK_EWMA, SEED, 1)).isLessThan(60);

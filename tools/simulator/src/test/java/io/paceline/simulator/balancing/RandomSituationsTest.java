@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Compares the balancers in fresh situations. {@code -Dpaceline.seed=N} replays a run. */
 @Extended
 class RandomSituationsTest {
-  /** It loses a few: docs/explanation/load-balancing.md says which, and why. */
+  /** Paceline does worse in a few situations; see docs/explanation/load-balancing.md. */
   @Test
   void paceline_is_first_over_random_situations_and_seldom_worse_than_round_robin() {
     long seed = Long.getLong("paceline.seed", ThreadLocalRandom.current().nextLong(1_000_000_000));
@@ -20,13 +20,13 @@ class RandomSituationsTest {
         Standing.ofAll(LongStream.range(seed, seed + 300).mapToObj(Situation::random).toList());
     Standing paceline = standings.get(Contender.PACELINE.ordinal());
 
-    for (Standing rival : standings.subList(1, standings.size())) {
+    for (Standing other : standings.subList(1, standings.size())) {
       assertThat(paceline.geometricMean(Standing.Match::failureRatio))
-          .as("failed calls against %s", rival.contender())
-          .isLessThan(rival.geometricMean(Standing.Match::failureRatio));
+          .as("failed calls against %s", other.contender())
+          .isLessThan(other.geometricMean(Standing.Match::failureRatio));
       assertThat(paceline.geometricMean(Standing.Match::p99Ratio))
-          .as("p99 against %s", rival.contender())
-          .isLessThan(rival.geometricMean(Standing.Match::p99Ratio));
+          .as("p99 against %s", other.contender())
+          .isLessThan(other.geometricMean(Standing.Match::p99Ratio));
     }
     assertThat(paceline.matches()).filteredOn(Standing.Match::isLost).hasSizeLessThan(24);
   }

@@ -11,13 +11,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A simulator that finds no bugs proves nothing: these bugs must each be found by some seed. */
+/** Validates the simulator by injecting bugs, each of which some seed must detect. */
 @Extended
 class MutationTest {
-  /** From here on, the rarest bugs show soon. */
+  /** A starting seed that exposes the rarest bugs quickly. */
   private static final int FIRST_SEED = 695;
 
-  /** After a change of the engine it may take as many: it shows in one seed of some hundreds. */
+  /** The seed limit. Rare bugs appear in only one of several hundred seeds. */
   private static final int SEEDS = 1_000;
 
   private static final int SOUND_SEEDS = 60;

@@ -7,7 +7,7 @@ import static io.paceline.simulator.mutation.Mutation.returns;
 
 import java.util.List;
 
-/** The bugs that the simulator must find: one per rule that the checkers are there for. */
+/** The bugs that the simulator must find: one for each checked invariant. */
 final class Mutations {
   private static final String SWIM = "io.paceline.gossip.swim.";
   private static final String SERF = "io.paceline.gossip.serf.";
@@ -60,7 +60,7 @@ final class Mutations {
         new Mutation(
             "services of a dead owner stay", CATALOG + "Replicas", "onDown", doesNothing()),
         new Mutation(
-            "a member that is cut off stays current",
+            "an isolated member stays current",
             SWIM + "MajorityCheck$Round",
             "hasMajority",
             returns(1)),
@@ -70,10 +70,13 @@ final class Mutations {
             "onAck",
             doesNothing()),
         new Mutation(
-            "hiding causes a denial", CATALOG + "IncompleteServices", "onCrash", doesNothing()),
+            "hiding causes a false negative",
+            CATALOG + "IncompleteServices",
+            "onCrash",
+            doesNothing()),
         new Mutation("a joiner never catches up", CATALOG + "CatchUp", "onSummary", doesNothing()),
         new Mutation(
-            "a digest goes on saying what the logs once held",
+            "a digest is not updated when the logs change",
             CATALOG + "RunningFolds",
             "beforeChange",
             doesNothing()));

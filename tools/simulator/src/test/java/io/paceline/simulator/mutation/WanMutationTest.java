@@ -69,10 +69,10 @@ final class WanMutationTest {
   }
 
   @Test
-  void nothing_denied() {
+  void no_false_negatives() {
 
     find(
-        "denies",
+        "false negative",
         new Mutation(
             "no name is listed", WAN + "ImportedServices", "reconcile", Mutation.doesNothing()));
   }

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BlockedTransportTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
-  /** Each of them is more than a datagram holds. */
+  /** Each of these is too large for one datagram. */
   private static final int LARGE_SERVICES = 12;
 
   /** What the nodes report, one line each. */

@@ -45,7 +45,7 @@ class CatalogFreshnessTest {
     List<VirtualNode> cluster = cluster(40); // the response does not fit a datagram
     VirtualNode joiner = start("joiner", "n0");
     assertThat(freshness(joiner).isUnknown()).isTrue();
-    neverDenies(List.of(joiner), cluster);
+    forbidFalseNegatives(List.of(joiner), cluster);
     awaitCurrent(List.of(joiner), ofSeconds(2));
   }
 
@@ -89,7 +89,7 @@ class CatalogFreshnessTest {
     VirtualNode joiner = start("joiner", "n0");
     await(() -> joiner.member("n0").isPresent(), ofSeconds(1));
     seed.pause();
-    neverDenies(List.of(joiner), owners);
+    forbidFalseNegatives(List.of(joiner), owners);
     simulation.run(ofSeconds(40));
     assertThat(freshness(joiner).isStale()).isTrue();
     owners.forEach(VirtualNode::resume);
@@ -111,7 +111,7 @@ class CatalogFreshnessTest {
   void members_that_start_together_complete_each_other() {
     List<VirtualNode> all = List.of(add("a"), add("b"), add("c"));
     all.forEach(node -> start(node, "a", "b", "c"));
-    neverDenies(all, all);
+    forbidFalseNegatives(all, all);
     awaitCurrent(all, ofSeconds(2));
   }
 
@@ -123,7 +123,7 @@ class CatalogFreshnessTest {
     simulation.split(List.of(cluster, late));
     start(late.get(0), "n0");
     start(late.get(1), "a");
-    neverDenies(late, cluster);
+    forbidFalseNegatives(late, cluster);
     simulation.run(ofSeconds(15));
     simulation.heal();
     awaitCurrent(late, ofSeconds(30));
@@ -142,7 +142,7 @@ class CatalogFreshnessTest {
     first.crash(true);
     simulation.split(List.of(List.of(first), cluster.subList(1, 3)));
     restartRemembering(first, cluster.subList(1, 3));
-    neverDenies(List.of(first), cluster.subList(1, 3));
+    forbidFalseNegatives(List.of(first), cluster.subList(1, 3));
     simulation.run(ofSeconds(10));
     simulation.heal();
     awaitCurrent(List.of(first), ofSeconds(15));
@@ -162,7 +162,7 @@ class CatalogFreshnessTest {
     VirtualNode node = start("a");
     node.command(new Command.Join(List.of("owner")));
     assertThat(freshness(node).isUnknown()).isTrue();
-    neverDenies(List.of(node), List.of(owner));
+    forbidFalseNegatives(List.of(node), List.of(owner));
     awaitCurrent(List.of(node), ofSeconds(1));
   }
 
@@ -189,13 +189,13 @@ class CatalogFreshnessTest {
   })
   @Promise("F4")
   void a_side_without_the_majority_denies_nothing_during_a_partition_or_after_it(
-      int size, int cutOff, long seed) {
+      int size, int isolated, long seed) {
     simulation = new Simulation(seed, SimulationOptions.lan());
     List<VirtualNode> all = cluster(size);
-    List<VirtualNode> small = all.subList(size - cutOff, size);
-    List<VirtualNode> rest = all.subList(0, size - cutOff);
+    List<VirtualNode> small = all.subList(size - isolated, size);
+    List<VirtualNode> rest = all.subList(0, size - isolated);
     boolean even = small.size() == rest.size();
-    neverDenies(even ? all : small, all);
+    forbidFalseNegatives(even ? all : small, all);
     simulation.split(List.of(small, rest));
     simulation.run(ofSeconds(90));
     assertThat(small).allMatch(node -> freshness(node).isStale());
@@ -213,18 +213,18 @@ class CatalogFreshnessTest {
     await(() -> freshness(all.get(0)).isStale(), ofSeconds(12));
   }
 
-  /** The cuts end at about the time at which the smaller side declares its first peer dead. */
+  /** The partitions heal at about the time when the smaller side declares its first peer dead. */
   @ParameterizedTest
   @CsvSource({"3, 1, 5", "4, 1, 27", "7, 3, 6", "12, 4, 8"})
   @Promise("M6")
   void the_majority_never_denies_its_own_services_when_a_cut_heals(
-      int size, int cutOff, int seconds) {
+      int size, int isolated, int seconds) {
     for (int step = 0; step < 20; step++) {
       simulation = new Simulation(step, SimulationOptions.lan());
       List<VirtualNode> all = cluster(size);
-      List<VirtualNode> majority = all.subList(0, size - cutOff);
-      neverDenies(cutOff == 1 ? all : majority, majority);
-      simulation.split(List.of(majority, all.subList(size - cutOff, size)));
+      List<VirtualNode> majority = all.subList(0, size - isolated);
+      forbidFalseNegatives(isolated == 1 ? all : majority, majority);
+      simulation.split(List.of(majority, all.subList(size - isolated, size)));
       simulation.run(ofSeconds(seconds).plusMillis(100L * step));
       simulation.heal();
       simulation.run(ofSeconds(10));
@@ -412,8 +412,8 @@ class CatalogFreshnessTest {
     node.command(new Command.Rejoin());
   }
 
-  /** From now on, no catalog of the readers calls a service of the owners absent. */
-  private void neverDenies(List<VirtualNode> readers, List<VirtualNode> owners) {
+  /** Fails the test if a reader ever reports one of the owners' services as nonexistent. */
+  private void forbidFalseNegatives(List<VirtualNode> readers, List<VirtualNode> owners) {
     eachCatalog(
         readers,
         catalog -> owners.stream().noneMatch(owner -> catalog.service(owner.name()).isAbsent()));

@@ -82,7 +82,7 @@ class LongNetworkFaultsTest {
     }
   }
 
-  /** A large cluster takes its time, and has more chances to go wrong in one run. */
+  /** Large clusters are slower to simulate, but each run has more chances to expose a bug. */
   private static int seeds(int size) {
     return size <= 8 ? SEEDS : Math.max(1, SEEDS / 4);
   }

@@ -74,7 +74,7 @@ class DetectionTimeTest {
    * With nine members that probe one each per period, three of them have come by within three
    * periods in all but one of 10^4 cases (each does so with 1/9 per period at first, and sooner the
    * longer the dead one is silent): the suspicion begins in the first and has its confirmations in
-   * the last. From its beginning it then runs its least time. The rumours take a few gossip
+   * the last. From its beginning it then runs its least time. The broadcasts take a few gossip
    * intervals more.
    */
   private static Duration bound() {

@@ -798,7 +798,7 @@ final class LinkedPoolsTest {
     }
   }
 
-  /** From now on, after every change. */
+  /** Checks that the instance is still imported after every subsequent change. */
   private void requireImported(String id) {
     federation.watch(
         new WanChecker() {
@@ -824,7 +824,8 @@ final class LinkedPoolsTest {
     for (WanMember other : federation.members(WEST).subList(0, 4)) {
       if (!other.equals(gateway)) {
         federation.crash(other, true);
-        run(20); // after the loss of a majority at once, the rest would doubt its own network
+        run(20); // after the loss of a majority at once, the rest would assume that they are
+        // isolated
       }
     }
     federation.crash(gateway, true);
@@ -912,7 +913,7 @@ final class LinkedPoolsTest {
     return plain(EAST).view(site).orElseThrow();
   }
 
-  /** What a member in the east has from the west. */
+  /** Returns what a member of the east datacenter has imported from the west. */
   private List<String> imported() {
     return Federation.instances(view(WEST).catalog()).map(ServiceInstance::id).toList();
   }

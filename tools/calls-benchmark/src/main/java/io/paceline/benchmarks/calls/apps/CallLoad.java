@@ -29,19 +29,20 @@ public final class CallLoad {
   /** One way to call a service. */
   public interface Client {
     /**
-     * Makes one call, and throws unless it succeeds.
+     * Sends one request and throws if it fails.
      *
-     * @param ports takes the port of each instance that the call is known to have been sent to
+     * @param ports receives the port of each instance that the request is known to have been sent
+     *     to
      */
     void call(IntConsumer ports) throws Exception;
   }
 
-  /** The same for every system, in all trials with network faults. */
+  /** The connect timeout that every system uses in trials with network faults. */
   public static final Duration CONNECT_TIMEOUT = Duration.ofMillis(250);
 
   static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("load.timeout", 1));
 
-  /** A cold JVM needs a second for its first calls, so the rate rises over this time. */
+  /** The ramp-up time for the request rate. A cold JVM takes a second for its first requests. */
   private static final long RAMP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final long PRINT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -55,7 +56,7 @@ public final class CallLoad {
   private volatile boolean running = true;
   private long printed;
 
-  /** The calls per second and the limit of concurrent calls hold for each client. */
+  /** Creates a load generator. The rate and the concurrency limit apply per client. */
   public CallLoad(int rate, int concurrency, PrintStream out) {
     this.intervalNanos = TimeUnit.SECONDS.toNanos(1) / rate;
     this.concurrency = concurrency;
@@ -68,7 +69,7 @@ public final class CallLoad {
         .run(clients, System.in);
   }
 
-  /** Returns when the input has ended, and then the calls under way. */
+  /** Sends requests until the input is closed, then waits for those still in flight. */
   public void run(Map<String, Client> clients, InputStream input)
       throws IOException, InterruptedException {
     List<Thread> threads = new ArrayList<>();
@@ -105,7 +106,7 @@ public final class CallLoad {
     }
   }
 
-  /** Returns false if the load has ended. */
+  /** Sleeps until the given time. Returns false if the load was stopped. */
   private boolean awaitTime(long dueNanos) {
     while (running && dueNanos - System.nanoTime() > 0) {
       LockSupport.parkNanos(dueNanos - System.nanoTime());
@@ -127,7 +128,7 @@ public final class CallLoad {
     }
   }
 
-  /** One write, so that the log of a library cannot split a line. */
+  /** Prints the queued lines in a single write, so that library logging cannot split a line. */
   private void print() {
     StringBuilder text = new StringBuilder();
     for (String line = lines.poll(); line != null; line = lines.poll()) {
@@ -137,7 +138,7 @@ public final class CallLoad {
     out.print(text);
   }
 
-  /** The times of one client's calls. A time that no thread was free for is skipped. */
+  /** Schedules one client's requests, skipping any slot for which no thread is free. */
   private final class Schedule {
     private long dueNanos = startNanos;
 

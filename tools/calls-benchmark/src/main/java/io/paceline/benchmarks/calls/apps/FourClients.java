@@ -27,11 +27,11 @@ import java.util.Map;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ApplicationContext;
 
-/** {@link SpringCaller} on Paceline, with the JDK's client, gRPC and HAProxy beside it. */
+/** Extends {@link SpringCaller} on Paceline with JDK HTTP client, gRPC and HAProxy traffic. */
 public final class FourClients {
   private FourClients() {}
 
-  /** The arguments are Spring's properties, and {@code --proxy=PORT} of HAProxy. */
+  /** Runs the caller. Takes Spring properties and {@code --proxy=PORT}, the HAProxy port. */
   public static void main(String[] args) throws Exception {
     ApplicationContext context = SpringApplication.run(SpringCaller.class, args);
     ServiceCatalog catalog = context.getBean(PacelineLifecycle.class).paceline().catalog();
@@ -61,7 +61,7 @@ public final class FourClients {
     };
   }
 
-  /** Any client will do here, and this one needs the least CPU time. */
+  /** Calls HAProxy with {@code HttpURLConnection}, the client that uses the least CPU. */
   private static CallLoad.Client haproxy(URL url) {
     System.setProperty("sun.net.http.retryPost", "false");
     System.setProperty("http.maxConnections", "100");

@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
-/** A gRPC server of the service {@code stock} with an embedded member. */
+/** A gRPC server for the {@code stock} service with an embedded member. */
 public final class GrpcStock {
   static final MethodDescriptor<String, String> RESERVE =
       MethodDescriptor.newBuilder(new Text(), new Text())
@@ -24,7 +24,7 @@ public final class GrpcStock {
 
   private GrpcStock() {}
 
-  /** The arguments are its port, its gossip port and a seed. */
+  /** Starts the server. The arguments are the gRPC port, the gossip port and a seed. */
   public static void main(String[] args) throws IOException, InterruptedException {
     int port = Integer.parseInt(args[0]);
     Server server =

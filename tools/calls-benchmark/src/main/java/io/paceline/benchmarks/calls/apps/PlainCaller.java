@@ -27,7 +27,7 @@ public final class PlainCaller {
             .connectTimeout(CallLoad.CONNECT_TIMEOUT)
             .callTimeout(CallLoad.TIMEOUT)
             .retryOnConnectionFailure(false)
-            // The default of five idle connections would be no keep-alive for eight instances.
+            // The default pool of five idle connections is too small for eight instances.
             .connectionPool(new ConnectionPool(100, 5, TimeUnit.MINUTES));
     http =
         DiscoveryInterceptor.install(client, member.catalog())
@@ -35,7 +35,7 @@ public final class PlainCaller {
             .build();
   }
 
-  /** The arguments are its address, the gossip key, and the seeds with commas between. */
+  /** Runs the caller. Takes the bind address, the gossip key and a comma-separated seed list. */
   public static void main(String[] args) throws Exception {
     try (Paceline member =
         Paceline.builder()

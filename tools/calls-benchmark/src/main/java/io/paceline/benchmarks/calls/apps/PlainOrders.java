@@ -14,7 +14,7 @@ import java.net.InetSocketAddress;
 public final class PlainOrders {
   private PlainOrders() {}
 
-  /** The arguments are those of {@link PlainCaller}, and then its port. */
+  /** Starts the server. Takes the same arguments as {@link PlainCaller}, followed by the port. */
   public static void main(String[] args) throws IOException {
     System.setProperty("sun.net.httpserver.nodelay", "true");
     int port = Integer.parseInt(args[3]);

@@ -7,11 +7,11 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
-/** An HTTP server that knows nothing of Paceline: an application behind an agent. */
+/** An HTTP server with no Paceline dependency, representing an application behind an agent. */
 public final class PlainWebServer {
   private PlainWebServer() {}
 
-  /** The argument is its port. */
+  /** Starts the server on the port given as the only argument. */
   public static void main(String[] args) throws IOException {
     System.setProperty("sun.net.httpserver.nodelay", "true");
     byte[] port = args[0].getBytes(UTF_8);

@@ -11,8 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
 
 /**
- * Reports the port of each attempt of a call, which it recognizes by the URL's query. The JDK's
- * client shows every request to its proxy selector, whichever balancer has routed it. Thread-safe.
+ * Records the port of every request attempt, identifying requests by their query string. This works
+ * with any balancer, because the JDK client consults its proxy selector for each attempt.
+ * Thread-safe.
  */
 final class PortObserver extends ProxySelector {
   private final Map<String, IntConsumer> calls = new ConcurrentHashMap<>();

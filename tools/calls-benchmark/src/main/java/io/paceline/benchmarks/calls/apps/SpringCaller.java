@@ -22,27 +22,27 @@ import org.springframework.web.client.RestClient;
 /**
  * A Spring application that calls {@code orders} with a load-balanced {@link RestClient}. It finds
  * the instances in the registry whose starter is on the class path. The calls are POSTs, which the
- * JDK's client does not repeat on its own, and each has another number as its body.
+ * JDK's client does not retry on its own, and each has a unique number as its body.
  */
 @EnableAutoConfiguration
 public final class SpringCaller {
   private static final PortObserver PORTS = new PortObserver();
 
-  /** The same HTTP client for every registry; otherwise its starter would choose one. */
+  /** Uses the same HTTP client with every registry, instead of letting each starter pick one. */
   @Bean
   @LoadBalanced
   RestClient.Builder balanced(Environment settings) {
     return RestClient.builder().requestFactory(factory(transport(settings), TIMEOUT));
   }
 
-  /** For Eureka's own requests, which must not be load-balanced. */
+  /** A plain client for Eureka's own requests, which must not be load-balanced. */
   @Bean
   @Primary
   RestClient.Builder plain() {
     return RestClient.builder();
   }
 
-  /** For Spring's health-check supplier, which checks the instances one after the other. */
+  /** The client for Spring's health-check supplier, which checks instances sequentially. */
   @Bean
   RestClient healthChecks(Environment settings) {
     Duration timeout = settings.getProperty("caller.check-timeout", Duration.class, TIMEOUT);

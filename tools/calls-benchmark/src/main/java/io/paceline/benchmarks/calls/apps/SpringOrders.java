@@ -39,7 +39,7 @@ public final class SpringOrders {
     this.stopDelay = settings.getProperty("orders.stop-delay", Duration.class, Duration.ZERO);
   }
 
-  /** The line is in the pipe before the response is sent, so a kill cannot hide an execution. */
+  /** Logs the request before responding, so that the execution is counted even after a kill. */
   @PostMapping("/")
   String order(@RequestBody(required = false) String id) {
     print("executed " + id);
@@ -61,7 +61,7 @@ public final class SpringOrders {
     return ResponseEntity.ok(port);
   }
 
-  /** For the rivals' checks. Actuator would slow down every start and every call. */
+  /** A minimal health endpoint for the other systems. Actuator would slow startup and requests. */
   @GetMapping("/actuator/health")
   ResponseEntity<String> health() {
     print("checked");
@@ -69,7 +69,9 @@ public final class SpringOrders {
         .build();
   }
 
-  /** A part of the rivals' tuning, like a {@code preStop} hook of Kubernetes. */
+  /**
+   * Delays shutdown like a Kubernetes {@code preStop} hook, as part of the other systems' tuning.
+   */
   @EventListener
   void beforeStop(ContextClosedEvent event) throws InterruptedException {
     if (event.getApplicationContext().equals(context)) {

@@ -15,8 +15,8 @@ public final class ViewPrinter {
   private ViewPrinter() {}
 
   /**
-   * The arguments are its gossip port, which is also the instance's, a seed, and a DNS port if it
-   * serves DNS.
+   * Starts the member. The arguments are the gossip port (also used as the instance port), a seed,
+   * and an optional DNS port.
    */
   public static void main(String[] args) throws IOException, InterruptedException {
     int port = Integer.parseInt(args[0]);

@@ -1,5 +1,5 @@
 /**
- * The programs that the benchmark starts, each in a process of its own. They are written as a user
+ * The programs that the benchmark starts, each in a separate process. They are written as a user
  * would write them: default settings, no sleeps and no retries. Each prints {@code ready for calls}
  * when it has started, and every server responds with its port.
  */

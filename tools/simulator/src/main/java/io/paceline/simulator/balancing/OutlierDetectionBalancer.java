@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
  * connect failures in a row eject an instance, and so does a success rate far below the others'. At
  * most a tenth of the instances are ejected, but one always may be ({@code always_eject_one_host}).
  */
-final class OutlierDetectionRival extends RivalBalancer {
+final class OutlierDetectionBalancer extends ReferenceBalancer {
   private static final int CONSECUTIVE_5XX = 5;
   private static final double INTERVAL = 10;
   private static final double BASE_EJECTION_TIME = 30;
@@ -28,7 +28,7 @@ final class OutlierDetectionRival extends RivalBalancer {
   private final int[] successes;
   private double nextSweep;
 
-  OutlierDetectionRival(int instances, RandomGenerator random) {
+  OutlierDetectionBalancer(int instances, RandomGenerator random) {
     super(instances, random);
     ejectedUntil = new double[instances];
     multiplier = new int[instances];

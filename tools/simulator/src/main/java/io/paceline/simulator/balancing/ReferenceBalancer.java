@@ -5,33 +5,34 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the rivals share. Each retries a refused call at the instances that it has not tried, with
- * no budget. That is more than any of them does by default, so that only the choices are compared.
+ * The base class for the balancers that Paceline is compared with. It retries refused requests on
+ * untried instances without a retry budget. None of the originals goes that far by default, but it
+ * means that only instance selection is compared.
  */
-abstract class RivalBalancer implements CallBalancer {
+abstract class ReferenceBalancer implements CallBalancer {
   /** The number of this caller's outstanding calls at each instance. */
   final int[] outstanding;
 
   private int turn;
 
-  RivalBalancer(int instances, RandomGenerator random) {
+  ReferenceBalancer(int instances, RandomGenerator random) {
     outstanding = new int[instances];
     turn = random.nextInt(instances);
   }
 
-  /** Returns an instance that is not in the set. At least one is not. */
+  /** Picks an instance that has not been tried yet. There is always at least one. */
   abstract int choose(BitSet tried, double now);
 
-  /** Learns from the end of an attempt. */
+  /** Records the outcome of an attempt. */
   void observe(int instance, int status, double duration, double now) {}
 
-  /** Returns the instance whose turn it is, and passes the turn on. */
+  /** Returns the next instance in round-robin order. */
   final int nextInTurn() {
     turn = (turn + 1) % outstanding.length;
     return turn;
   }
 
-  /** Gives the next turn to the instance after this one. */
+  /** Resumes the round robin after the given instance. */
   final void continueAfter(int instance) {
     turn = instance;
   }

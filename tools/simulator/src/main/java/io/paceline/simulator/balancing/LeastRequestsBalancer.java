@@ -4,11 +4,11 @@ import java.util.BitSet;
 import java.util.random.RandomGenerator;
 
 /**
- * The instance with the fewest outstanding calls, and of several the next in turn (HAProxy: {@code
- * leastconn}; nginx: {@code least_conn}).
+ * Picks the instance with the fewest outstanding requests, breaking ties by round robin (HAProxy:
+ * {@code leastconn}; nginx: {@code least_conn}).
  */
-final class LeastRequestsRival extends RivalBalancer {
-  LeastRequestsRival(int instances, RandomGenerator random) {
+final class LeastRequestsBalancer extends ReferenceBalancer {
+  LeastRequestsBalancer(int instances, RandomGenerator random) {
     super(instances, random);
   }
 

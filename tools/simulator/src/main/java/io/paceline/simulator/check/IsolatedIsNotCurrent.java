@@ -10,21 +10,22 @@ import io.paceline.simulator.VirtualNode;
 import java.util.List;
 
 /**
- * A node that receives nothing does not deny services. If it suspects a peer and declares it dead
- * without a single message in between, and has other peers, its catalog must not be current.
+ * Checks that an isolated node never reports a service as nonexistent. If a node with several peers
+ * suspects one and declares it dead without receiving any message in between, its catalog must not
+ * be current.
  */
-public final class CutOffIsNotCurrent implements Checker {
+public final class IsolatedIsNotCurrent implements Checker {
   private static final class Silence {
     boolean receiving;
 
-    /** The members after the last message. */
+    /** The member list as of the last message received. */
     List<Member> members = List.of();
   }
 
   private final Simulation simulation;
   private final PerNode<Silence> silences = new PerNode<>(Silence::new);
 
-  public CutOffIsNotCurrent(Simulation simulation) {
+  public IsolatedIsNotCurrent(Simulation simulation) {
     this.simulation = simulation;
   }
 

@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
  * average of the latency, times the outstanding calls plus one. The average jumps to each peak, and
  * decays towards 0 while there are no responses.
  */
-final class PeakEwmaRival extends RivalBalancer {
+final class PeakEwmaBalancer extends ReferenceBalancer {
   private static final double DECAY_SECONDS = 10;
 
   /** The cost of an instance that has outstanding calls, and has never responded. */
@@ -18,7 +18,7 @@ final class PeakEwmaRival extends RivalBalancer {
   private final double[] latency;
   private final double[] updated;
 
-  PeakEwmaRival(int instances, RandomGenerator random) {
+  PeakEwmaBalancer(int instances, RandomGenerator random) {
     super(instances, random);
     this.random = random;
     this.latency = new double[instances];

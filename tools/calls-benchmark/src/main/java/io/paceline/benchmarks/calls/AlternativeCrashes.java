@@ -14,8 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A rival in a crash trial. All its members are alike, and each has one view: of the members. */
-final class RivalCrashes implements CrashTrial.Subject {
+/** Runs the crash trial on another system, using each member's member list as its view. */
+final class AlternativeCrashes implements CrashTrial.Subject {
   private interface Starter {
     ObservedMember start(int port, int seed) throws IOException;
   }
@@ -25,13 +25,13 @@ final class RivalCrashes implements CrashTrial.Subject {
   private final Starter starter;
   private final int seed = Ports.free();
 
-  private RivalCrashes(Starter starter) {
+  private AlternativeCrashes(Starter starter) {
     this.starter = starter;
   }
 
-  /** A library, whose program in {@code rivals/} prints its views. */
-  static RivalCrashes library(ProcessGroup group, String classPath, String program) {
-    return new RivalCrashes(
+  /** Tests a library through its wrapper program in {@code rivals/}, which prints each view. */
+  static AlternativeCrashes library(ProcessGroup group, String classPath, String program) {
+    return new AlternativeCrashes(
         (port, seed) -> {
           PrintedView view = new PrintedView();
           List<String> command = java("-cp", classPath, Installation.RIVALS + program, port, seed);
@@ -40,9 +40,9 @@ final class RivalCrashes implements CrashTrial.Subject {
         });
   }
 
-  /** Agents of serf, whose views are read from their logs. */
-  static RivalCrashes serf(ProcessGroup group, String program) {
-    return new RivalCrashes(
+  /** Tests Serf agents, reading their views from their logs. */
+  static AlternativeCrashes serf(ProcessGroup group, String program) {
+    return new AlternativeCrashes(
         (port, seed) -> {
           Set<Integer> alive = ConcurrentHashMap.newKeySet();
           List<String> command =

@@ -3,9 +3,9 @@ package io.paceline.simulator.balancing;
 import java.util.BitSet;
 import java.util.random.RandomGenerator;
 
-/** Each instance in turn, from a random start, as in Spring Cloud LoadBalancer. */
-final class RoundRobinRival extends RivalBalancer {
-  RoundRobinRival(int instances, RandomGenerator random) {
+/** Round robin from a random starting point, as in Spring Cloud LoadBalancer. */
+final class RoundRobinBalancer extends ReferenceBalancer {
+  RoundRobinBalancer(int instances, RandomGenerator random) {
     super(instances, random);
   }
 

@@ -11,20 +11,22 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A member never forgets a datacenter that is still linked, however long that is cut off. It does
- * not call a service absent there that all candidates of that datacenter have had for a while.
+ * Checks that a member never forgets a linked datacenter, however long a partition lasts. It also
+ * must not report a remote service as nonexistent once all gateway candidates there have known it
+ * for a while.
  */
-final class NothingDenied implements WanChecker {
-  /** A member learns of a cut after the timeouts of the links on its route. */
+final class NoFalseNegatives implements WanChecker {
+  /** The time to detect a partition, which is the sum of the link timeouts along the route. */
   private static final Duration DETECTION = Duration.ofNanos(3 * WanLimits.TIMEOUT_NANOS);
 
   private record Offer(Site site, String service) {}
 
   private final Federation federation;
   private final List<String> exported;
-  private final Map<Offer, Duration> lastLacked = new HashMap<>(); // looked up only
+  private final Map<Offer, Duration> lastLacked =
+      new HashMap<>(); // never iterated, for determinism
 
-  NothingDenied(Federation federation, List<String> exported) {
+  NoFalseNegatives(Federation federation, List<String> exported) {
     this.federation = federation;
     this.exported = exported;
   }
@@ -73,7 +75,8 @@ final class NothingDenied implements WanChecker {
                 .view(site)
                 .filter(each -> each.catalog().service(service).isAbsent())
                 .isPresent()) {
-          throw federation.broken(member, "denies " + service + " of " + site.datacenter());
+          throw federation.broken(
+              member, "false negative for " + service + " of " + site.datacenter());
         }
       }
     }
