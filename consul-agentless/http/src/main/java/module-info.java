@@ -1,5 +1,5 @@
-/** Consul's HTTP API, for the agent and the adapter for Ecwid's client. It has no Java API. */
-// Its users are compiled later. Gson reads the records of responses.
+/** Consul's HTTP API, used by the agent and the Ecwid adapter. It has no public Java API. */
+// The export targets are compiled later. The module is open so that Gson can read its records.
 @SuppressWarnings("module")
 open module io.paceline.http {
   requires static java.compiler; // for @Generated

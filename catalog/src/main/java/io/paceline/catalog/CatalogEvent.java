@@ -16,7 +16,7 @@ public sealed interface CatalogEvent {
   abstract non-sealed class Current implements CatalogEvent {
     Current() {}
 
-    /** Creates the event. This method is meant for implementations of a catalog. */
+    /** Creates the event. Intended for catalog implementations. */
     public static Current of(String service, ServiceView view) {
       return new AutoValue_CatalogEvent_Current(service, view);
     }
@@ -38,7 +38,7 @@ public sealed interface CatalogEvent {
   abstract non-sealed class Registered extends Change {
     Registered() {}
 
-    /** Creates the event. This method is meant for implementations of a catalog. */
+    /** Creates the event. Intended for catalog implementations. */
     public static Registered of(String service, ServiceEntry entry) {
       return new AutoValue_CatalogEvent_Registered(service, entry);
     }
@@ -49,7 +49,7 @@ public sealed interface CatalogEvent {
   abstract non-sealed class Updated extends Change {
     Updated() {}
 
-    /** Creates the event. This method is meant for implementations of a catalog. */
+    /** Creates the event. Intended for catalog implementations. */
     public static Updated of(String service, ServiceEntry entry) {
       return new AutoValue_CatalogEvent_Updated(service, entry);
     }
@@ -60,7 +60,7 @@ public sealed interface CatalogEvent {
   abstract non-sealed class Deregistered extends Change {
     Deregistered() {}
 
-    /** Creates the event. This method is meant for implementations of a catalog. */
+    /** Creates the event. Intended for catalog implementations. */
     public static Deregistered of(String service, ServiceEntry entry) {
       return new AutoValue_CatalogEvent_Deregistered(service, entry);
     }

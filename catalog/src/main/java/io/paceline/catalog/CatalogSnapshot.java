@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A whole catalog at one moment. Immutable: a reader that holds one sees a consistent state as long
- * as it likes. Names are compared without regard to ASCII letter case, as in DNS and in Consul.
+ * An immutable, consistent point-in-time view of a whole catalog. Names are compared ignoring ASCII
+ * case, as in DNS and Consul.
  *
  * <p>Each part has its own {@link Freshness}, because some sources send only what is requested:
  *
@@ -16,7 +16,7 @@ import java.util.Optional;
  *   <li>one service: {@link ServiceView#freshness()}, or {@link #freshness(String)} to include the
  *       failover datacenters;
  *   <li>one node: {@link #nodeFreshness};
- *   <li>the contact with the sources, for readiness and monitoring: {@link #sourceFreshness}.
+ *   <li>connectivity to the sources, for readiness and monitoring: {@link #sourceFreshness}.
  * </ul>
  *
  * <p>Only {@link #remotes}, {@link #remote} and {@link #failoverOrder} show linked datacenters.
@@ -44,9 +44,9 @@ public interface CatalogSnapshot {
   }
 
   /**
-   * Returns the freshness of the catalog's contact with the sources of the local datacenter,
-   * regardless of what it has loaded from them. It differs from {@link #freshness()} for Consul's
-   * catalog, which loads the lists only on demand.
+   * Returns the freshness of the connection to the local datacenter's sources, regardless of what
+   * has been loaded. For Consul, this differs from {@link #freshness()}, because the service and
+   * node lists are loaded on demand.
    */
   default Freshness sourceFreshness() {
     return freshness();
@@ -88,7 +88,7 @@ public interface CatalogSnapshot {
   }
 
   /**
-   * Returns the freshness of the list of {@link #remotes}. After a start, it is unknown until a
+   * Returns the freshness of the list of {@link #remotes}. At startup, it is unknown until a
    * gateway has listed them, or the wait for that has timed out. A datacenter that is not in the
    * list may then still exist.
    */
@@ -97,8 +97,8 @@ public interface CatalogSnapshot {
   }
 
   /**
-   * Returns the {@link #remotes} if the service may fail over, and otherwise none. A service that
-   * Consul's ACLs protect may not fail over.
+   * Returns the {@link #remotes} if the service may fail over, and otherwise none. Services
+   * protected by Consul ACLs never fail over.
    */
   default List<RemoteDatacenter> failoverOrder(String service) {
     return List.of();

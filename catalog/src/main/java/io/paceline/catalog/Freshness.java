@@ -3,9 +3,9 @@ package io.paceline.catalog;
 import java.time.Duration;
 
 /**
- * Tells whether the data that a catalog shows is current, stale or unknown. Every source of a
- * catalog reports its freshness, and every {@link ServiceView} carries one. Only a current catalog
- * can say that a name does not exist.
+ * Indicates whether a catalog's data is current, stale or unknown. Every source of a catalog
+ * reports its freshness, and every {@link ServiceView} carries one. Only a current catalog can say
+ * that a name does not exist.
  *
  * <p>Instances are immutable values. Only Paceline implements this interface.
  */
@@ -51,8 +51,7 @@ public interface Freshness {
     /** The data is usable, but some or all changes do not arrive. */
     STALE,
     /**
-     * The data was never complete, or is no longer kept. The instances that are shown may be only
-     * some of them.
+     * The data was never fully loaded, or has been discarded. The instance list may be incomplete.
      */
     UNKNOWN
   }
@@ -62,8 +61,8 @@ public interface Freshness {
 
   /**
    * Returns why the data is not current, such as "datacenter paris is unreachable", or an empty
-   * string if it is current. The text is meant for people, and may change in any release. It is
-   * shown to clients of DNS and HTTP, so it is short and contains no secret.
+   * string if it is current. The text is human-readable and may change in any release. It is shown
+   * to DNS and HTTP clients, so it is short and contains no secret.
    */
   String reason();
 

@@ -4,11 +4,11 @@ import java.util.Locale;
 
 /** The health of a check, an instance or a node, as in Consul; declared from best to worst. */
 public enum HealthStatus {
-  /** The subject is healthy. */
+  /** Healthy. */
   PASSING,
-  /** The subject is usable, and an instance gets its warning weight. */
+  /** Degraded but usable. An instance in this state uses its warning weight. */
   WARNING,
-  /** The subject is unhealthy, and should receive no traffic. */
+  /** Unhealthy. An instance in this state should receive no traffic. */
   CRITICAL;
 
   /** Returns the worse of this status and the given one. */

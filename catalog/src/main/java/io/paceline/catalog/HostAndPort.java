@@ -132,12 +132,12 @@ public abstract class HostAndPort {
     var address = IPV6.matcher(host);
     try {
       if (address.matches()) {
-        // in brackets, even a malformed literal causes no DNS lookup
+        // The brackets prevent a DNS lookup, even if the literal is malformed.
         InetAddress unused = InetAddress.getByName("[" + address.group(1) + "]");
         return;
       }
     } catch (UnknownHostException e) {
-      // described below
+      // Fall through to the error below.
     }
     throw invalid(text, "it is not an IPv6 address");
   }

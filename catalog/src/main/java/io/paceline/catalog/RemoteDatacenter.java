@@ -10,22 +10,22 @@ public interface RemoteDatacenter {
   String name();
 
   /**
-   * Returns the services that the local member imports from this datacenter, in any health, and
-   * their nodes. A service that the datacenter may have is unknown until it is imported. The lists
-   * of services and nodes are unknown unless all services are imported.
+   * Returns the services that the local member imports from this datacenter, regardless of health,
+   * and their nodes. A service that the datacenter may have is unknown until it is imported. The
+   * lists of services and nodes are unknown unless all services are imported.
    */
   CatalogSnapshot catalog();
 
   /**
-   * Returns the freshness of the datacenter, which is current while its changes arrive. A
-   * datacenter that is cut off is stale. After the stale time it is unknown, and its catalog has no
+   * Returns the freshness of the datacenter, which is current while its changes arrive. An
+   * unreachable datacenter is stale. After the stale time it is unknown, and its catalog has no
    * instances.
    */
   Freshness freshness();
 
   /**
    * Returns whether the datacenter exported a service at the last contact, or true if that is not
-   * known. A datacenter that is cut off makes only these names unknown in {@link
+   * known. An unreachable datacenter makes only these names unknown in {@link
    * CatalogSnapshot#freshness(String)}.
    */
   boolean mayHave(String service);
@@ -48,7 +48,7 @@ public interface RemoteDatacenter {
   /** Returns the measured round trip between the gateways, summed over the path. */
   Duration roundTrip();
 
-  /** Returns the number of the datacenter's alive members. */
+  /** Returns the number of alive members in the datacenter. */
   int members();
 
   /** Returns the names of the datacenter's gateways. */

@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The read side of a catalog of services. An application usually calls {@link #ready} once after
- * the start, and then {@link #lookup} or {@link #watch}.
+ * The read side of a catalog of services. An application usually calls {@link #ready} once at
+ * startup, and then {@link #lookup} or {@link #watch}.
  *
  * <p>Gossip replicates every service of its datacenter. Consul and linked datacenters send a
  * service only while it is watched or regularly looked up. So a first lookup may be {@linkplain
@@ -25,14 +25,14 @@ public interface ServiceCatalog {
    * CatalogSnapshot#sourceFreshness()} is no longer unknown. That usually means that the first
    * complete catalog has arrived, but a member that cannot find its peers becomes ready and stale
    * after 20 seconds. It does not complete while the seeds reject the member, or while its agent or
-   * Consul is unreachable, so wait for it with a timeout. Cancelling it ends only this wait. It
+   * Consul is unreachable, so wait for it with a timeout. Canceling it ends only this wait. It
    * fails with an {@link IllegalStateException} if the catalog is closed first.
    */
   CompletableFuture<Void> ready();
 
   /**
-   * Returns the instances of a service, in any health. For a service with local instances, the call
-   * takes no lock and allocates nothing.
+   * Returns the instances of a service, regardless of health. For a service with local instances,
+   * the call takes no lock and allocates nothing.
    *
    * <p>The instances are those of one datacenter: the local one while it has a passing instance,
    * and otherwise the nearest linked one that has one. If no datacenter has a passing instance, the
@@ -53,9 +53,8 @@ public interface ServiceCatalog {
   ServiceView lookup(String service, Predicate<? super ServiceEntry> filter);
 
   /**
-   * Requests a service as a lookup does, and waits for an answer that is on its way: the first
-   * catalog after a start, or the response of Consul or of a linked datacenter. The service may
-   * still be unknown afterwards.
+   * Requests a service, like a lookup, and waits for any pending data: the initial sync at startup,
+   * or a response from Consul or a linked datacenter. The service may still be unknown afterward.
    *
    * @return a future that completes when this catalog shows the answer, when the source turns out
    *     to be unavailable, or after 15 seconds. It is already complete if no answer is expected,

@@ -45,9 +45,7 @@ public abstract class ServiceEntry {
    */
   public abstract boolean isStale();
 
-  /**
-   * Returns a copy that is marked as stale. This method is meant for implementations of a catalog.
-   */
+  /** Returns a copy that is marked as stale. Intended for catalog implementations. */
   public ServiceEntry asStale() {
     return new AutoValue_ServiceEntry(instance(), node(), suspicion(), true);
   }

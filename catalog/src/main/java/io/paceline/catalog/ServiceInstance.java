@@ -242,7 +242,7 @@ public abstract class ServiceInstance {
       return setDrainingUntil(Optional.of(Arguments.epochMillis("end of draining", value)));
     }
 
-    /** Cancels the draining. */
+    /** Clears the draining state. */
     public Builder notDraining() {
       return setDrainingUntil(Optional.empty());
     }
@@ -296,8 +296,8 @@ public abstract class ServiceInstance {
       return instance;
     }
 
-    // The public setters validate and copy, so that build() need not: it runs at each result of a
-    // check.
+    // The public setters validate and copy their arguments. This keeps build() cheap, since it runs
+    // for every check result.
 
     abstract Builder setService(String value);
 

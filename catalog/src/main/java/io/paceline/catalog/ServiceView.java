@@ -37,7 +37,7 @@ public abstract class ServiceView {
   /** Returns the service's name, in the letter case of its first instance. */
   public abstract String service();
 
-  /** Returns the instances, in any health. */
+  /** Returns the instances, regardless of health. */
   public abstract List<ServiceEntry> entries();
 
   /**
@@ -63,9 +63,7 @@ public abstract class ServiceView {
     return isEmpty() && !freshness().isCurrent();
   }
 
-  /**
-   * Returns a copy with the given freshness. This method is meant for implementations of a catalog.
-   */
+  /** Returns a copy with the given freshness. Intended for catalog implementations. */
   public ServiceView withFreshness(Freshness value) {
     return value.equals(freshness())
         ? this

@@ -116,7 +116,7 @@ public abstract class TxtAttributes {
   /**
    * Returns the strings, each prefixed with its length, as in the data of a TXT record (RFC 1035
    * section 3.3.14). Every member holds the attributes of all instances, and objects would take ten
-   * times the room.
+   * times the memory.
    */
   abstract Bytes data();
 

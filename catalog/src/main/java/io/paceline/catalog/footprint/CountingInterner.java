@@ -7,8 +7,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the holders of equal immutable values one object, and knows how much memory that saves. It
- * counts references, so the figure does not depend on the garbage collector. Not thread-safe.
+ * Deduplicates equal immutable values and tracks the memory saved. It uses reference counting, so
+ * the result does not depend on garbage collection. Not thread-safe.
  */
 final class CountingInterner<T> {
   /*
@@ -39,8 +39,8 @@ final class CountingInterner<T> {
   /**
    * Creates an interner for values whose parts are interned too.
    *
-   * @param acquireParts returns an equal value for the first holder
-   * @param releaseParts gets that value after its last holder
+   * @param acquireParts interns a value's parts when it is first acquired
+   * @param releaseParts releases those parts when the last reference is released
    */
   CountingInterner(
       ToLongFunction<T> heapSize, UnaryOperator<T> acquireParts, Consumer<T> releaseParts) {
@@ -70,7 +70,7 @@ final class CountingInterner<T> {
     return added;
   }
 
-  /** Ends one use of an object that {@link #acquire} has returned. */
+  /** Releases one reference to an object returned by {@link #acquire}. */
   @SuppressWarnings("ReferenceEquality") // an equal object outside the table has saved nothing
   void release(T value) {
     int first = bucket(hash(value));
@@ -87,12 +87,12 @@ final class CountingInterner<T> {
     releaseParts.accept(value);
   }
 
-  /** Returns the size of the copies that are avoided, less the growth of the table. */
+  /** Returns the bytes saved by deduplication, minus the table's own growth. */
   long savedBytes() {
     return savedBytes - SLOT_BYTES * (values.length - BUCKET_SLOTS);
   }
 
-  /** Takes a free slot, or else that of a value with one holder, which saves nothing. */
+  /** Inserts a value into a free slot, or evicts a value that has only one reference. */
   private void insert(Object value, int count) {
     long hash = hash(value);
     int first = bucket(hash);

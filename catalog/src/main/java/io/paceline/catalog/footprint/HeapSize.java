@@ -11,17 +11,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Estimates the bytes that values take in a heap with compressed references. A tag of one letter
- * takes 2 bytes on the wire and 52 here. {@code HeapEstimateTest} compares with a measurement.
+ * Estimates heap usage, assuming compressed references. For example, a one-letter tag takes 2 bytes
+ * on the wire but 52 on the heap. {@code HeapEstimateTest} checks the estimates against
+ * measurements.
  */
 public final class HeapSize {
-  /** An entry of a map with its two texts, apart from their characters. */
+  /** The overhead of a map entry and its two strings, excluding their characters. */
   public static final int PAIR = 168;
 
   /** A DNS connection with a small query. Its backlog is charged separately. */
   public static final int DNS_CONNECTION = 7_680;
 
-  /** The object, and its array with header and padding. */
+  /** The overhead of a string: the object itself, plus its array header and padding. */
   private static final int TEXT = 48;
 
   private static final int REFERENCE = 4;
@@ -35,10 +36,10 @@ public final class HeapSize {
   private static final int MAP = 48;
   private static final int ENTRY = 24;
 
-  /** The object, and its entry in a snapshot. */
+  /** The overhead of an instance object and its snapshot entry. */
   private static final int INSTANCE = 160;
 
-  /** The view of a service, and its places in a snapshot. */
+  /** The overhead of a service view and its index entries in a snapshot. */
   private static final int SERVICE = 360;
 
   private HeapSize() {}

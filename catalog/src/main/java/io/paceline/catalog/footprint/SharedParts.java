@@ -52,13 +52,13 @@ public final class SharedParts {
     return ServiceEntry.of(instance, node, entry.suspicion());
   }
 
-  /** Ends the use of an entry that {@link #acquire} has returned. */
+  /** Releases an entry returned by {@link #acquire}. */
   public void release(ServiceEntry entry) {
     nodes.release(entry.node());
     release(entry.instance());
   }
 
-  /** Ends the use of an instance that {@link #acquire} has returned. */
+  /** Releases an instance returned by {@link #acquire}. */
   public void release(ServiceInstance instance) {
     services.release(instance.service());
     instance.zone().ifPresent(texts::release);
@@ -68,7 +68,7 @@ public final class SharedParts {
     checks.release(instance.checks());
   }
 
-  /** Returns how much less the instances take than the sum of their {@link HeapSize}. */
+  /** Returns the bytes saved, relative to the sum of the instances' {@link HeapSize}. */
   public long savedBytes() {
     return texts.savedBytes()
         + nodes.savedBytes()

@@ -1,4 +1,4 @@
-/** Estimates how much heap the model takes, and shares its equal parts to save memory. */
+/** Estimates the model's heap usage and deduplicates equal values to save memory. */
 @NullMarked
 package io.paceline.catalog.footprint;
 

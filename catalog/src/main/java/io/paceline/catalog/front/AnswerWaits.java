@@ -13,13 +13,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 
 /**
- * The callers that wait for the first answer about a service. A wait ends when the sources no
- * longer report the answer as pending, or at the caller's deadline. Thread-safe.
+ * Tracks callers that are waiting for a service to load. A caller is released when no source has a
+ * response pending, or at its deadline. Thread-safe.
  */
 final class AnswerWaits {
   /**
-   * The limit on waits, because DNS clients choose the names. Beyond it, a query is answered at
-   * once, as unknown.
+   * Limits the number of waiters, because DNS clients can query arbitrary names. Over the limit,
+   * queries return unknown immediately.
    */
   static final int MAX_WAITS = 32_768;
 
@@ -38,7 +38,7 @@ final class AnswerWaits {
     this.isPending = isPending;
   }
 
-  /** Returns a future for one caller. Cancelling or completing it ends only this wait. */
+  /** Returns a future for one caller. Canceling or completing it ends only this wait. */
   CompletableFuture<Void> await(String service, Scope scope, Duration timeout) {
     if (timeout.compareTo(Duration.ZERO) <= 0 || waits.size() >= MAX_WAITS) {
       return Futures.DONE;
@@ -52,7 +52,7 @@ final class AnswerWaits {
     return SharedThreads.completeAfter(timeout, wait.ended(), null);
   }
 
-  /** Ends the waits whose answers are no longer pending. */
+  /** Releases the callers whose service is no longer loading. */
   void onChange() {
     if (!waits.isEmpty()) {
       recheck.wake();

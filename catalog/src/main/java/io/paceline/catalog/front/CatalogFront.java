@@ -45,9 +45,8 @@ import java.util.function.Supplier;
  */
 public class CatalogFront implements ServiceCatalog, AutoCloseable {
   /**
-   * The deadline of a caller that has none. A wait normally ends much sooner, when the source
-   * answers or fails. This leaves a cold JVM time to find that its first server is unreachable, and
-   * to ask the second.
+   * The default load timeout. Loads normally succeed or fail much sooner, but this gives a cold JVM
+   * time to fail over from an unreachable server to the next one.
    */
   private static final Duration DEFAULT_DEADLINE = Duration.ofSeconds(15);
 
@@ -95,7 +94,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
     return front;
   }
 
-  /** Starts to follow the sources, once the catalog is fully constructed. */
+  /** Subscribes to the sources. Call this once the catalog is fully constructed. */
   protected final void subscribe() {
     // An Error from an application's executor must not stop the thread of a source.
     Runnable onChange = LoggedTask.of(this::onChange);
@@ -104,8 +103,8 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   }
 
   /**
-   * Returns a catalog that an application has passed in: itself if it is one of ours, and otherwise
-   * a view of it. The result must not be closed.
+   * Adapts an application-supplied catalog, or returns it as is if it is already a {@code
+   * CatalogFront}. The result must not be closed.
    */
   public static CatalogFront of(ServiceCatalog catalog) {
     return requireNonNull(catalog, "catalog") instanceof CatalogFront front
@@ -124,7 +123,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
     return derived;
   }
 
-  /** Returns the memory that this catalog shares with the servers that read it. */
+  /** Returns the heap budget that this catalog shares with the servers that read it. */
   public HeapBudget heap() {
     return heap;
   }
@@ -134,7 +133,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
     return caller;
   }
 
-  /** Names the member that reads this catalog, before any chooser is built on it. */
+  /** Sets the member that reads this catalog. Call this before creating any chooser. */
   public void setCaller(String name, RoundTrips roundTrips) {
     caller = new LocalCaller(name, roundTrips);
   }
@@ -145,8 +144,8 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   }
 
   /**
-   * Makes the acknowledgement of a drain also wait for clients that a listener passes the changes
-   * on to, such as those of an HTTP server.
+   * Delays drain acknowledgements until downstream clients, such as HTTP watchers, have received
+   * the change too.
    *
    * @param received is called when the listeners have returned. It completes when those clients
    *     have the changes, or after a short time, and never fails
@@ -237,7 +236,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
     return Cause.LOADING.explains(source.snapshot().sourceFreshness());
   }
 
-  /** Repeats the request, because a gateway that was found since the first one must get it too. */
+  /** Returns whether a load is pending. Reissues the request to reach newly found gateways. */
   private boolean isPending(String service, Scope scope) {
     return !closed && request(service, scope);
   }

@@ -118,8 +118,8 @@ final class CatalogWatches {
   }
 
   /**
-   * Completes when every listener has returned from the changes so far. See {@link
-   * CoalescedTask#flush} for slow listeners. Never fails; chained code must not block.
+   * Completes when every listener has processed all changes so far. See {@link CoalescedTask#flush}
+   * for slow listeners. Never fails; chained code must not block.
    */
   CompletableFuture<Void> delivered() {
     return CompletableFuture.allOf(

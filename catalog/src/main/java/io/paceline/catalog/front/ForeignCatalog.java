@@ -28,7 +28,7 @@ final class ForeignCatalog extends CatalogFront {
 
   private final ServiceCatalog catalog;
 
-  /** Completes when the watch that loads all services has its answer. Guarded by this. */
+  /** Completes when the full-catalog watch has finished loading. Guarded by this. */
   private @Nullable CompletableFuture<Void> allLoaded;
 
   ForeignCatalog(ServiceCatalog catalog) {
@@ -46,9 +46,7 @@ final class ForeignCatalog extends CatalogFront {
     return SharedThreads.completeAfter(timeout, catalog.load(service).copy(), null);
   }
 
-  /**
-   * Watches the whole catalog for a while, which is how the public interface requests all of it.
-   */
+  /** Loads all services with a temporary watch, since the public interface has no other way. */
   @Override
   public synchronized CompletableFuture<Void> loadAll(Scope scope, Duration timeout) {
     if (scope == Scope.LINKED || !isLoadable(catalog.snapshot())) {

@@ -36,7 +36,7 @@ final class LinkedSnapshots {
     this.remotes = remotes;
   }
 
-  /** Returns the present state of both sides; the same object until one of them changes. */
+  /** Returns the combined local and remote snapshot, which is reused until either changes. */
   CatalogSnapshot current() {
     while (true) {
       Snapshot last = latest.get();

@@ -1,6 +1,6 @@
 /**
- * The one implementation of {@link io.paceline.catalog.ServiceCatalog}, with its watches and its
- * wait for a first answer. Not API.
+ * Implements {@link io.paceline.catalog.ServiceCatalog}, including watches and on-demand loading.
+ * Not API.
  */
 @NullMarked
 package io.paceline.catalog.front;

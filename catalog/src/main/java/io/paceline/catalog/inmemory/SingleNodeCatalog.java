@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** The catalog of one registry, which it owns. */
+/** A catalog backed by a single registry that it owns. */
 final class SingleNodeCatalog extends CatalogFront implements InMemoryCatalog {
   private static final CheckResult NOT_RUN =
       CheckResult.critical("an in-memory catalog runs no network checks");

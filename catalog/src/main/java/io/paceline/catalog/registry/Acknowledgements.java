@@ -35,7 +35,7 @@ public abstract class Acknowledgements {
    */
   public abstract List<String> missing();
 
-  /** Returns whether no receiver is missing. */
+  /** Returns whether all receivers have acknowledged. */
   public final boolean isComplete() {
     return missing().isEmpty();
   }

@@ -23,8 +23,8 @@ public abstract class CheckResult {
   public abstract HealthStatus status();
 
   /**
-   * Returns the output, a text for people to read. It is truncated to 512 bytes and replicated to
-   * every peer, so it must not contain secrets.
+   * Returns the human-readable output. It is truncated to 512 bytes and replicated to every peer,
+   * so it must not contain secrets.
    */
   public abstract String output();
 

@@ -353,8 +353,8 @@ public abstract class HealthCheck {
     public abstract Builder failuresBeforeCritical(int value);
 
     /**
-     * Sets after how many consecutive failures a passing check turns to warning, unless it is
-     * critical by then.
+     * Sets the number of consecutive failures that turn a passing check to warning, unless the
+     * critical threshold is reached first.
      */
     public abstract Builder failuresBeforeWarning(int value);
 

@@ -71,11 +71,11 @@ public interface ServiceRegistry {
   CompletableFuture<Void> update(String id, UnaryOperator<ServiceInstance> change);
 
   /**
-   * Marks a service as draining, so that callers send it no new work, and waits until they have
+   * Marks a service as draining, so that callers send it no new requests, and waits until they have
    * acknowledged that. Stop its server when the future has completed. The service stays registered,
    * and drains until it is registered again.
    *
-   * @param time how long it still gets work if all instances of its service are draining
+   * @param time how long it keeps receiving requests if all instances of its service are draining
    * @return a future that completes like that of {@link #acknowledged}, and fails like that of
    *     {@link #update}
    * @throws IllegalArgumentException if the time is negative

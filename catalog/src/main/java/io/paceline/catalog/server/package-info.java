@@ -1,4 +1,4 @@
-/** What the servers for gossip, DNS and HTTP share. Not API. */
+/** Code shared by the gossip, DNS and HTTP servers. Not API. */
 @NullMarked
 package io.paceline.catalog.server;
 

@@ -5,7 +5,8 @@ import java.time.Duration;
 
 /**
  * Why data is not current. Every {@link Freshness} other than {@link Freshness#CURRENT} is created
- * here. Code decides by the cause; the {@linkplain Freshness#reason reason} is only shown to users.
+ * here. Code should branch on the cause; the {@linkplain Freshness#reason reason} is only shown to
+ * users.
  */
 public enum Cause {
   /** The data is on its way, and is expected in a moment. */

@@ -7,9 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands in a cache for an immutable object that its owner replaces at each change, such as a view.
- * Two tokens are equal if they stand for the same object. A token does not keep its object alive,
- * so an entry that is never read again retains no old part of the catalog. Thread-safe.
+ * A cache validation token for an immutable object, such as a view, that is replaced on every
+ * change. Tokens are equal if they refer to the same object. The reference is weak, so unused cache
+ * entries do not pin old catalog data. Thread-safe.
  */
 public final class ChangeToken extends WeakReference<Object> {
   private final int hash;
@@ -32,9 +32,7 @@ public final class ChangeToken extends WeakReference<Object> {
     return view.isEmpty() ? view.freshness() : of(view);
   }
 
-  /**
-   * Returns a token of all that the linked datacenters contribute to a response about a service.
-   */
+  /** Returns a token for the linked datacenter state that affects a service's responses. */
   public static Object ofRemotes(CatalogSnapshot snapshot, String service) {
     if (snapshot.remotes().isEmpty()) {
       return List.of();

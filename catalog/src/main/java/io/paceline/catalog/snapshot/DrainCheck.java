@@ -6,11 +6,11 @@ import io.paceline.catalog.ServiceInstance;
 import java.util.List;
 
 /**
- * A drain as Consul's clients see it. They know only checks, so a draining instance has a critical
- * one in Consul's catalog and in the responses of Consul's API.
+ * Represents a drain as a critical check in the Consul catalog and HTTP API, because Consul clients
+ * have no concept of draining.
  */
 public final class DrainCheck {
-  /** Precedes the instance's id, like the prefix of Consul's maintenance check. */
+  /** The check ID is this prefix plus the instance ID, like Consul's maintenance check. */
   public static final String ID_PREFIX = "_service_drain:";
 
   private DrainCheck() {}
@@ -23,7 +23,7 @@ public final class DrainCheck {
     if (instance.drainingUntil().isEmpty()) {
       return instance;
     }
-    // An ID that is not unique on its node has the instance's ID as a prefix.
+    // Match anywhere, since check IDs that clash on a node are prefixed with the instance ID.
     List<CheckReport> others =
         instance.checks().stream().filter(check -> !check.id().contains(ID_PREFIX)).toList();
     return instance.toBuilder().checks(others).build();

@@ -11,15 +11,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rule "local first, then the nearest", which lookups, choosers, DNS and HTTP share. It picks
- * the first datacenter that has an instance of the best available grade: passing, warning, stale,
- * draining. Pure functions.
+ * The "local first, then nearest" failover policy shared by lookups, choosers, DNS and HTTP. It
+ * picks the first datacenter that has an instance of the best available grade: passing, warning,
+ * stale, draining. Pure functions.
  */
 public final class Failover {
-  /** The filter that lets every instance count. */
+  /** A filter that accepts every instance. */
   public static final Predicate<ServiceEntry> ANY = entry -> true;
 
-  /** Whether other datacenters may stand in for the local one, for one service. */
+  /** Whether a service may fail over to other datacenters. */
   public enum Permission {
     /** Failover is allowed. */
     ALLOWED,
@@ -32,11 +32,11 @@ public final class Failover {
     UNKNOWN
   }
 
-  /** How suitable an instance is for new work, the best first. */
+  /** How suitable an instance is for new requests, from best to worst. */
   private enum Grade {
     PASSING,
     WARNING,
-    /** Behind a link that is down, so clients may not reach it either. */
+    /** The link to the instance's datacenter is down, so clients may not reach it either. */
     STALE,
     DRAINING,
     UNUSABLE;
@@ -61,7 +61,7 @@ public final class Failover {
   /**
    * Returns the view of a service in the datacenter that should get its traffic. If no datacenter
    * has a usable instance, it is the local view with {@linkplain CatalogSnapshot#freshness(String)
-   * the freshness of all}.
+   * the combined freshness of all datacenters}.
    *
    * @param filter the instances that count; the view contains the others too
    */
@@ -108,7 +108,7 @@ public final class Failover {
   }
 
   /**
-   * Returns whether these local instances win in any case, so that a query need not wait for an
+   * Returns whether the local instances rule out failover, so that a query need not wait for an
    * import.
    */
   public static boolean staysLocal(List<ServiceEntry> local) {

@@ -6,11 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Recognizes a member's node in any catalog. In Consul's, the node's name differs from the
- * member's.
+ * Identifies a member's node in any catalog. In Consul, the node name differs from the member name.
  */
 public final class MemberNode {
-  /** The service whose instances stand for the members, as they stand for Consul's servers. */
+  /** The service that lists the members, just as it lists the servers in Consul. */
   public static final String SERVICE = "consul";
 
   /**
@@ -39,7 +38,7 @@ public final class MemberNode {
   /**
    * Verifies that an external node does not pose as a member's node.
    *
-   * @throws IllegalArgumentException if its meta has a key that marks those
+   * @throws IllegalArgumentException if its meta has a key reserved for member nodes
    */
   public static void requireNoRole(NodeEntry external) {
     if (isMember(external) || registrant(external).isPresent()) {

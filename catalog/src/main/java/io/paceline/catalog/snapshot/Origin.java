@@ -6,11 +6,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a registration has reached its member (rule R8). Only the member sets it. It stays in the
+ * Records how a service was registered (rule R8). Only the member sets it, and it is kept in the
  * member's registry and data directory.
  *
- * <p>Other members must know two kinds, so an instance of those carries the meta key {@value
- * #META}. The registry sets that key, and rejects it from any caller.
+ * <p>Peers need to recognize pod and mDNS instances, so those carry the meta key {@value #META}.
+ * The registry sets that key, and rejects it from any caller.
  *
  * @param name the name of an HTTP token, or the UID of a pod; empty for all others
  */
@@ -18,10 +18,10 @@ public record Origin(Kind kind, String name) {
   /** The reserved key in an instance's meta. */
   public static final String META = "paceline-origin";
 
-  /** The origin of whatever a caller of the Java API registers. */
+  /** The origin of services registered through the Java API. */
   public static final Origin JAVA = new Origin(Kind.JAVA, "");
 
-  /** The ways into a registry. Data directories store the names of the constants. */
+  /** The ways to register a service. The constant names are persisted in data directories. */
   public enum Kind {
     JAVA(null),
     HTTP(null),
@@ -63,7 +63,7 @@ public record Origin(Kind kind, String name) {
     }
   }
 
-  /** Returns the instance without its mark, for a source in which any client could write one. */
+  /** Strips the origin marker, for sources where any client could forge it. */
   public static ServiceInstance unmarked(ServiceInstance instance) {
     if (!instance.meta().containsKey(META)) {
       return instance;
@@ -73,7 +73,7 @@ public record Origin(Kind kind, String name) {
     return instance.toBuilder().meta(meta).build();
   }
 
-  /** Returns the origin as the log names it. */
+  /** Describes the origin for log messages. */
   @Override
   public String toString() {
     return switch (kind) {

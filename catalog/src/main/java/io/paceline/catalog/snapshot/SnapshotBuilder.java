@@ -24,7 +24,7 @@ import java.util.function.Function;
  *
  * <p>The snapshots are current until their source says otherwise with {@link #freshness}.
  *
- * <p>Not safe for use by many threads; the snapshots are.
+ * <p>The builder is not thread-safe, but its snapshots are.
  */
 public final class SnapshotBuilder {
   /** Identifies an instance and determines its position in a view. */
@@ -62,7 +62,7 @@ public final class SnapshotBuilder {
     freshness = value;
   }
 
-  /** Gives one service a freshness of its own, for a source that follows services one by one. */
+  /** Overrides one service's freshness, for sources that watch services individually. */
   public void freshness(String service, Freshness value) {
     if (!value.equals(exceptions.get(service))) {
       exceptions = exceptions.with(service, value);
@@ -70,7 +70,7 @@ public final class SnapshotBuilder {
     }
   }
 
-  /** Gives a service the freshness of the catalog again. */
+  /** Removes a service's freshness override. */
   public void resetFreshness(String service) {
     exceptions = exceptions.without(service);
     pending(service);
@@ -147,7 +147,7 @@ public final class SnapshotBuilder {
     return SortedTree.of(snapshot.services(), key).with(key.apply(view), view).values();
   }
 
-  /** Returns the text of any snapshot, with the number of instances of each service. */
+  /** Summarizes a snapshot, with the number of instances of each service. */
   public static String describe(CatalogSnapshot snapshot) {
     List<String> services =
         snapshot.services().stream()

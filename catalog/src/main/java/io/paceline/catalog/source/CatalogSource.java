@@ -18,7 +18,7 @@ public interface CatalogSource extends AutoCloseable {
   /** The name that stands for all services and nodes. */
   String ALL = "*";
 
-  /** Returns the current state, without taking a lock. It can still be read after the close. */
+  /** Returns the current state, without taking a lock. It can still be read after closing. */
   CatalogSnapshot snapshot();
 
   /** Notifies the listener of each later change of the snapshot, or of a pending answer. */
@@ -43,7 +43,7 @@ public interface CatalogSource extends AutoCloseable {
    */
   CompletableFuture<Void> caughtUp();
 
-  /** Returns whether instances of linked datacenters may stand in for those of a service. */
+  /** Returns whether a service may fail over to linked datacenters. */
   Failover.Permission failover(String service);
 
   /** Returns the lookups that Consul's servers answer, if this source shows Consul's catalog. */

@@ -9,20 +9,20 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Lookups that no snapshot has, and that Consul's servers answer one by one: prepared queries, and
- * the datacenters that the servers are federated with. A result may be a second old.
+ * Lookups that are forwarded to the Consul servers because snapshots cannot answer them: prepared
+ * queries and reads of WAN-federated datacenters. Results may be up to a second old.
  *
  * <p>Each future completes within two seconds, on a shared thread. It fails if the answer is not
  * known. An empty datacenter stands for the local one. Thread-safe; no method blocks.
  */
 public interface ForwardedLookups {
   /**
-   * Returns the datacenters that the servers know, including their own. While the servers fail, it
-   * returns the last list.
+   * Returns the datacenters that the servers know, including their own. During a server outage, it
+   * returns the last known list.
    */
   CompletableFuture<List<String>> datacenters();
 
-  /** Returns the instances of a service, in any health. */
+  /** Returns the instances of a service, regardless of health. */
   CompletableFuture<List<ServiceEntry>> service(String datacenter, String name);
 
   /** Returns the node with the given name. */
@@ -32,12 +32,12 @@ public interface ForwardedLookups {
   CompletableFuture<PreparedQueryResult> preparedQuery(String datacenter, String nameOrId);
 
   /**
-   * What a prepared query has selected.
+   * The result of a prepared query.
    *
    * @param entries the instances; after a failover, those of another datacenter
    * @param ttl the TTL of its DNS records, if the query defines one
-   * @param freshness not current if gossip makes the selection doubtful. An empty list then means
-   *     unknown, not absent
+   * @param freshness not current if gossip suggests that the result is outdated. An empty list then
+   *     means unknown, not absent
    */
   record PreparedQueryResult(
       List<ServiceEntry> entries, Optional<Duration> ttl, Freshness freshness) {

@@ -10,7 +10,7 @@ import java.util.List;
  * CatalogSource} supplies the local ones. Implementations are thread-safe, and no method blocks.
  */
 public interface RemoteCatalogs {
-  /** The catalogs of a process without gossip, which cannot be linked. */
+  /** An empty implementation for processes without gossip, which cannot link datacenters. */
   RemoteCatalogs NONE =
       new RemoteCatalogs() {
         @Override
@@ -48,7 +48,7 @@ public interface RemoteCatalogs {
   /** Returns whether {@link #datacenters} is complete. Read it before the list. */
   Freshness freshness();
 
-  /** Runs a listener, which must not block, after each later change of these two values. */
+  /** Runs a listener whenever the datacenters or their freshness change. It must not block. */
   Subscription subscribe(Runnable onChange);
 
   /**

@@ -32,7 +32,7 @@ public interface RoundTrips {
   /** Like {@link #nearestFirst()}, for any value that belongs to a node. */
   default <T> Comparator<T> nearestFirst(Function<? super T, String> nodeName) {
     Map<String, Double> asked = new HashMap<>();
-    // NaN is the greatest number in Double's order
+    // NaN sorts last, which puts nodes without an estimate at the end.
     return Comparator.comparingDouble(
         value -> asked.computeIfAbsent(nodeName.apply(value), this::seconds));
   }

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  *     the changes so far. A member acknowledges a peer's drain only then (rule S3)
  */
 public record SourceListener(Runnable onChange, Supplier<CompletableFuture<Void>> delivered) {
-  /** Returns a subscriber that an acknowledgement does not wait for. */
+  /** Returns a listener that does not delay drain acknowledgements. */
   public static SourceListener of(Runnable onChange) {
     return new SourceListener(onChange, () -> Futures.DONE);
   }

@@ -52,15 +52,15 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Consul's HTTP API for a catalog and a registry. It answers calls in this process and opens no
- * socket. Thread-safe.
+ * Implements Consul's HTTP API on top of a catalog and a registry. It handles requests in-process
+ * and opens no sockets. Thread-safe.
  *
- * <p>It follows the catalog for as long as that lives, so create one per catalog.
+ * <p>It never stops watching the catalog, so create only one instance per catalog.
  */
 public final class HttpApi implements HttpHandler {
   private static final String ACL_POLICY = "X-Consul-Default-Acl-Policy";
 
-  /** What Consul reports as the default policy if it has no ACLs. */
+  /** The default policy that Consul reports when ACLs are disabled. */
   private static final Optional<String> NO_ACLS = Optional.of("allow");
 
   private final Router router;
@@ -75,7 +75,7 @@ public final class HttpApi implements HttpHandler {
   }
 
   /**
-   * Starts with the endpoints of the catalog, of health, and of local services and checks.
+   * Returns a builder with the catalog, health, local service and local check endpoints.
    *
    * @param node the name of the node that the registry registers services on
    */
@@ -84,10 +84,10 @@ public final class HttpApi implements HttpHandler {
   }
 
   /**
-   * Only the endpoints that need no catalog: local services, checks and maintenance. For a caller
-   * that answers all reads of the catalog elsewhere.
+   * Returns only the local service, check and maintenance endpoints, for callers that serve catalog
+   * reads some other way.
    *
-   * @param targets where checks may connect to
+   * @param targets the addresses that checks may connect to
    */
   public static Router.Builder registryRoutes(
       ManagedRegistry registry, String node, String datacenter, CheckTargets targets) {
@@ -96,30 +96,30 @@ public final class HttpApi implements HttpHandler {
     return routes;
   }
 
-  /** See {@link Router#rights}. */
+  /** Returns the permission that each route requires; see {@link Router#rights}. */
   public Map<String, Right> rights() {
     return router.rights();
   }
 
-  /** Call it before the agent stops; see {@link LeaseApi#handOver}. */
+  /** Asks lease holders to move to other agents. Call this before shutdown. */
   public CompletableFuture<Void> handOverLeases() {
     return leases.handOver();
   }
 
-  /** Never fails: an error becomes a response with a status of 400 or above. */
+  /** Handles a request. The stage never fails: errors become 4xx or 5xx responses. */
   @Override
   public CompletionStage<HttpReply> handle(HttpCall call) {
     return router.handle(call).thenApply(addAclPolicy);
   }
 
-  /** A forwarded response keeps its own policy. */
+  /** Adds the ACL policy header, unless a forwarded response already has one. */
   private static HttpReply withAclPolicy(HttpReply reply, Optional<String> policy) {
     return policy.isEmpty() || reply.headers().containsKey(ACL_POLICY)
         ? reply
         : reply.withHeader(ACL_POLICY, policy.get());
   }
 
-  /** Collects what the API answers from. Not thread-safe. */
+  /** Configures the API's data sources and optional endpoints. Not thread-safe. */
   public static final class Builder {
     private final CatalogFront catalog;
     private final ManagedRegistry registry;
@@ -144,41 +144,39 @@ public final class HttpApi implements HttpHandler {
       this.node = requireNonNull(node, "node");
     }
 
-    /** The datacenter of the local node, which a read without {@code ?dc=} shows. Default: dc1. */
+    /** Sets the local datacenter, which is used for reads without {@code ?dc=}. Default: dc1. */
     public Builder datacenter(String value) {
       datacenter = requireNonNull(value, "datacenter");
       return this;
     }
 
-    /** {@code PacelineVersion} in {@code /v1/agent/self}. Default: that of this library. */
+    /** Sets {@code PacelineVersion} in {@code /v1/agent/self}. Default: the library version. */
     public Builder version(String value) {
       version = requireNonNull(value, "version");
       return this;
     }
 
-    /** The address of this API in {@code /v1/agent/self}. Default: loopback. */
+    /** Sets the API address reported by {@code /v1/agent/self}. Default: loopback. */
     public Builder clientAddress(InetAddress value) {
       clientAddress = requireNonNull(value, "clientAddress");
       return this;
     }
 
-    /** Where checks that a client registers may connect to. Default: this host. */
+    /** Sets the addresses that client-registered checks may connect to. Default: this host. */
     public Builder checkTargets(CheckTargets value) {
       checkTargets = requireNonNull(value, "checkTargets");
       return this;
     }
 
-    /**
-     * The round-trip times from the named node, by which {@code ?near=} sorts. Default: unknown.
-     */
+    /** Sets the source of round-trip times for {@code ?near=} sorting. Default: none. */
     public Builder roundTripsFrom(Function<String, RoundTrips> value) {
       roundTripsFrom = requireNonNull(value, "roundTripsFrom");
       return this;
     }
 
     /**
-     * Adds the endpoints of members, status, events, coordinates, keys and the change feed, and
-     * sets {@link #roundTripsFrom} to the node's estimates.
+     * Adds the member, status, event, coordinate, keyring and change feed endpoints, and sets
+     * {@link #roundTripsFrom} to the node's estimates.
      */
     public Builder gossip(DefaultGossipNode value) {
       gossip = Optional.of(value);
@@ -192,8 +190,8 @@ public final class HttpApi implements HttpHandler {
     }
 
     /**
-     * Forwards key/value, sessions, transactions and prepared queries to Consul's servers. Without
-     * it they are answered with 501.
+     * Forwards key/value, session, transaction and prepared query requests to the Consul servers.
+     * By default, these endpoints return 501.
      */
     public Builder passThrough(PassThrough value) {
       passThrough = Optional.of(value);
@@ -201,21 +199,21 @@ public final class HttpApi implements HttpHandler {
     }
 
     /**
-     * Lets the caller's Consul token decide what it may register, read and operate, and keeps that
-     * token with a service that it registers. Without it, such tokens are ignored.
+     * Authorizes requests with the caller's Consul token, and stores that token with any service
+     * the caller registers. By default, Consul tokens are ignored.
      */
     public Builder acls(ConsulAcls value) {
       acls = Optional.of(value);
       return this;
     }
 
-    /** Adds endpoints of the caller's own. {@link #build} rejects a path that is taken. */
+    /** Adds custom endpoints. {@link #build} rejects duplicate paths. */
     public Builder routes(Consumer<Router.Builder> adder) {
       moreRoutes.add(requireNonNull(adder, "adder"));
       return this;
     }
 
-    /** Creates the API, which starts to follow the catalog. */
+    /** Creates the API and starts watching the catalog. */
     public HttpApi build() {
       LocalAgent agent =
           new LocalAgent(
@@ -246,7 +244,7 @@ public final class HttpApi implements HttpHandler {
       return new HttpApi(routes.build(), leases, acls);
     }
 
-    /** The endpoints that the agent answers itself. */
+    /** Adds the endpoints that the agent serves locally instead of forwarding. */
     private void addOwnRoutes(
         Router.Builder routes, LocalAgent agent, BlockingQueries blocking, LeaseApi leases) {
       new RegistryApi(registry, node, datacenter, checkTargets, acls.isPresent()).addTo(routes);

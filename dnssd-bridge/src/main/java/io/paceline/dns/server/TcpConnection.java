@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Handles one client's TCP connection. Length-prefixed queries (RFC 1035 section 4.2.2, RFC 7766)
- * may be pipelined or split across reads, and are answered in order. Owned by one event loop.
+ * may be pipelined or split across reads. Responses may be out of order, because later queries can
+ * overtake a deferred one. Confined to one event loop.
  *
  * <p>Memory is bounded by backpressure: while the client does not read responses, no queries are
  * read or answered. At most a full write buffer, one batch of responses and the input of one read

@@ -26,12 +26,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives alias checks the health of their targets (Consul: {@code CheckAlias}). It watches the
- * catalog from the first alias of another node until no alias is left. Belongs to the timer's
- * thread.
+ * Mirrors the health of each alias check's target (Consul: {@code CheckAlias}). It starts watching
+ * the catalog when an alias first targets another node, and stops when no aliases remain. Confined
+ * to the timer thread.
  */
 final class AliasChecks {
-  /** Changes within this time are evaluated together; it also slows down a cycle of aliases. */
+  /** The delay for batching changes. It also throttles aliases that form a cycle. */
   private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final String nodeName;

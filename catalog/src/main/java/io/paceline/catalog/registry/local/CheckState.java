@@ -16,7 +16,7 @@ final class CheckState {
   private HealthStatus status;
   private String output;
 
-  /** Results in a row that are better (negative) or worse (positive) than the status. */
+  /** The number of consecutive results better (negative) or worse (positive) than the status. */
   private int run;
 
   /** Creates the state with the given initial result. */

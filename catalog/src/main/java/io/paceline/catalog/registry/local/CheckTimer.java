@@ -2,7 +2,7 @@ package io.paceline.catalog.registry.local;
 
 /**
  * The clock and threads of health checks. Scheduled and executed tasks run serially, in order, on
- * the timer's thread. Callbacks run on other threads.
+ * the timer thread. Callbacks run on other threads.
  */
 interface CheckTimer extends AutoCloseable {
   /** A scheduled task that can be cancelled. */
@@ -13,10 +13,10 @@ interface CheckTimer extends AutoCloseable {
 
   long nanoTime();
 
-  /** Runs a task on the timer's thread. After {@link #close}, drops it and returns false. */
+  /** Runs a task on the timer thread. After {@link #close}, drops it and returns false. */
   boolean execute(Runnable task);
 
-  /** Runs a task on the timer's thread after a delay. After {@link #close}, drops it. */
+  /** Runs a task on the timer thread after a delay. After {@link #close}, drops it. */
   Pending schedule(long delayNanos, Runnable task);
 
   /** Runs a blocking task on a worker immediately. After {@link #close}, drops it. */

@@ -1,20 +1,20 @@
 package io.paceline.catalog.registry.local;
 
 /**
- * The running times of a check in a form that survives a restart (rule R7). A process measures them
- * with its monotonic clock. The wall clock only measures the time between two processes.
+ * A check's timers, in a form that survives a restart (rule R7). They run on the monotonic clock;
+ * the wall clock is only used to measure downtime.
  *
- * @param epochMillis the wall clock when the two times were taken
- * @param validMillis how much longer the result counts; negative if it ended so long ago
- * @param criticalMillis how long the check has been critical; meaningless for another status
+ * @param epochMillis the wall-clock time when the timers were read
+ * @param validMillis the time until the result expires; negative if it already has
+ * @param criticalMillis how long the check has been critical; meaningless for other statuses
  */
 public record CheckTimes(long epochMillis, long validMillis, long criticalMillis) {
-  /** A clock that was corrected by less than this is still trusted. */
+  /** The largest backward clock adjustment that is tolerated. */
   private static final long CORRECTION_MILLIS_MAX = 1_000;
 
   /**
-   * Returns the times at a later moment. If the clock was set back, the downtime is unknown: the
-   * result no longer counts, but no deregistration comes closer.
+   * Advances the timers to the given time. If the clock was set back, the downtime is unknown, so
+   * the result expires but the deregistration timer does not advance.
    */
   CheckTimes at(long nowMillis) {
     long passed = nowMillis - epochMillis;

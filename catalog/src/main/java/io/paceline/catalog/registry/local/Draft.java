@@ -185,7 +185,7 @@ final class Draft implements RegistryDraft {
         Instant.ofEpochMilli(epochMillis.getAsLong())
             .plus(Arguments.notNegative("drain time", time));
     LocalService old = require(id);
-    // A different drain must not be shortened.
+    // Don't shorten a drain that was started some other way.
     if (old.restarting() || old.instance().drainingUntil().isEmpty()) {
       update(id, instance -> instance.toBuilder().drainingUntil(until).build());
       put(require(id).withRestarting(true));
@@ -207,7 +207,7 @@ final class Draft implements RegistryDraft {
         && deregister(service.key());
   }
 
-  // Checks and maintenance; of a service, or of the node.
+  // Service and node checks, and maintenance.
 
   @Override
   public void putCheck(String serviceId, HealthCheck check) {

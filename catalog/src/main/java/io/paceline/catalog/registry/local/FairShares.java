@@ -12,24 +12,24 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Keeps a client that may register only some services from using up the room of the others.
+ * Prevents a client with limited permissions from exhausting the registry's memory.
  *
- * <p>Each record is charged to its tenant: the token or the Kubernetes namespace that registered
- * it. By the rule of {@link FairBudget}, a tenant may hold as much as it leaves free. The charge
- * includes room for the outputs of the record's checks, and for its maintenance. So these changes
- * cost nothing later, and a tenant can make them however much the others have registered since.
+ * <p>Each record is charged to its tenant: the token or Kubernetes namespace that registered it. As
+ * in {@link FairBudget}, a tenant may use at most as much as it leaves free. Memory for check
+ * outputs and maintenance mode is reserved up front, so those updates succeed no matter how much
+ * other tenants have registered since.
  */
 final class FairShares {
   /**
    * The memory that all tenants share. The registry and the log each have a copy, and peers accept
-   * 16 MiB of one member.
+   * up to 16 MiB per member.
    */
   static final long BYTES_MAX = HeapShare.REGISTRATIONS.bytesUpTo(32 << 20) / 2;
 
   private static final int OUTPUT_BYTES = 2 * CheckReport.OUTPUT_BYTES_MAX;
 
   /**
-   * The room reserved for maintenance, which is enough for a reason of about 300 characters. A
+   * The memory reserved for maintenance, which is enough for a reason of about 300 characters. A
    * longer one is charged.
    */
   private static final int MAINTENANCE_BYTES = 1_536;
@@ -45,7 +45,7 @@ final class FairShares {
           origin.kind() == Origin.Kind.POD
               ? service.key().replaceFirst("^(pod:[^:]*):.*", "$1")
               : origin.name();
-      // Clients without a token of the agent are told apart by their tokens for Consul.
+      // Clients without a Paceline token are distinguished by their Consul token.
       return new Tenant(origin.kind(), name, name.isEmpty() ? service.token() : Optional.empty());
     }
   }
@@ -92,7 +92,7 @@ final class FairShares {
     }
   }
 
-  /** Returns the size of a record with the outputs of its checks, and in maintenance. */
+  /** Returns a record's size, including the reserve for check outputs and maintenance mode. */
   private static long charge(LocalService service) {
     ServiceInstance instance = service.instance();
     ServiceInstance regular = service.withoutMaintenance().instance();

@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the checks of local services, indexed by service and id. It reports results and does not
- * modify services. Confined to the timer's thread.
+ * modify services. Confined to the timer thread.
  */
 final class HealthChecks {
-  /** Called on the timer's thread; must not block. */
+  /** Receives check events on the timer thread. Implementations must not block. */
   interface Listener {
     /**
-     * The status or the output of a check changed.
+     * Called when a check's status or output changes.
      *
      * @param urgent whether the status changed, or this is the first output of a failing check
      */
@@ -30,7 +30,7 @@ final class HealthChecks {
      */
     void onCriticalForTooLong(String serviceId, HealthCheck check);
 
-    /** A result is valid for notably longer than its stored times say. */
+    /** Called when a result's expiry has moved well past the persisted one. */
     void onRenewed();
   }
 
@@ -140,7 +140,7 @@ final class HealthChecks {
     return started;
   }
 
-  /** Returns a service with the present times of its checks, which need not have started yet. */
+  /** Returns the service with its current check timers, even for checks not yet started. */
   StoredService toStore(LocalService service, long epochMillis) {
     Map<String, RunningCheck> started = continuedBy(service);
     Map<String, CheckTimes> times = new HashMap<>();
@@ -161,13 +161,13 @@ final class HealthChecks {
         service.token());
   }
 
-  /** Ends all checks of a service. */
+  /** Stops all of a service's checks. */
   void stop(String serviceId) {
     stopAll(checksOf(serviceId), Map.of());
     byService.remove(serviceId);
   }
 
-  /** Ends every check, and closes the sockets of those that are running. */
+  /** Stops all checks and closes their sockets. */
   void stopAll() {
     List.copyOf(byService.keySet()).forEach(this::stop);
   }

@@ -40,11 +40,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A registry that runs health checks in this process, and stores and publishes through a {@link
- * RegistryOwner}. Its state belongs to the check timer's thread, which starts on demand and never
+ * RegistryOwner}. Its state belongs to the check timer thread, which starts on demand and never
  * waits for the disk or the catalog.
  *
  * <pre>
- * change:                 draft -> reserve room -> store -> publish -> the future completes
+ * change:                 draft -> reserve capacity -> store -> publish -> the future completes
  * new status of a check:  publish at once -> store soon
  * new output of a check:  show in this registry at once -> publish within 5 minutes
  * same result again:      store its new deadline within a second, if that has moved notably
@@ -52,8 +52,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A change that fails to be drafted, reserved or stored has had no effect, and the reservation
  * guarantees that a stored change fits in the catalog. So nothing is ever rolled back (rule R6).
- * Results go the other way round: a full or slow disk must not hide that a service is critical
- * (rule R6).
+ * Check results are published before they are stored, because a full or slow disk must not hide
+ * that a service is critical (rule R6).
  */
 public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LocalRegistry.class);
@@ -76,7 +76,7 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
    */
   private static final Duration OUTPUT_DELAY = Duration.ofMinutes(5);
 
-  /** The time of {@link #drainAll}: the usual grace period of a process that is told to stop. */
+  /** The drain time for {@link #drainAll}, which matches a typical shutdown grace period. */
   private static final Duration STOP_TIME = Duration.ofSeconds(30);
 
   private final String nodeName;
@@ -93,17 +93,17 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
   /** The pending calls. {@link #close} has to fail them, because the timer drops its queue. */
   private final Set<Call<?>> pending = ConcurrentHashMap.newKeySet();
 
-  /** Critical services whose removal is queued. While the disk hangs, it is not queued again. */
+  /** Critical services queued for removal. Prevents duplicates while a disk write hangs. */
   private final Set<String> deregistering = ConcurrentHashMap.newKeySet();
 
-  /** The current state. The timer's thread replaces it, and any thread may read it. */
+  /** The current state. The timer thread replaces it, and any thread may read it. */
   private volatile RegistryState state = RegistryState.EMPTY;
 
   private volatile Shown shown = new Shown(RegistryState.EMPTY, List.of());
 
-  // Confined to the timer's thread.
+  // Confined to the timer thread.
 
-  /** The changes that wait for the next write. There is one write at a time, and they share it. */
+  /** Changes queued for the next batch. Only one batch is written at a time. */
   private final Deque<Call<?>> waiting = new ArrayDeque<>();
 
   private boolean writing;
@@ -216,9 +216,7 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
         });
   }
 
-  /**
-   * Takes the waiting changes and unstored results through all steps, unless a write is under way.
-   */
+  /** Reserves, stores and publishes the next batch, unless a write is already in progress. */
   private void write() {
     if (writing || (waiting.isEmpty() && !resultsUnstored)) {
       return;
@@ -227,7 +225,7 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
     writing = true;
     resultsUnstored = false;
     Futures.attempt(() -> reserve(batch))
-        // on the timer's thread, so that a late reservation stores nothing after close()
+        // Run on the timer thread, so that a late reservation stores nothing after close().
         .thenComposeAsync(reservation -> store(batch, reservation), timer::execute)
         .whenComplete(
             (reservation, failure) -> timer.execute(() -> onWritten(batch, reservation, failure)));
@@ -251,7 +249,7 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
     }
   }
 
-  /** Applies each change on top of those before it. One that throws fails, and has no effect. */
+  /** Applies the queued changes in order. A change that throws fails without side effects. */
   private Batch draft() {
     ServiceTable services = state.services();
     Map<String, Optional<LocalService>> changes = new LinkedHashMap<>();
@@ -280,7 +278,7 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
         : owner.reserve(batch.next.records(batch.modified), batch.next.removed(batch.modified));
   }
 
-  /** Passes the reservation on if the batch is stored, and releases it if not. */
+  /** Stores the batch and returns its reservation, or releases the reservation on failure. */
   private CompletableFuture<Reservation> store(Batch batch, Reservation reservation) {
     boolean needed = !batch.modified.isEmpty() || batch.withResults;
     return Futures.attempt(() -> needed ? store(batch.next) : Futures.DONE)
@@ -440,7 +438,7 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
     return all;
   }
 
-  // Results of checks.
+  // Check results.
 
   @Override
   public CompletableFuture<Void> report(
@@ -605,8 +603,8 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
     closed = true;
     timer.close();
 
-    // The checks get their exact deadlines and last outputs. This also overwrites a batch that is
-    // being stored: its callers get an error, so it must not be there after a restart.
+    // Persist the checks' exact deadlines and last outputs. This also overwrites any in-flight
+    // batch, which must not survive a restart because its callers get an error.
     if (resultsUnstored || writing || !state.checks().isEmpty()) {
       SharedThreads.failAfter(STORE_AT_CLOSE, store(state))
           .exceptionally(
@@ -629,7 +627,7 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
     return submit(call, () -> call.complete(null));
   }
 
-  /** Runs a task on the timer's thread; completes when readers see what it published. */
+  /** Runs a task on the timer thread; completes when readers see what it published. */
   private CompletableFuture<Void> runUntilPublished(Runnable task) {
     Call<Void> call = new Call<>(draft -> null);
     return submit(
@@ -653,7 +651,7 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
     return call.done;
   }
 
-  /** What a caller waits for. It completes on a shared thread, where chained code may block. */
+  /** A pending registry call. It completes on a shared thread, so callbacks may block. */
   private static final class Call<T> {
     final CompletableFuture<T> done = new CompletableFuture<>();
     private final Function<? super RegistryDraft, T> change;

@@ -18,7 +18,7 @@ import java.util.Set;
  * A registered service, and the changes that can be made to it.
  *
  * @param restored whether it was loaded from the data directory and not registered again since
- * @param restarting whether its drain is one of {@link Draft#drainUntilRestart}
+ * @param restarting whether its drain was started by {@link Draft#drainUntilRestart}
  */
 record LocalService(
     String key,
@@ -64,8 +64,8 @@ record LocalService(
   }
 
   /**
-   * Returns whether a registration under this service's ID continues it. Any other one starts from
-   * an empty record, so that a former owner of the ID leaves nothing behind.
+   * Returns whether a registration with this ID has the same origin and service name. If not, it
+   * starts from an empty record and inherits nothing from the previous owner.
    */
   boolean isContinuedBy(Origin from, ServiceInstance described) {
     return origin.equals(from) && Names.equal(instance.service(), described.service());
@@ -84,7 +84,7 @@ record LocalService(
     return new LocalService(key, origin, instance, checks, token, restored, value);
   }
 
-  /** Returns whether a new description continues a drain of {@link Draft#drainUntilRestart}. */
+  /** Returns whether the updated instance keeps its {@link Draft#drainUntilRestart} drain. */
   boolean isRestartingAs(ServiceInstance described) {
     return restarting && described.drainingUntil().equals(instance.drainingUntil());
   }

@@ -20,9 +20,9 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * A registry as Paceline's own modules use it: with atomic changes, node checks, maintenance and
- * tokens. Wherever a method takes the ID of a service, {@link RegisteredService#NODE} stands for
- * the node. Thread-safe.
+ * The internal registry interface, which adds atomic changes, node checks, maintenance and tokens.
+ * Wherever a method takes the ID of a service, {@link RegisteredService#NODE} stands for the node.
+ * Thread-safe.
  */
 public interface ManagedRegistry extends ServiceRegistry {
   /** Returns the service with the given ID, if it is registered. */
@@ -46,7 +46,8 @@ public interface ManagedRegistry extends ServiceRegistry {
   <T> CompletableFuture<T> change(Function<? super RegistryDraft, T> change);
 
   /**
-   * Like {@link #report(String, String, CheckResult)}, but atomically with a test of the service.
+   * Like {@link #report(String, String, CheckResult)}, but checks a precondition on the service
+   * atomically.
    *
    * @param precondition runs on another thread and must not block; if it throws, nothing is
    *     reported, and the future fails with that exception
@@ -96,9 +97,9 @@ public interface ManagedRegistry extends ServiceRegistry {
   void addAcknowledger(Supplier<CompletableFuture<Acknowledgements>> acknowledger);
 
   /**
-   * Continues from the results of another program that has run the same checks. A check without a
-   * result takes its status from there, and maintenance goes on. Nothing happens if this registry
-   * has restored its own state.
+   * Takes over check results from another program that ran the same checks. Checks without a result
+   * inherit its status, and maintenance mode carries over. Does nothing if this registry has
+   * restored its own state.
    *
    * @param results by the ID of their service; those of unknown services and checks are ignored
    */

@@ -9,9 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * A registry as one kind of {@link Origin} uses it. What is registered through it gets that origin,
- * and it lists and removes only such registrations. It is not API, so whatever an application
- * registers has the origin {@link Origin#JAVA}. Thread-safe.
+ * A view of a registry for one kind of {@link Origin}. It tags new registrations with that origin,
+ * and only lists and removes registrations of that kind. It is internal, so applications always
+ * register with {@link Origin#JAVA}. Thread-safe.
  */
 public record OriginRegistry(ManagedRegistry registry, Origin.Kind kind) {
   /** Applies a {@linkplain ManagedRegistry#change change} for an origin without a name. */
@@ -28,7 +28,7 @@ public record OriginRegistry(ManagedRegistry registry, Origin.Kind kind) {
   /**
    * Like {@link #change(String, Function)}, for a client that may register only some services. The
    * change fails with an {@link IllegalArgumentException} if that client would hold more of the
-   * registry's room than it leaves free.
+   * registry's memory than it leaves free.
    */
   public <T> CompletableFuture<T> changeWithinShare(
       String name, Function<? super RegistryDraft, T> change) {
@@ -76,7 +76,7 @@ public record OriginRegistry(ManagedRegistry registry, Origin.Kind kind) {
     return registry.change(draft -> owns(draft.service(id)) && draft.deregister(id));
   }
 
-  /** Removes what an earlier run has stored. If there is nothing, the registry starts no thread. */
+  /** Removes services restored from a previous run. Starts no thread if there are none. */
   public CompletableFuture<Void> deregisterRestored() {
     return instances().isEmpty() ? Futures.DONE : deregisterAll();
   }

@@ -5,14 +5,15 @@ import io.paceline.catalog.registry.probe.Probe;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Runs the network probes of a registry. The module {@code probes} implements it. */
+/** Runs the network probes of a registry. The {@code probes} module implements it. */
 @FunctionalInterface
 public interface Prober extends AutoCloseable {
   /**
    * Probes once, without blocking the caller.
    *
-   * @param timeout after which the caller will cancel the run
-   * @return a failure is a critical result; cancelling it ends the run and closes its socket
+   * @param timeout the time after which the caller cancels the run
+   * @return the result, where a failed future counts as critical; canceling it aborts the run and
+   *     closes its socket
    */
   CompletableFuture<CheckResult> run(Probe probe, Duration timeout);
 
@@ -21,7 +22,7 @@ public interface Prober extends AutoCloseable {
    * the server only closes it, another one is opened.
    *
    * @param timeout for opening a connection
-   * @return never fails; cancelling it closes the connection
+   * @return never fails; canceling it closes the connection
    */
   default CompletableFuture<WatchEnd> watch(Probe probe, Duration timeout) {
     return CompletableFuture.completedFuture(WatchEnd.UNSUITABLE);
@@ -35,7 +36,7 @@ public interface Prober extends AutoCloseable {
     UNSUITABLE
   }
 
-  /** Ends the prober's threads, if it has any. Idempotent. */
+  /** Stops the prober's threads, if it has any. Idempotent. */
   @Override
   default void close() {}
 }

@@ -13,10 +13,10 @@ public interface RegisteredService {
   /** The ID that stands for the node wherever the ID of a service is expected. */
   String NODE = "";
 
-  /** The limit of local checks per service; their results must fit in its record. */
+  /** The maximum number of local checks per service; their results must fit in its record. */
   int CHECKS_MAX = 24;
 
-  /** The limit of local node checks; each is copied into every service. */
+  /** The maximum number of local node checks; each is copied into every service. */
   int NODE_CHECKS_MAX = 24;
 
   /** Returns the service's id, or {@link #NODE}. */

@@ -21,9 +21,9 @@ public interface RegistryDraft {
   Optional<RegisteredService> service(String id);
 
   /**
-   * Returns the service that registering this instance would continue: the one with its ID, if that
-   * has the same service name and was registered in the same way. Carry checks over only from this
-   * one, because any other service under the ID has another owner.
+   * Returns the previous registration of this instance: the one with the same ID, service name and
+   * origin. Only carry checks over from that registration, because any other with this ID has a
+   * different owner.
    */
   Optional<RegisteredService> predecessor(ServiceInstance instance);
 
@@ -54,7 +54,7 @@ public interface RegistryDraft {
   /** See {@link ManagedRegistry#deregister}. */
   boolean deregister(String id);
 
-  // Checks and maintenance; of a service, or of the node.
+  // Service and node checks, and maintenance.
 
   /** Adds a check, or replaces the check with the same id. */
   void putCheck(String serviceId, HealthCheck check);

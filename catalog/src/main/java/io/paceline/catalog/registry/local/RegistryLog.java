@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One line at INFO for each change of what this node registers, and of a check's status. */
+/** Logs each local registration change and check status change at INFO level. */
 final class RegistryLog {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceRegistry.class);
 

@@ -27,7 +27,7 @@ public interface RegistryOwner {
   default void validate(ServiceInstance instance) {}
 
   /**
-   * Reserves room for all of the changes, or for none. No reader sees them yet. The registry
+   * Atomically reserves catalog capacity for the changes. No reader sees them yet. The registry
    * publishes or releases each reservation before it makes the next.
    *
    * @return fails with {@link IllegalArgumentException} naming the limit, unless the call throws it
@@ -57,7 +57,7 @@ public interface RegistryOwner {
     return new IllegalStateException("the node is closed");
   }
 
-  /** Room in the catalog for the changes of one {@link #reserve}. */
+  /** Catalog capacity held by one call to {@link #reserve}. */
   interface Reservation {
     /**
      * Publishes the changes, all at once.
@@ -68,7 +68,7 @@ public interface RegistryOwner {
      */
     CompletableFuture<Void> publish(List<ServiceInstance> latest);
 
-    /** Gives the room back, because the changes could not be stored. */
+    /** Releases the reserved capacity when the changes could not be stored. */
     default void release() {}
   }
 }

@@ -20,9 +20,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a registry holds at one moment. Immutable.
+ * An immutable snapshot of a registry.
  *
- * @param services the node is among them if it has checks
+ * @param services the services, including the node if it has checks
  * @param checks the local checks by id; the same object until a check is added or removed
  * @param allDrainingUntil present once the node is stopping; shown, but not stored
  */
@@ -144,7 +144,7 @@ record RegistryState(
     return records;
   }
 
-  /** Returns the ids of the records to remove after such a change. */
+  /** Returns the IDs of the records to remove after the given services or the node change. */
   List<String> removed(Collection<String> ids) {
     return ids.stream()
         .filter(id -> id.isEmpty() ? nodeChecks().isEmpty() : services.get(id) == null)

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Remembers what an application has registered, and chooses the ID for an instance that it gives
- * only as a service and a port. Not thread-safe.
+ * Tracks an application's registrations, and generates IDs for instances registered with only a
+ * service name and port. Not thread-safe.
  *
  * @param <T> what the caller keeps for each instance
  */
@@ -48,7 +48,7 @@ public final class RequestedInstances<T> {
     return instance.id(id).build();
   }
 
-  /** Ignores case, because Consul cannot hold two IDs that differ only in case. */
+  /** Returns whether an ID is in use. Like Consul, it ignores case. */
   private boolean isTaken(String id) {
     return registry.registrations().stream().anyMatch(other -> Names.equal(other.id(), id));
   }
@@ -69,7 +69,7 @@ public final class RequestedInstances<T> {
     byId.remove(instanceOf.apply(request).id(), request);
   }
 
-  /** An application may also deregister an instance directly in the registry. */
+  /** Drops entries that the application has deregistered directly through the registry. */
   private void forgetDeregistered() {
     byId.keySet().removeIf(id -> registry.service(id).isEmpty());
   }

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends the drains of {@link RegistryDraft#drainUntilRestart}. Confined to the timer's thread. */
+/** Ends the drains of {@link RegistryDraft#drainUntilRestart}. Confined to the timer thread. */
 final class RestartDrains {
   private static final Logger LOG = LoggerFactory.getLogger(RestartDrains.class);
 

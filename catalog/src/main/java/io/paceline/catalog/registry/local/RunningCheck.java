@@ -27,18 +27,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Schedules one check until it is stopped, applies its results, and tracks how long it has been
- * critical. A result expires: unless another one arrives in time, the check is critical, whatever
- * kept it from running (rule R7). Confined to the timer's thread; a callback runs on a worker, and
- * a probe in the prober.
+ * critical. If no new result arrives in time, for any reason, the check turns critical (rule R7).
+ * Confined to the timer thread; a callback runs on a worker, and a probe in the prober.
  */
 final class RunningCheck {
-  /** Called on the timer's thread; must not block. */
+  /** Receives check events on the timer thread. Implementations must not block. */
   interface Listener {
     void onResult(CheckReport result, boolean urgent);
 
     void onCriticalForTooLong(HealthCheck check);
 
-    /** The stored {@link CheckTimes} would let the result expire too early after a crash. */
+    /** Called when the stored {@link CheckTimes} are outdated and would expire too early. */
     void onRenewed();
 
     /** An alias check needs a new result. */
@@ -56,8 +55,8 @@ final class RunningCheck {
   private static final Duration LATENESS_MAX = Duration.ofSeconds(5);
 
   /**
-   * The times of a check that is not a TTL are stored once in this period, not at each run. Its
-   * stored result is valid for two periods longer, and the first run follows a restart at once.
+   * How often the timers of a non-TTL check are persisted. To compensate, a stored result stays
+   * valid for two extra periods, and the check runs immediately after a restart.
    */
   private static final long STORE_PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -90,7 +89,7 @@ final class RunningCheck {
   /** Whether a run is still in progress. A callback may continue after its timeout. */
   private boolean busy;
 
-  /** Null until an initially failing check has an output, which peers need immediately. */
+  /** The last published status. Null forces the next output to be published immediately. */
   private @Nullable HealthStatus announced;
 
   /** When the watched connection was lost; empty once the check is no longer critical. */
@@ -159,7 +158,7 @@ final class RunningCheck {
     }
     if (state.status() == HealthStatus.CRITICAL && check.deregisterAfter().isPresent()) {
       long after = check.deregisterAfter().get().toNanos();
-      // The service may have been repaired meanwhile, which only a run can show.
+      // The service may have recovered during the downtime, so let the check run first.
       long earliest = check.isTtl() ? 0 : Math.min(after, validity);
       reaper =
           timer.schedule(Math.max(earliest, after - criticalNanos), this::onCriticalForTooLong);
@@ -181,7 +180,7 @@ final class RunningCheck {
     renew();
   }
 
-  /** Continues with the status that another program has left, unless there is a result already. */
+  /** Adopts the status left by another program, unless this check already has a result. */
   void inherit(HealthStatus status) {
     if (!hasResult) {
       report(CheckResult.of(status, ""));
@@ -198,9 +197,7 @@ final class RunningCheck {
 
   // Expiry.
 
-  /**
-   * Returns how long a result counts. Two intervals cover the jitter, and a run that was skipped.
-   */
+  /** Returns how long a result stays valid. Two intervals allow for jitter and a skipped run. */
   private static long validityNanos(HealthCheck check) {
     Duration validity =
         check.isTtl()
@@ -244,14 +241,14 @@ final class RunningCheck {
         : EXPIRED + " (last output before timeout follows): " + lastOutput;
   }
 
-  /** Returns the times for a write that begins now. */
+  /** Captures the current timers so that they can be persisted. */
   CheckTimes timesToStore(long epochMillis) {
     long now = timer.nanoTime();
     storedExpiresAtNanos = expiresAtNanos;
     return times(check, epochMillis, expiresAtNanos - now, now - criticalSinceNanos);
   }
 
-  /** Returns the times of a check that starts after the write. */
+  /** Returns the timers to persist for a check that has not started yet. */
   static CheckTimes initialTimes(HealthCheck check, long epochMillis) {
     return times(check, epochMillis, validityNanos(check), 0);
   }
@@ -301,9 +298,9 @@ final class RunningCheck {
   }
 
   /**
-   * Returns the delay until the next run. A process that has ended is probably restarting. It must
-   * not stay critical for a whole interval, during which a deployment may stop the next one. So the
-   * delay adds at most an eighth to its downtime.
+   * Returns the delay until the next run. A target that has exited is probably restarting, so it is
+   * polled sooner, after an eighth of its downtime so far. Otherwise it could stay critical for a
+   * whole interval while a rolling deployment stops the next instance.
    */
   private long delayNanos() {
     if (lostAtNanos.isEmpty()) {

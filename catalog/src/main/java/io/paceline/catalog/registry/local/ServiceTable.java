@@ -7,8 +7,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The services of a registry by key, in the order of their first registration. Immutable; a change
- * takes logarithmic time, because each result of a check is one.
+ * An immutable map of a registry's services, in order of first registration. Updates are O(log n),
+ * which matters because check results cause frequent updates.
  */
 final class ServiceTable {
   static final ServiceTable EMPTY = new ServiceTable(SortedTree.empty(), SortedTree.empty(), 0);

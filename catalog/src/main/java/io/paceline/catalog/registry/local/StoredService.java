@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A service as the data directory keeps it.
+ * A service as persisted in the data directory.
  *
- * @param times by the id of a check; a result without them is not trusted after a restart
+ * @param times the timers by check ID; a result without timers is not trusted after a restart
  */
 public record StoredService(
     String key,
@@ -48,7 +48,8 @@ public record StoredService(
         CheckTimes aged =
             times.getOrDefault(result.id(), new CheckTimes(nowMillis, 0, 0)).at(nowMillis);
         if (aged.validMillis() <= 0 && result.status() != HealthStatus.CRITICAL) {
-          // A missing report is a failure. A probe that did not run has not failed.
+          // Downtime counts as critical time for an expired TTL, but not for a probe that never
+          // ran.
           boolean ttl = check.get().isTtl();
           now.putCheck(
               critical(result, ttl ? RunningCheck.ttlExpired(result.output()) : NOT_CHECKED));

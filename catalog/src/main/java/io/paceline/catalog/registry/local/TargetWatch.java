@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when a check holds an idle connection to its target (rule S5): while the target responds,
- * unless it has proved unsuitable. Confined to the timer's thread.
+ * unless it has proved unsuitable. Confined to the timer thread.
  */
 final class TargetWatch {
   /**
-   * A busy server can look single-threaded, so it is tried again: at the next run, then after 4, 16
-   * and so on up to this many runs.
+   * The maximum backoff, in check runs. A busy server can look single-threaded, so the watch is
+   * retried after 1, 4, 16, ... runs.
    */
   private static final int RUNS_BETWEEN_TRIES_MAX = 4_096;
 

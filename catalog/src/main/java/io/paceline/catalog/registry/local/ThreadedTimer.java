@@ -30,8 +30,7 @@ final class ThreadedTimer implements CheckTimer {
     timer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
     timer.allowCoreThreadTimeOut(true);
     timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-    // no queue and no limit: behind hanging callbacks, the callback of a healthy service would time
-    // out
+    // Unbounded and without a queue, so that hung callbacks cannot make healthy ones time out.
     workers =
         new ThreadPoolExecutor(
             0,
@@ -76,7 +75,7 @@ final class ThreadedTimer implements CheckTimer {
     offer(workers, task);
   }
 
-  /** Interrupts callbacks; no thread is left when it returns, unless a callback ignores that. */
+  /** Interrupts callbacks and stops all threads, except those that ignore the interrupt. */
   @Override
   public void close() {
     timer.shutdownNow();

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Where the results of a check come from, and the keys that say so in the check's definition. */
+/** The source of a check's results, and how it is serialized in the check definition. */
 public sealed interface CheckSource
     permits CheckSource.Ttl, CheckSource.Callback, CheckSource.Alias, Probe {
   /** The service reports the results itself. */

@@ -19,7 +19,7 @@ public record HttpCheckRequest(String method, URI uri, Map<String, String> heade
   private static final Pattern UNSAFE =
       Pattern.compile("[ \"<>\\\\^`{|}]|%(?!\\p{XDigit}{2})|(?<=[^/:]/[^?]{0,999})[\\[\\]]");
 
-  /** Checks that nothing can add lines to the request. */
+  /** Validates the request to prevent header injection. */
   public HttpCheckRequest {
     requireToken("method", method);
     HostAndPort unused = targetOf(uri);
@@ -66,7 +66,7 @@ public record HttpCheckRequest(String method, URI uri, Map<String, String> heade
     try {
       return HostAndPort.parse(hostHeader(uri), https ? 443 : 80);
     } catch (IllegalArgumentException e) {
-      // With an unescaped slash in a password, the quoted host and port are the credentials.
+      // If a password has an unescaped slash, the original message would leak the credentials.
       throw uri.toString().contains("@")
           ? new IllegalArgumentException(
               "invalid URL: invalid host or port, or credentials that are not percent-encoded")

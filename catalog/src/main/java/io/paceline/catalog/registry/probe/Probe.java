@@ -18,7 +18,7 @@ public sealed interface Probe extends CheckSource {
   /**
    * An HTTP request.
    *
-   * @param tls for {@code https} URLs, also those of redirects
+   * @param tls the settings for {@code https} URLs, including redirect targets
    */
   record Http(HttpCheckRequest request, Tls tls, boolean followsRedirects) implements Probe {
     @Override
@@ -35,7 +35,7 @@ public sealed interface Probe extends CheckSource {
     }
   }
 
-  /** A datagram. */
+  /** A probe that sends a UDP datagram. */
   record Udp(HostAndPort target) implements Probe {}
 
   /**
@@ -69,7 +69,7 @@ public sealed interface Probe extends CheckSource {
   /**
    * How a probe uses TLS.
    *
-   * @param verifies whether the JVM must trust the certificate, and for the server's name
+   * @param verifies whether to verify the certificate chain and the host name
    * @param serverName empty for the host that the probe connects to
    */
   record Tls(boolean verifies, String serverName) {

@@ -75,8 +75,8 @@ public final class AgentlessConsul extends ConsulClient implements AutoCloseable
   }
 
   /**
-   * Removes the node from the catalog, and ends all calls. Blocks for at most 5 s. The node is also
-   * removed when the JVM exits.
+   * Removes the node from the catalog, and aborts all requests. Blocks for at most 5 s. The node is
+   * also removed when the JVM exits.
    */
   @Override
   public void close() {

@@ -47,7 +47,7 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
     return config != null ? config : nodeForService.apply("");
   }
 
-  /** Follows all services, because an alias names an instance by its ID only. */
+  /** Returns a catalog of all services, because alias checks identify instances only by ID. */
   @Override
   public synchronized ServiceCatalog catalog() {
     if (catalog == null) {

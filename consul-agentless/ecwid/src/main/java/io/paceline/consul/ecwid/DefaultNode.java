@@ -5,13 +5,13 @@ import io.paceline.consul.settings.RegistrationConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 
-/** The node of a process that configures none. */
+/** Derives the Consul node for a process that does not configure one. */
 final class DefaultNode {
   private DefaultNode() {}
 
   /**
-   * Derives the node's name from a service ID. Such an ID is unique at a host's agent and survives
-   * a restart, and a node's name needs both properties.
+   * Derives the node's name from a service ID. Service IDs are unique per host and stable across
+   * restarts, as node names must be.
    */
   static RegistrationConfig.Builder of(ClientConfig config, String serviceId) {
     try {

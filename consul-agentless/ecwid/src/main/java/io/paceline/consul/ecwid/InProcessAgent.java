@@ -23,11 +23,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Does what a Consul agent does with a request: answers it from the local registry, or forwards it.
- * Thread-safe.
+ * Stands in for a Consul agent: serves a request from the local registry or forwards it to the
+ * servers. Thread-safe.
  */
 final class InProcessAgent implements AutoCloseable {
-  /** The node of local checks. The catalog's node has no name before the first service. */
+  /** A placeholder node name. The real one is unknown until the first service is registered. */
   private static final String LOCAL = "local";
 
   private static final int SERF_ALIVE = 1;
@@ -46,7 +46,7 @@ final class InProcessAgent implements AutoCloseable {
     node = new CatalogNode(servers, nodeForService);
     registry = LocalRegistry.of(LOCAL, node, new NettyProber(LOCAL, CheckTargets.ANYWHERE::admits));
     node.useTokensOf(registry);
-    // The library reads no datacenter.
+    // The datacenter is left empty because the Ecwid client never reads it.
     Router.Builder routes = HttpApi.registryRoutes(registry, LOCAL, "", CheckTargets.ANYWHERE);
     HttpReply unsupported =
         HttpReply.text(501, "this endpoint needs Consul's agent, and this client has none");
@@ -56,7 +56,7 @@ final class InProcessAgent implements AutoCloseable {
             .build();
   }
 
-  /** Cancelling the future aborts a forwarded request. */
+  /** Handles a request. Canceling the future aborts the request if it was forwarded. */
   CompletableFuture<HttpReply> handle(HttpCall call) {
     return switch (call.path()) {
       case "/v1/agent/members" -> forward(call);
@@ -87,7 +87,7 @@ final class InProcessAgent implements AutoCloseable {
     return HttpCall.of(call.method(), call.path(), "", query, call.body());
   }
 
-  /** A server's datacenter and version, with the name and address of this process's node. */
+  /** Combines a server's datacenter and version with the local node's name and address. */
   private HttpReply self(HttpReply ofServer) {
     if (ofServer.status() != 200) {
       return ofServer;

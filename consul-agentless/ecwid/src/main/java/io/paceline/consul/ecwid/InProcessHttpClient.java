@@ -32,8 +32,8 @@ import org.apache.http.protocol.HttpContext;
 import org.apache.http.util.EntityUtils;
 
 /**
- * The HTTP client that the library is given. It passes each request to an {@link InProcessAgent}.
- * Thread-safe.
+ * The HTTP client injected into the Ecwid library. It passes each request to an {@link
+ * InProcessAgent}. Thread-safe.
  */
 @SuppressWarnings("deprecation") // HttpClient 4 has two deprecated abstract methods
 final class InProcessHttpClient extends CloseableHttpClient {

@@ -1,8 +1,8 @@
 package io.paceline.http.access;
 
-/** Records what one client has changed, and what it was refused. Thread-safe. */
+/** Records a client's writes and denied requests. Thread-safe. */
 public interface AuditLog {
-  /** Records nothing; for calls within the process. */
+  /** A no-op audit log for in-process requests. */
   AuditLog NONE =
       new AuditLog() {
         @Override
@@ -15,10 +15,10 @@ public interface AuditLog {
   /**
    * Records a change, or the disclosure of a secret.
    *
-   * @param request holds text from the client, but no secret
+   * @param request a description that may contain client input, but never a secret
    */
   void allowed(Identity client, String request);
 
-  /** Records a request that lacked a right. */
+  /** Records a request that was denied for lack of a permission. */
   void refused(Identity client, String request, String reason);
 }

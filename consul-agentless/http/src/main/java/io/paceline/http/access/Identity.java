@@ -3,36 +3,37 @@ package io.paceline.http.access;
 import com.google.auto.value.AutoValue;
 import java.util.Optional;
 
-/** A client as the agent knows it: the name of its token, and its rights. It holds no secret. */
+/** A client's token name and permissions. It never contains the token's secret. */
 @AutoValue
 public abstract class Identity {
-  /** Code in the agent's own process, which has every right. */
+  /** The identity of code in the agent's own process, which has all permissions. */
   public static final Identity IN_PROCESS = ofToken("in-process", Rights.OPERATE);
 
   /**
-   * The user who runs the agent, and so can read its files. No token of a file can have this name.
+   * The OS user that runs the agent and can read its files. The name is not valid in a token file,
+   * so it cannot clash with another token.
    */
   public static final Identity OWNER = ofToken("(owner)", Rights.OPERATE);
 
   Identity() {}
 
-  /** A client that has sent the token of this name. */
+  /** Returns the identity of a client that presented the named token. */
   public static Identity ofToken(String name, Rights rights) {
     return new AutoValue_Identity(Optional.of(name), rights);
   }
 
-  /** A client that has sent no token that the agent knows. */
+  /** Returns the identity of a client without a recognized token. */
   public static Identity anonymous(Rights rights) {
     return new AutoValue_Identity(Optional.empty(), rights);
   }
 
-  /** Absent for an anonymous client. */
+  /** Returns the token name, or empty for an anonymous client. */
   public abstract Optional<String> tokenName();
 
-  /** What the client is granted. */
+  /** Returns the client's permissions. */
   public abstract Rights rights();
 
-  /** Whether the client may use a route that requires this right. */
+  /** Returns whether the client has the given permission. */
   public boolean has(Right right) {
     Rights granted = rights();
     return switch (right) {
@@ -44,7 +45,7 @@ public abstract class Identity {
     };
   }
 
-  /** The subject of a sentence in the log or in an error. */
+  /** Describes the client for log and error messages. */
   @Override
   public final String toString() {
     return tokenName().map(name -> "token " + name).orElse("a client without a known token");

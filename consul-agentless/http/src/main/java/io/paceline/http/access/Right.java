@@ -1,15 +1,15 @@
 package io.paceline.http.access;
 
-/** What a route requires of its client. */
+/** The permission that a client needs to use a route. */
 public enum Right {
-  /** Nothing. Only for routes that show no data of the cluster, such as probes. */
+  /** Requires no permission. Only for routes that expose no cluster data, such as probes. */
   NONE,
-  /** Reading the catalog, the members and the metrics. */
+  /** Allows reading the catalog, the member list and metrics. */
   READ,
-  /** Registering at least one service. The handler then checks the services that it changes. */
+  /** Allows registering at least one service. The handler checks each service it changes. */
   REGISTER,
-  /** Administering the agent and the cluster. It includes reading and registering. */
+  /** Allows administering the agent and the cluster. Implies read and register. */
   OPERATE,
-  /** Listing and changing the gossip keys: {@link #OPERATE}, but never without a token. */
+  /** Allows managing gossip keys. Like {@link #OPERATE}, but always requires a token. */
   KEYS
 }

@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * What a token, or a request without one, is granted. The text form is {@code none}, or a list such
- * as {@code read,register:web,register:batch-*,operate}.
+ * The permissions granted to a token or to anonymous requests. The text form is {@code none}, or a
+ * list such as {@code read,register:web,register:batch-*,operate}.
  */
 @AutoValue
 public abstract class Rights {
-  /** No right. */
+  /** Grants no permissions. */
   public static final Rights NONE = new AutoValue_Rights(false, List.of(), false);
 
-  /** Every right. */
+  /** Grants all permissions. */
   public static final Rights OPERATE = new AutoValue_Rights(false, List.of(), true);
 
   private static final String REGISTER = "register:";
@@ -25,10 +25,10 @@ public abstract class Rights {
   Rights() {}
 
   /**
-   * Reads the text form.
+   * Parses a comma-separated permission list, or {@code none}.
    *
-   * @throws IllegalArgumentException if a part is no right; the message does not show it, because
-   *     it may be a misplaced secret
+   * @throws IllegalArgumentException if an item is invalid; the message omits the item, because it
+   *     may be a misplaced secret
    */
   public static Rights parse(String text) {
     if (text.equals("none")) {
@@ -56,22 +56,22 @@ public abstract class Rights {
 
   abstract boolean read();
 
-  /** Names, and prefixes that end in {@code *}. */
+  /** Returns the service names that may be registered. A trailing {@code *} is a wildcard. */
   abstract List<String> services();
 
   abstract boolean operate();
 
-  /** Whether the instances of this service may be changed. Names ignore the case of ASCII. */
+  /** Returns whether this service may be modified. Names are matched ignoring ASCII case. */
   public boolean covers(String service) {
     return operate() || services().stream().anyMatch(granted -> Names.matches(granted, service));
   }
 
-  /** Whether every service is covered, as a change of a whole node requires. */
+  /** Returns whether all services may be modified, which node-level changes require. */
   public boolean coversAllServices() {
     return operate() || services().contains(ALL);
   }
 
-  /** The text form. */
+  /** Formats the permissions in the syntax that {@link #parse} accepts. */
   @Override
   public final String toString() {
     List<String> parts = new ArrayList<>();

@@ -1,4 +1,4 @@
-/** Who a client is, what it may do, and the record of what it did (ADR 85). */
+/** Client identities, permissions and audit logging (ADR 85). */
 @NullMarked
 package io.paceline.http.access;
 

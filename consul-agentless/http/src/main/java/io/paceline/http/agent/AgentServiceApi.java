@@ -31,9 +31,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Single local services: {@code /v1/agent/service/ID}, a blocking query on a hash, and their health
- * below {@code /v1/agent/health/service/}. The status code reports the health too, for load
- * balancers: 200 passing, 429 warning, 503 critical or maintenance, 404 unknown.
+ * Serves individual local services at {@code /v1/agent/service/ID} (a hash-based blocking query)
+ * and their health under {@code /v1/agent/health/service/}. For load balancers, the status code
+ * reflects health: 200 passing, 429 warning, 503 critical or maintenance, 404 unknown.
  */
 public final class AgentServiceApi {
   private static final Health UNKNOWN = new Health("critical", RawJson.NULL, RawJson.NULL);
@@ -46,7 +46,7 @@ public final class AgentServiceApi {
       "Header":null,"Method":"","Body":"","TLSServerName":"","TLSSkipVerify":false,"TCP":"",\
       "TCPUseTLS":false,"UDP":"","GRPC":"","OSService":"","GRPCUseTLS":false}""");
 
-  /** Consul's {@code AggregatedStatus}, the best first. */
+  /** Consul's {@code AggregatedStatus}, ordered from best to worst. */
   private enum Status {
     PASSING(200),
     WARNING(429),
@@ -151,7 +151,7 @@ public final class AgentServiceApi {
         checks.stream().map(Check::of).toList());
   }
 
-  /** The service and the checks are null for an unknown ID. */
+  /** A health response. The service and checks are JSON null if the ID is unknown. */
   private record Health(String aggregatedStatus, Object service, Object checks) {}
 
   private record Check(

@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** {@code /v1/agent/check/} and maintenance: the endpoints that change local health. */
+/** Serves the {@code /v1/agent/check/} and maintenance endpoints. */
 final class ChecksApi {
   private final String node;
   private final ManagedRegistry registry;
@@ -90,7 +90,7 @@ final class ChecksApi {
 
   private record Update(String status, String output) {}
 
-  /** The same with status and output in the body. */
+  /** Updates a TTL check with the status and output from the request body. */
   private CompletionStage<HttpReply> update(HttpCall call) {
     Update update = ConsulJson.readRequest(call.body(), Update.class);
     return report(call, CheckResult.of(CheckJson.parseStatus(update.status()), update.output()));

@@ -21,18 +21,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * {@code /v1/paceline/drain/ID}: takes an application out of every answer before it stops (rule
- * S3). The response is sent when the members have acknowledged that. {@code /v1/paceline/drain}
- * does the same for all instances of this node, in one change.
+ * Serves {@code /v1/paceline/drain/ID}, which takes an instance out of rotation before shutdown
+ * (rule S3) and responds once the members have acknowledged the drain. {@code /v1/paceline/drain}
+ * drains all of this node's instances in one change.
  */
 final class DrainApi {
-  /** systemd's default time for a stop; that of Kubernetes is shorter. */
+  /** Matches systemd's default stop timeout. The Kubernetes grace period is shorter. */
   private static final Duration STOP_TIME = Duration.ofSeconds(90);
 
   private static final Duration LINGER_MAX = Duration.ofMinutes(10);
   private static final Duration STOP_TIME_MAX = Duration.ofDays(1);
 
-  /** The status for a drain that is in effect, but not acknowledged by all. */
+  /** Returned when a drain has taken effect but some members have not acknowledged it. */
   private static final int GATEWAY_TIMEOUT = 504;
 
   private static final Acknowledgements NOTHING_TO_DRAIN = Acknowledgements.of(0, List.of());
@@ -48,7 +48,7 @@ final class DrainApi {
     routes.write("/v1/paceline/drain", Right.REGISTER, call -> drain(call, DrainApi::ownIds));
   }
 
-  /** An empty ID does not mean all instances: it may be a variable that a script has not set. */
+  /** Drains one instance. An empty ID is rejected, since it may be an unset shell variable. */
   private CompletionStage<HttpReply> drainOne(HttpCall call) {
     String id = call.rest();
     if (id.isEmpty()) {
@@ -96,7 +96,7 @@ final class DrainApi {
     if (draft.service(id).isEmpty()) {
       throw new HttpProblem(404, RegistryApi.unknownId(id));
     }
-    draft.drainUntilRestart(id, time); // also to end it: this checks the caller's rights
+    draft.drainUntilRestart(id, time); // checks permissions, so call it even to end a drain
     if (!enable) {
       draft.update(id, instance -> instance.toBuilder().notDraining().build());
     }

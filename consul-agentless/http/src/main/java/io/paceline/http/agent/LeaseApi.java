@@ -32,14 +32,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code /v1/paceline/lease}: the instances of applications that are not members. Thread-safe.
+ * Serves {@code /v1/paceline/lease}, where non-member applications register their instances.
+ * Thread-safe.
  *
- * <p>An application registers an instance, and then always has a renewal open, which the agent
- * holds for a few seconds. That open request tells each side at once when the other one ends:
+ * <p>An application registers an instance, and then always keeps a renewal request open, which the
+ * agent holds for a few seconds. This long poll lets each side notice immediately when the other
+ * exits:
  *
  * <ul>
  *   <li>If the application is killed, its kernel closes the connection, and the agent removes the
- *       instance. If its host falls silent, the instance's TTL check turns critical instead.
+ *       instance. If its host becomes unreachable, the instance's TTL check turns critical instead.
  *   <li>If the agent is about to stop, it responds with 503. The application registers at another
  *       agent, and then deregisters here. The agent waits for that.
  * </ul>
@@ -52,10 +54,10 @@ public final class LeaseApi {
   private static final Duration TTL = Duration.ofSeconds(15);
   private static final Duration REMOVE_AFTER = Duration.ofMinutes(1);
 
-  /** How long an instance stays after a disconnect, so that its application can connect again. */
+  /** How long an instance is kept after a disconnect, to let its application reconnect. */
   private static final Duration RECONNECT_TIME = Duration.ofSeconds(1);
 
-  /** An application waits for acknowledgements at its next agent, before it deregisters here. */
+  /** The handover timeout. It covers the wait for acknowledgements at the new agent. */
   private static final Duration MOVE_TIME = Acknowledgements.TIME_LIMIT.plusSeconds(1);
 
   private static final HttpReply STOPPING = HttpReply.text(503, "the agent is stopping");
@@ -65,7 +67,7 @@ public final class LeaseApi {
   private final ManagedRegistry registry;
   private final boolean keepsTokens;
 
-  /** For each instance, the reply to its renewal, while that is held or has lost its client. */
+  /** Renewal replies that are pending or whose client has disconnected, by instance ID. */
   private final Map<String, CompletableFuture<HttpReply>> renewals = new ConcurrentHashMap<>();
 
   private volatile boolean stopping;
@@ -73,7 +75,8 @@ public final class LeaseApi {
   /**
    * Creates the endpoints.
    *
-   * @param keepsTokens whether a service keeps the caller's token, to be written to Consul with it
+   * @param keepsTokens whether to store the caller's token and use it to write the service to
+   *     Consul
    */
   public LeaseApi(LocalAgent agent, boolean keepsTokens) {
     this.agent = agent;
@@ -81,7 +84,6 @@ public final class LeaseApi {
     this.keepsTokens = keepsTokens;
   }
 
-  /** Adds the endpoints. */
   public void addTo(Router.Builder routes) {
     routes
         .write("/v1/paceline/lease", Right.REGISTER, this::register)
@@ -143,7 +145,7 @@ public final class LeaseApi {
         .whenComplete((done, failure) -> renewals.remove(id, reply));
   }
 
-  /** Removes an instance, unless its application comes back. If that fails, its TTL still ends. */
+  /** Removes an instance unless its application reconnects. The TTL check is the fallback. */
   @SuppressWarnings("ReferenceEquality") // A later renewal has another future.
   private CompletableFuture<Void> expire(
       ScopedRegistry scoped, String id, CompletableFuture<HttpReply> reply) {
@@ -174,9 +176,9 @@ public final class LeaseApi {
   }
 
   /**
-   * Refuses all leases from now on, and completes when their applications have moved to other
-   * agents and the peers know that. The instances that have not moved after four seconds stay.
-   * Never fails.
+   * Stops accepting leases. The future completes once all applications have moved to other agents
+   * and the peers have acknowledged it. Instances that have not moved after four seconds stay
+   * registered. The future never fails.
    */
   public CompletableFuture<Void> handOver() {
     stopping = true;
@@ -197,7 +199,7 @@ public final class LeaseApi {
     return SharedThreads.completeAfter(MOVE_TIME, known, null);
   }
 
-  /** Returns whether any lease is alive. An expired one has no application that could move. */
+  /** Returns whether any lease is active. Expired leases have no application to hand over. */
   private boolean hasLeases() {
     return registry.registrations().stream()
         .flatMap(instance -> instance.check(CHECK_PREFIX + instance.id()).stream())

@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The endpoints below {@code /v1/agent/} that need only a registry: services, checks and
- * maintenance; and the drain of a service. Thread-safe.
+ * Serves the endpoints that need only a registry: services, checks and maintenance under {@code
+ * /v1/agent/}, plus draining. Thread-safe.
  */
 public final class RegistryApi {
   private static final String REPLACE = "replace-existing-checks";
@@ -34,9 +34,10 @@ public final class RegistryApi {
   private final boolean keepsTokens;
 
   /**
-   * The endpoints of this node's registry, whose checks may connect to these targets.
+   * Creates the endpoints for the local registry.
    *
-   * @param keepsTokens whether a service keeps the caller's token, to be written to Consul with it
+   * @param keepsTokens whether to store the caller's token and use it to write the service to
+   *     Consul
    */
   public RegistryApi(
       ManagedRegistry registry,
@@ -51,7 +52,6 @@ public final class RegistryApi {
     this.keepsTokens = keepsTokens;
   }
 
-  /** Adds the endpoints. */
   public void addTo(Router.Builder routes) {
     routes
         .get(

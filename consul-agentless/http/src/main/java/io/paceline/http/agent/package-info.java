@@ -1,4 +1,4 @@
-/** The services and checks of the local node, below {@code /v1/agent/}. */
+/** The {@code /v1/agent/} endpoints for local services and checks. */
 @NullMarked
 package io.paceline.http.agent;
 

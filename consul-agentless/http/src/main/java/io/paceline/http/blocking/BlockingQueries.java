@@ -22,30 +22,29 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consul's blocking queries: a read with the {@code ?index=} or {@code ?hash=} of its current
- * response is held until that response changes, or {@code ?wait=} is over. A held query costs no
- * thread, and no work until {@link #onChange} is called. Thread-safe.
+ * Implements Consul's blocking queries. A read whose {@code ?index=} or {@code ?hash=} matches the
+ * current response blocks until the response changes or {@code ?wait=} expires. A blocked query
+ * uses no thread and does no work until {@link #onChange} is called. Thread-safe.
  *
- * <p>Any other index but {@link #NEXT_CHANGE} is answered at once. Consul would hold a higher one,
- * but here it comes from another agent and says nothing about what the client has seen.
+ * <p>Any other index except {@link #NEXT_CHANGE} returns immediately. Consul would block on a
+ * higher index, but here such an index comes from another agent and says nothing about what the
+ * client has seen.
  *
- * <p>A held query fails as soon as its read would fail, for example when its service becomes
- * unknown. It also returns when the same content becomes stale or current, because its client would
- * otherwise believe the former mark until the wait is over.
+ * <p>A blocked query fails as soon as a new read would, for example when its service becomes
+ * unknown. It also returns when unchanged content becomes stale or current, so that the client
+ * learns of this without waiting for the timeout.
  */
 public final class BlockingQueries {
-  /** Marks a response from data that is not current. It states its age, so it is not cached. */
+  /** Marks a stale response. Such responses include their age, so they are not cached. */
   public static final String STALE_HEADER = "X-Paceline-Stale";
 
   static final Duration WAIT_DEFAULT = Duration.ofMinutes(5);
   public static final Duration WAIT_MAX = Duration.ofMinutes(10);
 
-  /**
-   * An index beyond Consul's, with which a client waits for the next change. No agent issues it.
-   */
+  /** A very high index that clients send to wait for the next change. No agent issues it. */
   private static final long NEXT_CHANGE = Integer.MAX_VALUE;
 
-  /** The agent's catalog is what Consul calls a cache with background refresh. */
+  /** Headers for {@code ?cached} reads. The catalog acts as Consul's background-refresh cache. */
   private static final Map<String, String> CACHE_HIT = Map.of("X-Cache", "HIT", "Age", "0");
 
   private final CatalogFront catalog;
@@ -55,15 +54,14 @@ public final class BlockingQueries {
 
   private final Map<Awaited, Group> held = new ConcurrentHashMap<>(); // at most one per connection
 
-  // Guarded by this. Created by the first read, so that an agent does not load Caffeine at its
-  // start.
+  // Guarded by this. Created lazily to avoid loading Caffeine at startup.
   private @Nullable HttpResponseCache cache;
 
   /**
-   * Holds no query yet.
+   * Creates a blocking query handler for the catalog.
    *
-   * @param executor answers the queries whose wait is over
-   * @param addHeaders adds the headers that every response has
+   * @param executor responds to queries that time out
+   * @param addHeaders adds the headers common to all responses
    */
   public BlockingQueries(
       CatalogFront catalog, Executor executor, UnaryOperator<HttpReply> addHeaders) {
@@ -74,9 +72,9 @@ public final class BlockingQueries {
   }
 
   /**
-   * Answers a read that blocks on {@code ?index=}, and adds its index.
+   * Serves a read that blocks on {@code ?index=}, and adds the index header.
    *
-   * @param inputs everything but the call that {@code read} depends on, cheap to get and compare
+   * @param inputs the state that {@code read} depends on; must be cheap to compute and compare
    */
   public CompletionStage<HttpReply> answer(
       HttpCall call, Function<HttpCall, HttpReply> read, Function<CatalogSnapshot, Object> inputs) {
@@ -97,9 +95,9 @@ public final class BlockingQueries {
   }
 
   /**
-   * The same for a read that sets the header that identifies its content itself.
+   * Blocks a read until the value of the given response header changes.
    *
-   * @param seen the header's value in the last response that the client has
+   * @param seen the header value in the client's last response
    */
   public CompletionStage<HttpReply> holdWhile(
       String header,
@@ -122,11 +120,11 @@ public final class BlockingQueries {
               return joined;
             });
     call.caller().onDisconnect(() -> group.abandon(query));
-    group.wakeIfChanged(); // a change since the read did not find this query
+    group.wakeIfChanged(); // catches a change made before this query was added
     return group.await(query, wait);
   }
 
-  /** Answers the held queries whose response has changed. To be called after any input changes. */
+  /** Wakes the blocked queries whose response has changed. Call this after any input changes. */
   public void onChange() {
     held.values().forEach(Group::wakeIfChanged);
   }
@@ -142,11 +140,11 @@ public final class BlockingQueries {
   private record Awaited(QueryKey query, boolean consistent, String header, String seen) {}
 
   private static final class Query {
-    /** Empty if the wait is over first. */
+    /** Completes with the new response, or with empty on timeout. */
     private final CompletableFuture<Optional<HttpReply>> changed = new CompletableFuture<>();
   }
 
-  /** A group of equal queries, for which a change costs only one read. */
+  /** A group of identical queries, which share a single read after each change. */
   private final class Group {
     private final Awaited key;
     private final HttpCall call;
@@ -154,7 +152,7 @@ public final class BlockingQueries {
     private final Function<CatalogSnapshot, Object> inputs;
     private volatile @Nullable Object checkedInputs;
 
-    /** Changed only inside a {@code compute} of the map, and so never after the group's removal. */
+    /** Modified only inside the map's {@code compute} calls, so never after group removal. */
     private final Set<Query> queries = new HashSet<>();
 
     Group(
@@ -232,7 +230,7 @@ public final class BlockingQueries {
     }
   }
 
-  /** Returns the time in {@code ?wait=}, with Consul's default and limit. */
+  /** Parses {@code ?wait=}, applying Consul's default and maximum. */
   public static Duration wait(HttpCall call) {
     String text = call.parameter("wait").orElse("");
     if (text.isEmpty()) {
@@ -246,7 +244,7 @@ public final class BlockingQueries {
     return wait.compareTo(WAIT_MAX) > 0 ? WAIT_MAX : wait;
   }
 
-  /** How long the request may be held; zero unless it is a blocking query. */
+  /** Returns how long the request may be held; zero unless it is a blocking query. */
   public static Duration blockingTime(HttpCall call) {
     if (!call.method().equals("GET") || index(call) == 0) {
       return Duration.ZERO;

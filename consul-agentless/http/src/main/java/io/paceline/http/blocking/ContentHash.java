@@ -11,7 +11,7 @@ public final class ContentHash {
 
   private ContentHash() {}
 
-  /** The first 64 bits of its SHA-256, in hexadecimal. */
+  /** Returns the first 64 bits of the content's SHA-256 hash, in hexadecimal. */
   public static String of(Bytes content) {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");

@@ -10,22 +10,20 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches a response while its inputs are unchanged. Clients repeat the same read, thousands of them
- * at once after a change. Thread-safe.
+ * Caches each response until its inputs change, because thousands of clients may send the same read
+ * right after a change. Thread-safe.
  */
 final class HttpResponseCache {
-  /**
-   * Grows with the heap, as the catalog does: a response that does not fit is built for each read.
-   */
+  /** The cache size, which scales with the heap. Larger responses are rebuilt for each read. */
   static final int BYTES_MAX =
       (int) Math.max(2 << 20, Math.min(Runtime.getRuntime().maxMemory() / 32, 16 << 20));
 
   private static final int HEADER_BYTES = 500;
 
   /**
-   * A response and what it was made from.
+   * A response and the inputs it was built from.
    *
-   * @param inputs null if they are not known, and the response cannot be used again
+   * @param inputs null if unknown, in which case the response cannot be reused
    */
   record Response(HttpReply reply, @Nullable Object inputs) {}
 
@@ -44,10 +42,10 @@ final class HttpResponseCache {
   }
 
   /**
-   * The current response.
+   * Returns the cached response, rebuilding it if its inputs have changed.
    *
-   * @param inputs everything but the call that {@code read} depends on. It is kept with the
-   *     response and not weighed, so it must consist of small tokens
+   * @param inputs the state that {@code read} depends on. It is cached too but does not count
+   *     toward the size limit, so it must consist of small tokens
    */
   Response get(
       HttpCall call, Function<HttpCall, HttpReply> read, Function<CatalogSnapshot, Object> inputs) {
@@ -63,7 +61,7 @@ final class HttpResponseCache {
       return new Response(reply, null); // they changed during the read
     }
     Response response = new Response(reply, current);
-    // Round trips and the age of stale data change without a notification.
+    // Don't cache round-trip order or the age of stale data: both change without notice.
     if (!call.has("near") && !reply.headers().containsKey(BlockingQueries.STALE_HEADER)) {
       responses.put(key, response);
     }

@@ -3,16 +3,16 @@ package io.paceline.http.blocking;
 import java.util.List;
 
 /**
- * Replaces a large input of reads, such as the list of all nodes, by a small token. Only the latest
- * value is kept, so cached responses that are never read again retain no old ones. Thread-safe: a
- * race yields a new token for an equal value, which costs one read.
+ * Maps a large value, such as the node list, to a small token for cache validation. Only the latest
+ * value is kept, so unused cache entries do not pin old values. Thread-safe: at worst, a race
+ * causes one extra cache miss.
  */
 public final class LatestInput {
   private record Latest(Object value, Object token) {}
 
   private volatile Latest latest = new Latest(List.of(), new Object());
 
-  /** The token of the previous call if the value is equal, and otherwise a new one. */
+  /** Returns the previous token if the value is unchanged, or a new token otherwise. */
   public Object token(Object value) {
     Latest known = latest;
     if (!known.value.equals(value)) {

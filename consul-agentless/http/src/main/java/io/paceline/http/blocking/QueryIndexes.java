@@ -22,8 +22,8 @@ public final class QueryIndexes {
   private record Indexed(String contentHash, boolean isStale, long index) {}
 
   /**
-   * Strictly LRU. A full Caffeine cache may reject a new read in favor of once popular ones, and
-   * every change of the catalog would then end its blocking query. Guarded by this.
+   * A strict LRU map. A full Caffeine cache may reject a new entry in favor of formerly popular
+   * ones, and every catalog change would then wake that blocking query. Guarded by this.
    */
   private final Map<QueryKey, Indexed> known =
       new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
@@ -31,7 +31,7 @@ public final class QueryIndexes {
   private final HeapAccount account;
   private long bytes; // guarded by this
 
-  // Starts at the time, so that an index from before a restart does not match other content.
+  // Seeded from the clock, so that indexes are not reused for other content after a restart.
   private long last = System.currentTimeMillis(); // guarded by this
 
   QueryIndexes(HeapBudget heap) {

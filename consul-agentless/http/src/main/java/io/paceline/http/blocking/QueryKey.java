@@ -24,7 +24,7 @@ record QueryKey(String path, Map<String, List<String>> parameters) {
     return new QueryKey(call.path(), parameters);
   }
 
-  /** An estimate of the memory that this key takes. */
+  /** Returns an estimate of the memory that this key takes. */
   int bytes() {
     int bytes = OVERHEAD_BYTES + 2 * path.length();
     for (Map.Entry<String, List<String>> parameter : parameters.entrySet()) {

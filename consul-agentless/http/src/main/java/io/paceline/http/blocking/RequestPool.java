@@ -5,13 +5,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 
 /**
- * The bounded pool for the work of single requests. Clients can multiply that work, so it must not
- * run on {@code SharedThreads}, which starts a thread whenever none is idle.
+ * The bounded pool for per-request work. Clients control the amount of this work, so it must not
+ * run on {@code SharedThreads}, which starts a new thread whenever none is idle.
  */
 public final class RequestPool {
-  /**
-   * Not the pool itself: on two cores CompletableFuture replaces it with a thread for each task.
-   */
+  /** Wraps the common pool, since on two cores CompletableFuture would use a thread per task. */
   public static final Executor EXECUTOR =
       task -> ForkJoinPool.commonPool().execute(LoggedTask.of(task));
 

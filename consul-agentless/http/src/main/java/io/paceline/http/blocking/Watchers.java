@@ -12,14 +12,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Lets a drain wait for the applications that follow the catalog through this agent. Thread-safe.
+ * Lets a drain wait for applications that watch the catalog through this agent. Thread-safe.
  *
- * <p>Such an application names each of its blocking queries with {@code ?watcher=}, and repeats the
- * query when its load balancer has the response. So a watcher is up to date exactly while its query
- * is held. From a response until the next query is held, it is <em>behind</em>.
+ * <p>These applications tag each blocking query with {@code ?watcher=}, and send the next one after
+ * their load balancer has applied the response. A watcher is therefore up to date while its query
+ * is blocked, and <em>behind</em> from a response until its next query blocks.
  */
 public final class Watchers {
-  /** How long a watcher counts as behind: as long as a drain waits for a listener in Java. */
+  /** How long a drain waits for a lagging watcher. Java listeners get the same time. */
   public static final Duration PATIENCE = Duration.ofMillis(500);
 
   static final String PARAMETER = "watcher";
@@ -37,8 +37,8 @@ public final class Watchers {
   }
 
   /**
-   * Wraps the handler of a blocking query, and follows the watchers among its clients. The handler
-   * must wait for nothing but a change, because any pending reply counts as a held query.
+   * Wraps a blocking query handler to track watchers. The handler must only wait for changes,
+   * because any pending reply counts as a blocked query.
    */
   public HttpHandler tracking(HttpHandler read) {
     return call -> call.has(PARAMETER) ? track(call, read) : read.handle(call);
@@ -76,7 +76,7 @@ public final class Watchers {
     behind.remove(watcher, caughtUp);
   }
 
-  /** Completes when the watchers that are behind now have caught up, or have taken too long. */
+  /** Completes when all currently lagging watchers have caught up or timed out. */
   public synchronized CompletableFuture<Void> caughtUp() {
     return CompletableFuture.allOf(behind.values().toArray(CompletableFuture<?>[]::new));
   }

@@ -1,6 +1,4 @@
-/**
- * Consul's blocking queries: the index of a read, its cached response, and the clients that wait.
- */
+/** Consul's blocking queries: query indexes, response caching and waiting clients. */
 @NullMarked
 package io.paceline.http.blocking;
 

@@ -34,7 +34,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** {@code /v1/catalog/}: every node and service that the cluster shares. */
+/** Serves the cluster's nodes and services under {@code /v1/catalog/}. */
 public final class CatalogApi {
   private final LocalAgent agent;
   private final BlockingQueries blocking;
@@ -85,7 +85,7 @@ public final class CatalogApi {
     }
   }
 
-  /** A read that may show any part of the catalog. */
+  /** Adds a GET route whose response may depend on any part of the catalog. */
   private void get(Router.Builder routes, String path, Function<HttpCall, HttpReply> read) {
     routes.get(
         path,
@@ -107,8 +107,8 @@ public final class CatalogApi {
   }
 
   /**
-   * The agent's own first, then those in its pool by name, then the linked ones in failover order,
-   * and last those that only Consul's servers know.
+   * Lists the local datacenter first, then those in the gossip pool by name, then linked
+   * datacenters in failover order, and finally those known only to the Consul servers.
    */
   private HttpReply datacenters(HttpCall call, List<String> federated) {
     if (agent.catalog().sourceFreshness().isUnknown()) {
@@ -140,14 +140,14 @@ public final class CatalogApi {
     return read.reply(nodes.stream().map(NodeJson::of).toList());
   }
 
-  /** Returns whether a listing is of a linked datacenter, and does not select by instance. */
+  /** Returns whether the request is for a linked datacenter's unfiltered service list. */
   private boolean usesDirectory(HttpCall call) {
     return Datacenters.mayBeLinked(call, agent, agent.catalog())
         && Stream.of("filter", "node-meta", "peer")
             .allMatch(name -> call.parameter(name).orElse("").isEmpty());
   }
 
-  /** Names and the tags that any of the instances has. */
+  /** Lists each service name with the union of its instances' tags. */
   HttpReply services(HttpCall call) {
     CatalogRead read = new CatalogRead(call, agent);
     if (read.isRemote() && usesDirectory(call)) {
@@ -175,7 +175,7 @@ public final class CatalogApi {
     return read.replyOfService(call.rest(), entries.stream().map(ServiceNodeJson::of).toList());
   }
 
-  /** One node with its services by id; {@code null} if there is no such node. */
+  /** Returns one node with its services by id; {@code null} if there is no such node. */
   private HttpReply node(HttpCall call) {
     CatalogRead read = new CatalogRead(call, agent);
     Optional<NodeEntry> node = nodeOf(call, read);
@@ -187,10 +187,10 @@ public final class CatalogApi {
     return read.reply(new NodeServicesJson(NodeJson.of(node.get()), services));
   }
 
-  /** The node is null if there is none. */
+  /** A node and its services. The node is JSON null if it does not exist. */
   private record NodeServiceList(Object node, List<ServiceJson> services) {}
 
-  /** The same with the services in a list. */
+  /** Like {@link #node}, but returns the services as a list. */
   private HttpReply nodeServices(HttpCall call) {
     CatalogRead read = new CatalogRead(call, agent);
     return read.reply(

@@ -39,10 +39,10 @@ import org.jspecify.annotations.Nullable;
  * One read of the catalog with Consul's common parameters: {@code dc}, {@code tag} (several must
  * all match), {@code node-meta}, {@code near} (by estimated round trip), {@code pretty}. As in
  * Consul a read without {@code dc} shows the agent's own datacenter. The snapshot is taken once, so
- * that the response shows one moment.
+ * that the response is consistent.
  *
  * <p>Every response passes through one of the {@code reply} methods, which fail with status 500
- * where the response would deny something that the catalog does not know.
+ * rather than report something as missing when the catalog cannot be sure.
  */
 public final class CatalogRead {
   private final HttpCall call;
@@ -55,9 +55,7 @@ public final class CatalogRead {
   /** The combined freshness of the other datacenters that a failover has considered. */
   private final Freshness others;
 
-  /**
-   * The peered cluster that the read asks for, or empty. As in Consul, an unknown one has no nodes.
-   */
+  /** The requested cluster peer, or empty. As in Consul, an unknown peer has no nodes. */
   private final String peer;
 
   public CatalogRead(HttpCall call, LocalAgent agent) {
@@ -75,7 +73,7 @@ public final class CatalogRead {
       Optional<RemoteDatacenter> remote,
       Freshness others) {
     this.peer = call.parameter("peer").orElse("");
-    // An empty list would say that a working link is broken.
+    // Fail explicitly, because an empty list would make a working link look broken.
     if (!peer.isEmpty()
         && (Datacenters.isKnown(peer, agent) || !local.remotesFreshness().isCurrent())) {
       throw new HttpProblem(
@@ -91,7 +89,7 @@ public final class CatalogRead {
         remote.map(RemoteDatacenter::name).orElseGet(() -> Datacenters.requireKnown(call, agent));
   }
 
-  /** What a response about one service depends on. */
+  /** Returns the values that invalidate a service's cached response when they change. */
   public static Object inputs(CatalogSnapshot catalog, String service) {
     return List.of(
         ChangeToken.ofView(catalog.service(service)),
@@ -100,9 +98,9 @@ public final class CatalogRead {
   }
 
   /**
-   * This read in the datacenter that should get the traffic of a service, unless it names one.
+   * Redirects this read to a failover datacenter if needed, unless it specifies {@code ?dc=}.
    *
-   * @param usable the instances that count, besides matching the parameters
+   * @param usable an instance filter, applied in addition to the query parameters
    */
   public CatalogRead withFailover(String service, Predicate<ServiceEntry> usable) {
     boolean alone = catalog.remotes().isEmpty() && catalog.remotesFreshness().isCurrent();
@@ -122,7 +120,7 @@ public final class CatalogRead {
         : new CatalogRead(call, agent, catalog, remote, catalog.freshness(service));
   }
 
-  /** Whether it shows a linked datacenter, whose node names say nothing about members. */
+  /** Returns whether this reads a linked datacenter, whose nodes are not local members. */
   boolean isRemote() {
     return remote.isPresent();
   }
@@ -151,7 +149,7 @@ public final class CatalogRead {
     return nearestFirst(catalog.nodes().stream().filter(this::admits).toList(), node -> node);
   }
 
-  /** A node that matches the parameters. The agent's name also stands for its node in Consul. */
+  /** Finds a node that matches the query. The agent's name is an alias for its Consul node. */
   public Optional<NodeEntry> node(String name) {
     Stream<NodeEntry> own =
         Names.equal(name, agent.name()) && !isRemote()
@@ -161,7 +159,8 @@ public final class CatalogRead {
   }
 
   /**
-   * The instances on a host. A member that has registered in Consul has a node in both catalogs.
+   * Returns the instances on a host. A member that has registered in Consul has a node in both
+   * catalogs.
    */
   public List<ServiceEntry> instancesAt(NodeEntry node) {
     Stream<NodeEntry> asMember =
@@ -174,12 +173,12 @@ public final class CatalogRead {
         .toList();
   }
 
-  /** The instances of one service that match the parameters. */
+  /** Returns the instances of one service that match the parameters. */
   public List<ServiceEntry> service(String name) {
     return nearestFirst(catalog.service(name).select(this::admitsEntry), ServiceEntry::node);
   }
 
-  /** The {@code ?near} node comes first, and nodes without an estimate last. */
+  /** Sorts by round-trip time from the {@code ?near} node. Nodes with no estimate come last. */
   private <T> List<T> nearestFirst(List<T> items, Function<T, NodeEntry> node) {
     if (near().isEmpty()) {
       return items;
@@ -190,7 +189,7 @@ public final class CatalogRead {
     return items.stream().sorted(fromOrigin.nearestFirst(node.andThen(NodeEntry::name))).toList();
   }
 
-  /** The round-trip times from the {@code ?near} member; unknown without that parameter. */
+  /** Returns the round-trip times from the {@code ?near} member; unknown without that parameter. */
   RoundTrips roundTrips() {
     return near().isEmpty() ? RoundTrips.UNKNOWN : agent.roundTripsFrom().apply(member(near()));
   }
@@ -199,7 +198,7 @@ public final class CatalogRead {
     return isRemote() ? "" : call.parameter("near").orElse("");
   }
 
-  /** The name as the catalog spells it. An unknown member leaves the order unchanged. */
+  /** Resolves a {@code ?near} value to its catalog node name. Unknown names are returned as is. */
   private String member(String near) {
     return near.equals("_agent")
         ? agent.name()
@@ -220,9 +219,7 @@ public final class CatalogRead {
     return all;
   }
 
-  /**
-   * The instances of the services that {@code ?service=} names; without it all that are registered.
-   */
+  /** Returns the instances selected by {@code ?service=}, or all registered ones by default. */
   List<ServiceEntry> named() {
     Set<String> wanted = new TreeSet<>(Names.ORDER);
     wanted.addAll(call.parameters("service"));
@@ -233,7 +230,7 @@ public final class CatalogRead {
             .toList();
   }
 
-  /** All instances of all services, by service. */
+  /** Returns all instances, grouped by service. */
   public List<ServiceEntry> everything() {
     return catalog.services().stream()
         .map(view -> view.select(this::admits))
@@ -245,7 +242,7 @@ public final class CatalogRead {
     return admits(entry.node());
   }
 
-  /** The response about one service. Its known instances are served, even if some are missing. */
+  /** Builds the response for one service. Known instances are served even if some are missing. */
   public HttpReply replyOfService(String service, List<?> body) {
     Freshness freshness = catalog.service(service).freshness().and(others);
     if (body.isEmpty()) {
@@ -255,8 +252,8 @@ public final class CatalogRead {
   }
 
   /**
-   * The response that lists what {@link #named} has selected. A client takes a service without an
-   * instance in it for absent.
+   * Builds the response for {@link #named}. An empty result for a service requires current data,
+   * because clients would conclude that the service does not exist.
    *
    * @param shown the instances in the body
    */
@@ -276,8 +273,8 @@ public final class CatalogRead {
   }
 
   /**
-   * The response that is made from the lists of all nodes or services. A stale list is served. An
-   * unknown one is not, because a client takes all that it lacks for absent.
+   * Builds a response from the full node or service list. A stale list is served, but an unknown
+   * one fails, because clients would assume that missing entries do not exist.
    */
   public HttpReply reply(@Nullable Object body) {
     return replyOfList(body, catalog.freshness());
@@ -356,7 +353,7 @@ public final class CatalogRead {
     }
   }
 
-  /** Incomplete data has no age, so it exceeds any limit. As in Consul, 0 means no limit. */
+  /** Checks {@code ?max_stale}; 0 means no limit. Data of unknown age exceeds any limit. */
   private boolean exceedsMaxStale(Freshness freshness) {
     return maxStale.compareTo(Duration.ZERO) > 0
         && (freshness.isUnknown() || freshness.age().compareTo(maxStale) > 0);
@@ -370,14 +367,14 @@ public final class CatalogRead {
             .orElseThrow(() -> new HttpProblem(400, "Invalid max_stale value \"" + text + '"'));
   }
 
-  /** Fails the read with the reason, and with the status of a Consul agent without servers. */
+  /** Throws a 500 unless the data is current, like a Consul agent that cannot reach a server. */
   static void requireCurrent(Freshness freshness) {
     if (!freshness.isCurrent()) {
       throw new HttpProblem(500, "The catalog is " + freshness);
     }
   }
 
-  /** True if present without a value; otherwise parsed as Go parses a boolean. */
+  /** Parses {@code ?passing} as a Go boolean. A parameter without a value means true. */
   public static boolean passing(HttpCall call) {
     if (!call.has("passing")) {
       return false;

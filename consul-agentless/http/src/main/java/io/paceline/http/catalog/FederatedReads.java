@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Wraps the handler of a read, so that Consul's servers answer for a datacenter that only they are
- * federated with. Thread-safe.
+ * Wraps a read handler to forward requests for WAN-federated datacenters that only the Consul
+ * servers know. Thread-safe.
  */
 public record FederatedReads(LocalAgent agent, HttpHandler servers)
     implements UnaryOperator<HttpHandler> {

@@ -16,9 +16,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /**
- * Wraps the handler of a read, so that it runs after the data has arrived that the catalog is about
- * to get: its first content, a service from Consul, or an import from linked datacenters.
- * Thread-safe.
+ * Delays a read until the data it needs has loaded: the initial catalog, a service from Consul, or
+ * an import from a linked datacenter. Thread-safe.
  */
 public final class ImportingReads {
   private final LocalAgent agent;
@@ -27,7 +26,7 @@ public final class ImportingReads {
     this.agent = agent;
   }
 
-  /** For a read that may show any service of the datacenter in {@code ?dc=}. */
+  /** Wraps a read that may return any service of the datacenter in {@code ?dc=}. */
   public HttpHandler ofAll(HttpHandler read) {
     return call -> {
       Scope scope = asksForLinked(call) ? Scope.LINKED : Scope.LOCAL;
@@ -47,7 +46,7 @@ public final class ImportingReads {
     };
   }
 
-  /** For a read of the services in {@code ?service=}; without that parameter, of all. */
+  /** Wraps a read of the services in {@code ?service=}, or of all services by default. */
   public HttpHandler ofNamed(HttpHandler read) {
     return call -> {
       List<String> named = call.parameters("service");
@@ -65,12 +64,12 @@ public final class ImportingReads {
     };
   }
 
-  /** For a read of the service in the path, in the datacenter in {@code ?dc=}. */
+  /** Wraps a read of the service in the path, in the datacenter in {@code ?dc=}. */
   public HttpHandler ofService(HttpHandler read) {
     return ofService(call -> false, read);
   }
 
-  /** The same for a read that may fail over if it names no datacenter. */
+  /** Wraps a single-service read that may fail over if it specifies no datacenter. */
   public HttpHandler ofService(Predicate<HttpCall> failsOver, HttpHandler read) {
     return call ->
         (Datacenters.isOpen(call) ? failsOver.test(call) : asksForLinked(call))
@@ -86,7 +85,7 @@ public final class ImportingReads {
     return retaining(List.of(service), Scope.LOCAL, call, after(loadLocal(service), call, read));
   }
 
-  /** A known service is loaded too, so that it does not expire while it is in use. */
+  /** Loads a service, even if it is already known, so that it does not expire while in use. */
   private CompletableFuture<Void> loadLocal(String service) {
     CompletableFuture<Void> loaded = agent.services().load(service, Scope.LOCAL);
     return loaded.isDone() || isUnknown(service) ? loaded : Futures.DONE;
@@ -96,7 +95,7 @@ public final class ImportingReads {
     return agent.catalog().service(service).freshness().isUnknown();
   }
 
-  /** Keeps the services loaded while a query is held, because they could expire meanwhile. */
+  /** Keeps the services from expiring while a query is blocked. */
   private CompletionStage<HttpReply> retaining(
       List<String> services, Scope scope, HttpCall call, CompletionStage<HttpReply> reply) {
     if (!call.has("index")) {
@@ -124,12 +123,12 @@ public final class ImportingReads {
     if (!call.has("index") || agent.gossip().isEmpty()) {
       return reply;
     }
-    // The service may first be exported just before it is retained. It is then unknown until its
-    // import arrives, which a held query must wait for like a new one.
+    // A service that is first exported just before we retain it is unknown until its import
+    // arrives. In that case, wait for the import and retry the read.
     reply =
         reply.exceptionallyCompose(
             unknown -> after(agent.services().load(service, scope), call, read));
-    // While a query is held, its import must not expire, and the first link may come up.
+    // Keep the import alive while the query blocks. The first link may also come up meanwhile.
     return retaining(List.of(service), scope, call, reply);
   }
 

@@ -12,9 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An instance as {@code /v1/paceline/} shows it. Datacenter and staleness appear if it is remote.
- */
+/** An instance in {@code /v1/paceline/}. Only remote ones include datacenter and staleness. */
 public record InstanceJson(
     String service,
     @SerializedName("ID") String id,
@@ -33,7 +31,7 @@ public record InstanceJson(
     @Nullable String warmUp,
     @Nullable String drainingUntil) {
 
-  /** The entry of the agent's own datacenter, or of a linked one. */
+  /** Converts an entry from the local datacenter or a linked one. */
   public static InstanceJson of(ServiceEntry entry, boolean remote) {
     ServiceInstance instance = entry.instance();
     ServiceExtras extras = ServiceExtras.of(instance);

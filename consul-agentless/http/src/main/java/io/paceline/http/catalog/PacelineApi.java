@@ -45,7 +45,7 @@ public final class PacelineApi {
                 call -> true, call -> CompletableFuture.completedStage(choose(call))));
   }
 
-  /** Instances of many services in one answer; Consul needs a request per service for that. */
+  /** Returns several services in one response. Consul needs one request per service. */
   private HttpReply services(HttpCall call) {
     CatalogRead read = new CatalogRead(call, agent);
     List<ServiceEntry> entries = read.named();
@@ -59,7 +59,8 @@ public final class PacelineApi {
   /**
    * {@code /v1/paceline/choose/NAME}: the instances eligible for traffic, in the order to try them.
    * It uses the same selector as the Java API and DNS. Consul's endpoints return every instance and
-   * leave the choice to the client. Each request makes a new selection, so none blocks.
+   * leave the choice to the client. Each request makes a new selection, so blocking queries are not
+   * supported.
    */
   private HttpReply choose(HttpCall call) {
     if (call.rest().isEmpty()) {
@@ -75,7 +76,7 @@ public final class PacelineApi {
     return read.replyOfService(call.rest(), json(read, chosen));
   }
 
-  /** A client that gives no location gets instances from any location. */
+  /** Builds the selection policy. Locality applies only with {@code ?near} or {@code ?zone}. */
   private static SelectionPolicy policy(HttpCall call) {
     SelectionPolicy policy =
         CatalogRead.passing(call)

@@ -1,4 +1,4 @@
-/** Reads of the catalog: {@code /v1/catalog/}, and those that Paceline adds. */
+/** The catalog read endpoints: {@code /v1/catalog/} and Paceline's extensions. */
 @NullMarked
 package io.paceline.http.catalog;
 

@@ -33,7 +33,7 @@ final class ChangeFeed {
   private static final Bytes READY = event("ready", Map.of());
   private static final Bytes COMMENT = Bytes.utf8(":\n\n"); // so that a dead connection is noticed
 
-  /** Where the state comes from. Thread-safe. */
+  /** Supplies the state that the feed reports. Thread-safe. */
   interface Source {
     List<Member> members();
 
@@ -66,9 +66,9 @@ final class ChangeFeed {
   private @Nullable Bytes refused;
 
   /**
-   * Nothing is offered before {@link #offerChanges}.
+   * Creates a feed, which sends nothing until {@link #offerChanges} is called.
    *
-   * @param service the only one whose instances are shown; empty for all
+   * @param service the service to report on, or empty for all
    */
   ChangeFeed(Source source, Set<Topic> topics, String service, HttpStream stream) {
     this.source = source;
@@ -129,7 +129,7 @@ final class ChangeFeed {
     return all;
   }
 
-  /** Orders the events so that a client never takes incomplete data for current. */
+  /** Adds a freshness event, ordered so that incomplete data never appears to be current. */
   private Stream<Bytes> withFreshness(CatalogSnapshot before, Stream<Bytes> changes) {
     Freshness now = freshness(catalog);
     if (now.equals(freshness(before))) {
@@ -162,8 +162,8 @@ final class ChangeFeed {
     return all.filter(one -> one.number() <= historyPosition).map(ChangeFeed::ofHistory);
   }
 
-  // Differences as server-sent events (WHATWG HTML, section 9.2). The streams are lazy, so a large
-  // difference needs no extra memory.
+  // The methods below encode differences as server-sent events (WHATWG HTML, section 9.2). The
+  // streams are lazy, so a large difference needs no extra memory.
 
   private static Stream<Bytes> ofMembers(List<Member> before, List<Member> now) {
     return Members.differences(before, now).stream().map(ChangeFeed::ofMember);
@@ -177,7 +177,7 @@ final class ChangeFeed {
   }
 
   /**
-   * The same for instances.
+   * Returns an event for each instance that differs between the snapshots.
    *
    * @param only the service to include; empty for all
    */
@@ -218,7 +218,7 @@ final class ChangeFeed {
         new Happened(one.number(), one.at().toString(), one.what(), one.name(), one.detail()));
   }
 
-  /** Compact JSON has no line feed, which would end the event. */
+  /** Encodes a server-sent event. The JSON is compact because a newline would end the data. */
   private static Bytes event(String name, Object data) {
     return Bytes.utf8("event: " + name + "\ndata: " + ConsulJson.write(data) + "\n\n");
   }

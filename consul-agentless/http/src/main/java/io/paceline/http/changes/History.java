@@ -67,12 +67,12 @@ public final class History implements MembershipListener {
     return last;
   }
 
-  /** The member events after that number, oldest first. */
+  /** Returns the member events after the given sequence number, oldest first. */
   synchronized List<Entry> ofMembersAfter(long number) {
     return ofMembers.stream().filter(one -> one.number() > number).toList();
   }
 
-  /** The user events after that number, oldest first. */
+  /** Returns the user events after the given sequence number, oldest first. */
   synchronized List<Entry> eventsAfter(long number) {
     return events.stream().filter(one -> one.number() > number).toList();
   }

@@ -12,10 +12,10 @@ import java.util.stream.Collectors;
  * use check results to scan the agent's networks.
  */
 public final class CheckTargets {
-  /** All addresses of this host. */
+  /** Allows all addresses of this host. */
   public static final CheckTargets THIS_HOST = of(List.of());
 
-  /** For an application that registers its own checks: it can connect to any address itself. */
+  /** Allows any address. Used for in-process callers, which can already connect anywhere. */
   public static final CheckTargets ANYWHERE =
       of(List.of(Cidr.parse("0.0.0.0/0"), Cidr.parse("::/0")));
 
@@ -26,19 +26,19 @@ public final class CheckTargets {
   }
 
   /**
-   * The addresses in these blocks, and all addresses of this host, because applications also
+   * Allows the addresses in these blocks, and all addresses of this host, because applications also
    * register checks on their non-loopback addresses.
    */
   public static CheckTargets of(List<Cidr> blocks) {
     return new CheckTargets(blocks);
   }
 
-  /** Whether a check may connect to this address. */
+  /** Returns whether a check may connect to this address. */
   public boolean admits(InetAddress address) {
     return blocks.stream().anyMatch(block -> block.contains(address)) || isOfThisHost(address);
   }
 
-  /** Asks the operating system each time, because a host's addresses change while it runs. */
+  /** Returns whether the address is local. Not cached, because host addresses can change. */
   private static boolean isOfThisHost(InetAddress address) {
     try {
       return address.isLoopbackAddress()

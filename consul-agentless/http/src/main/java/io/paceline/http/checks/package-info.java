@@ -1,4 +1,4 @@
-/** Where the health checks that clients register may connect to. */
+/** Restricts the addresses that client-registered health checks may connect to. */
 @NullMarked
 package io.paceline.http.checks;
 

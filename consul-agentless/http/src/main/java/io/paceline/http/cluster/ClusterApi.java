@@ -58,13 +58,13 @@ public final class ClusterApi {
     return node.bootstrap().thenApply(done -> HttpReply.empty());
   }
 
-  /** With the tags as they are gossiped; {@code /v1/agent/members} adds Consul's. */
+  /** Lists members with their raw gossip tags. {@code /v1/agent/members} adds Consul tags. */
   private CompletionStage<HttpReply> members(HttpCall call) {
     return CompletableFuture.completedStage(
         HttpReply.json(call, node.members().stream().map(MemberJson::of).toList()));
   }
 
-  /** Also returns the history of a member that has been reaped. */
+  /** Returns a member's suspicion history, even if the member has been reaped. */
   private CompletionStage<HttpReply> why(HttpCall call) {
     return node.suspicionHistory(call.rest())
         .thenApply(
@@ -89,7 +89,7 @@ public final class ClusterApi {
 
   private record RoundTrip(String from, String to, double seconds) {}
 
-  /** {@code /v1/paceline/rtt/A?to=B}; without it, to this agent. */
+  /** Estimates the round-trip time from a member to {@code ?to=}, by default this agent. */
   private CompletionStage<HttpReply> rtt(HttpCall call) {
     String to = call.parameter("to").orElse(node.name());
     requireMember(call.rest());
@@ -164,7 +164,7 @@ public final class ClusterApi {
     return changeTags(change.set(), change.delete()).thenApply(changed -> HttpReply.empty());
   }
 
-  /** Changes are serialized, so that no update is lost. */
+  /** Applies tag changes one at a time, so that no update is lost. */
   private synchronized CompletableFuture<Void> changeTags(
       Map<String, String> set, List<String> deleted) {
     CompletableFuture<Void> changed =

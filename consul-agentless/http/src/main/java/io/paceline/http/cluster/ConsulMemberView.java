@@ -19,7 +19,7 @@ public final class ConsulMemberView {
   private final boolean server;
 
   /**
-   * The members as one agent sees them.
+   * Creates a view of the members known to the given agent.
    *
    * @param server whether the members hold the catalog themselves, without Consul's servers
    */
@@ -32,7 +32,7 @@ public final class ConsulMemberView {
     return server;
   }
 
-  /** A member's own tags take precedence. A plain Serf member serves no API, and gets no tags. */
+  /** Adds missing Consul tags, except to plain Serf members, which serve no HTTP API. */
   MemberJson show(Member member) {
     if (!member.tags().containsKey(MemberNode.PROTOCOL_TAG)) {
       return MemberJson.of(member);

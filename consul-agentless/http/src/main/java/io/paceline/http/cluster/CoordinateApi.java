@@ -33,8 +33,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * {@code /v1/coordinate/}: the network coordinates that this agent knows. Members measure their
- * own. That of an external node is set by a client, and kept in the meta of its {@link NodeRecord}.
+ * Serves network coordinates under {@code /v1/coordinate/}. Members measure their own. An external
+ * node's coordinate is set by a client and stored in its {@link NodeRecord} metadata.
  */
 public final class CoordinateApi {
   private static final String META_KEY = "coordinate";
@@ -68,7 +68,7 @@ public final class CoordinateApi {
   }
 
   /**
-   * Members' coordinates change with each probe, so the index covers only which members have one.
+   * Lists coordinates. They change on every probe, so the index only tracks which members have one.
    */
   private CompletionStage<HttpReply> read(HttpCall call) {
     return blocking

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@code /v1/operator/keyring}: the gossip keys of all members. GET lists, POST installs, PUT uses
- * and DELETE removes. Keys are accepted only in bodies and never appear in errors. A listing has
- * their fingerprints, unless {@code ?reveal} asks for the keys.
+ * and DELETE removes. Keys are accepted only in bodies and never appear in errors. GET returns only
+ * fingerprints unless {@code ?reveal} is set.
  */
 public final class KeyringApi {
   private final GossipNode node;
@@ -77,7 +77,7 @@ public final class KeyringApi {
         });
   }
 
-  /** A keyring operation on a node without keys is a client error. */
+  /** Returns the report, or throws a 400 on failure, such as when the node has no keys. */
   private static KeyringReport known(@Nullable KeyringReport report, @Nullable Throwable failure) {
     if (report != null) {
       return report;

@@ -8,9 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A member as {@code /v1/agent/members} shows it. Paceline adds {@code Suspect} while it is true.
- */
+/** A member in {@code /v1/agent/members}. The extra {@code Suspect} field is omitted if false. */
 public record MemberJson(
     String name,
     String addr,
@@ -34,7 +32,7 @@ public record MemberJson(
           .number("Status", MemberJson::status)
           .build();
 
-  /** A gateway, named as in Consul's WAN pool. It speaks neither of Serf's protocols there. */
+  /** Presents a gateway as a Consul WAN member. It does not run Serf, so all versions are 0. */
   public static MemberJson ofGateway(
       String name, String datacenter, HostAndPort address, boolean isReachable) {
     return new MemberJson(

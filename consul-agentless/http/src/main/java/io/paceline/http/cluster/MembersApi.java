@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Consul's endpoints that list the members, and the one that joins them. */
+/** Serves Consul's member list, status and join endpoints. */
 public final class MembersApi {
   private final LocalAgent agent;
   private final GossipNode node;
@@ -47,7 +47,7 @@ public final class MembersApi {
         .get("/v1/status/peers", Right.READ, call -> CompletableFuture.completedStage(peers(call)));
   }
 
-  /** With {@code ?wan}, the gateways of all datacenters. */
+  /** Lists the members, or the gateways of all datacenters if {@code ?wan} is set. */
   private CompletionStage<HttpReply> members(HttpCall call) {
     Predicate<MemberJson> filter = ConsulFilters.of(call, MemberJson.FILTER);
     CompletionStage<Stream<MemberJson>> members =
@@ -57,7 +57,7 @@ public final class MembersApi {
     return members.thenApply(all -> HttpReply.json(call, all.filter(filter).toList()));
   }
 
-  /** Joins through one more seed. As in Consul, the agent's own address counts as reached. */
+  /** Joins via the given address. As in Consul, joining the agent's own address succeeds. */
   private CompletionStage<HttpReply> join(HttpCall call) {
     if (call.rest().isEmpty()) {
       throw new HttpProblem(400, "Missing address");
@@ -68,7 +68,7 @@ public final class MembersApi {
           "Paceline cannot link a datacenter through this request; start the agent with"
               + " --wan-join");
     }
-    // Without a port, Consul means the agent's own and --join the default one: both are tried.
+    // If no port is given, try both the agent's own (like Consul) and the default (like --join).
     String ownPort =
         HostAndPort.parse(call.rest(), node.localMember().address().getPort()).toString();
     return node.join(List.of(call.rest(), ownPort))
@@ -80,8 +80,8 @@ public final class MembersApi {
   }
 
   /**
-   * There is no leader among peers: each agent names itself while its catalog is current, so that a
-   * client that waits for a leader waits until reads are answered.
+   * Reports this agent as the leader while its catalog is current. Gossip has no leader, but this
+   * makes clients that wait for one wait until the agent can serve reads.
    */
   private HttpReply leader(HttpCall call) {
     Datacenters.requireKnown(call, agent);
@@ -90,7 +90,7 @@ public final class MembersApi {
 
   static String leader(LocalAgent agent, GossipNode node) {
     Freshness sources = agent.catalog().sourceFreshness();
-    // Beside Consul, only gossip can be partial, and Consul's leader does not depend on it.
+    // With Consul, only the gossip data can be partial, which does not affect Consul's leader.
     boolean withConsul = agent.services().source().forwardedLookups().isPresent();
     boolean hasLeader = sources.isCurrent() || (withConsul && sources.isPartial());
     return hasLeader ? address(node.localMember()) : "";

@@ -20,11 +20,11 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * {@code /v1/agent/self} and {@code /v1/agent/version}, from which clients detect features. A
- * feature that Paceline lacks is reported as disabled, because clients take a missing field for an
+ * feature that Paceline lacks is reported as disabled, because clients treat a missing field as an
  * error.
  */
 public final class SelfApi {
-  /** Consul's own value in a build without a date. */
+  /** The placeholder that Consul reports when it has no build date. */
   private static final String NO_BUILD_DATE = "1970-01-01T00:00:01Z";
 
   private static final int PORT_DISABLED = -1;
@@ -134,7 +134,7 @@ public final class SelfApi {
         call, new Self(config, debugConfig, RawJson.NULL, member, stats(), RawJson.NULL, meta));
   }
 
-  /** What {@code consul info} prints, under Consul's names. As there, each value is text. */
+  /** Returns the statistics for {@code consul info}. As in Consul, all values are strings. */
   private Map<String, Map<String, String>> stats() {
     List<Member> members = node.members();
     Map<String, Map<String, String>> stats = new TreeMap<>();

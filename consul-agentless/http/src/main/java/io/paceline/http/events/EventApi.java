@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 
 /** {@code /v1/event/}: Serf's user events in Consul's form. */
 public final class EventApi {
-  /** A listener that falls far behind loses events, so the wait for the own event has a limit. */
+  /** The timeout for local delivery of a fired event, since a lagging listener can miss it. */
   private static final long DELIVERY_SECONDS_MAX = 10;
 
   private final LocalAgent agent;
@@ -42,12 +42,12 @@ public final class EventApi {
         .get("/v1/event/list", Right.READ, this::list);
   }
 
-  /** The id depends on the Lamport time, which is known when the event is delivered here. */
+  /** Fires an event and waits for local delivery, because its ID depends on the Lamport time. */
   private CompletionStage<HttpReply> fire(HttpCall call) {
     Datacenters.requireLocal(call, agent);
     String name = EventTopic.of(call).serfName();
     CompletableFuture<EventLog.Entry> delivered = log.expect(name, call.body());
-    // inside the chain, so that a rejected event also cancels the wait
+    // Fire inside the chain, so that a rejected event also cancels the wait.
     return CompletableFuture.completedFuture(name)
         .thenCompose(named -> node.fireEvent(named, call.body().toByteArray(), false))
         .thenCompose(fired -> delivered.orTimeout(DELIVERY_SECONDS_MAX, TimeUnit.SECONDS))
@@ -73,7 +73,7 @@ public final class EventApi {
         .withHeader(QueryIndexes.HEADER, Long.toUnsignedString(index(entries)));
   }
 
-  /** The payload is in base64, or null if it is empty. */
+  /** An event in Consul's JSON format. The payload is base64, or null if empty. */
   private record Event(
       @SerializedName("ID") String id,
       String name,

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 
 /** The last {@value #EVENTS_MAX} user events, oldest first. Thread-safe. */
 final class EventLog implements MembershipListener {
-  static final int EVENTS_MAX = 256; // Consul's
+  static final int EVENTS_MAX = 256; // as in Consul
 
   private final Deque<Entry> entries = new ArrayDeque<>(); // guarded by this
 
@@ -28,13 +28,13 @@ final class EventLog implements MembershipListener {
 
   private record Expected(String name, Bytes payload, CompletableFuture<Entry> entry) {}
 
-  /** Lists only the events whose topic passes the test on arrival. */
+  /** Creates a log that keeps only events whose topic matches {@code listed} on arrival. */
   EventLog(Predicate<EventTopic> listed, Runnable onAdded) {
     this.listed = listed;
     this.onAdded = onAdded;
   }
 
-  /** An event, under an id that is the same at each member. */
+  /** An event with an ID that is the same on every member. */
   record Entry(UUID id, UserEvent event) {
     static Entry of(UserEvent event) {
       byte[] name = event.name().getBytes(StandardCharsets.UTF_8);
@@ -92,7 +92,7 @@ final class EventLog implements MembershipListener {
     onAdded.run();
   }
 
-  /** The events with this name, or all events if it is empty. */
+  /** Returns the events with this name, or all events if it is empty. */
   synchronized List<Entry> list(String name) {
     List<Entry> listed = new ArrayList<>();
     for (Entry entry : entries) {
@@ -103,7 +103,7 @@ final class EventLog implements MembershipListener {
     return listed;
   }
 
-  /** The number of events that were ever listed. */
+  /** Returns the total number of events added, including evicted ones. */
   synchronized long added() {
     return added;
   }

@@ -23,7 +23,7 @@ record EventTopic(String name, String node, String service, String tag) {
   private static final String FILTERED = "paceline:event";
   private static final String SEPARATOR = "\t";
 
-  /** The topic of {@code PUT /v1/event/fire/NAME}. */
+  /** Parses the topic from a {@code PUT /v1/event/fire/NAME} request. */
   static EventTopic of(HttpCall call) {
     if (call.rest().isEmpty()) {
       throw new HttpProblem(400, "Missing name");

@@ -87,7 +87,7 @@ public final class ConsulFilters {
 
   private ConsulFilters() {}
 
-  /** The request's filter. Without one, everything matches. */
+  /** Returns the request's filter. Without one, everything matches. */
   public static <T> Predicate<T> of(HttpCall call, FilterSchema<T> schema) {
     String filter = call.parameter("filter").orElse("");
     if (filter.isEmpty()) {

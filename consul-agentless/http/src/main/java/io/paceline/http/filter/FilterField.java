@@ -8,14 +8,14 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
-/** One field of a record, and how it is compared: it makes the predicate of a {@link Match}. */
+/** A filterable field, which turns a {@link Match} into a predicate on records. */
 @FunctionalInterface
 interface FilterField<T> {
   /**
-   * The predicate.
+   * Builds the predicate for a comparison on this field.
    *
-   * @param below the match with what is left of the selector below this field
-   * @param whole the match as it was written, for messages
+   * @param below the match with this field's name stripped from its selector
+   * @param whole the original match, for error messages
    */
   Predicate<T> predicate(Match below, Match whole) throws FilterException;
 

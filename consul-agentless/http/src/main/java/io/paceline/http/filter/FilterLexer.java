@@ -16,7 +16,7 @@ final class FilterLexer {
     this.text = text;
   }
 
-  /** All tokens; the last is the end. */
+  /** Splits the text into tokens, followed by an end marker. */
   static List<Token> tokens(String text) throws FilterException {
     FilterLexer lexer = new FilterLexer(text);
     List<Token> tokens = new ArrayList<>();
@@ -60,7 +60,7 @@ final class FilterLexer {
     return Character.isLetterOrDigit(c) || c == '_' || c == '.' || c == '-' || c == '/' || c == ':';
   }
 
-  /** Parts are divided by dots; a part with other characters is written {@code ["part"]}. */
+  /** Reads a dotted selector. Parts with special characters are written {@code ["part"]}. */
   private Token word(int at) throws FilterException {
     int begin = next;
     List<String> selector = new ArrayList<>();

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Reads one expression by recursive descent and makes a predicate of it:
+ * A recursive descent parser that compiles an expression into a predicate. The grammar is:
  *
  * <pre>
  * or    = and {"or" and}        and  = not {"and" not}

@@ -17,9 +17,9 @@ public final class FilterSchema<T> {
   }
 
   /**
-   * The predicate that an expression describes.
+   * Compiles an expression into a predicate.
    *
-   * @throws FilterException saying what is wrong with it, and where
+   * @throws FilterException if the expression is invalid
    */
   public Predicate<T> compile(String expression) throws FilterException {
     return FilterParser.parse(expression, this);
@@ -75,12 +75,12 @@ public final class FilterSchema<T> {
       return put(name, FilterField.map(value));
     }
 
-    /** A list of records with fields of their own. */
+    /** Adds a list of nested records, which matches if any element matches. */
     public <E> Builder<T> any(String name, Function<T, List<E>> value, FilterSchema<E> elements) {
       return put(name, FilterField.any(value, elements));
     }
 
-    /** All fields of a part of the record, below its name; an empty name puts them at the top. */
+    /** Adds a nested record's fields under a name, or at the top level if the name is empty. */
     public <P> Builder<T> part(String name, Function<T, P> value, FilterSchema<P> part) {
       part.fields.forEach(
           (field, inner) ->

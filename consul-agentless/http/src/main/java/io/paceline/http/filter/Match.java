@@ -18,7 +18,7 @@ record Match(List<String> selector, Operator operator, String value) {
     return String.join(".", selector.subList(0, parts));
   }
 
-  /** The same comparison of what lies below the first part of the selector. */
+  /** Returns this comparison with the given number of leading selector parts removed. */
   Match below(int parts) {
     return new Match(selector.subList(parts, selector.size()), operator, value);
   }

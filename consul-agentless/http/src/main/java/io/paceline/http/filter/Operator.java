@@ -1,15 +1,15 @@
 package io.paceline.http.filter;
 
-/** How a field is compared. Each has an opposite, which is true exactly when it is false. */
+/** A comparison operator. Each operator has a negated counterpart. */
 enum Operator {
   EQUAL("=="),
   NOT_EQUAL("!="),
-  /** The field has the value: as an element, a key, or part of the text. */
+  /** The field contains the value as an element, key or substring. */
   HAS("in"),
   HAS_NOT("not in"),
   EMPTY("is empty"),
   NOT_EMPTY("is not empty"),
-  /** A regular expression of RE2 is found in the text. */
+  /** The text contains a match for an RE2 regular expression. */
   MATCHES("matches"),
   NOT_MATCHES("not matches");
 

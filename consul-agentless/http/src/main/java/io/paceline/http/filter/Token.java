@@ -3,11 +3,11 @@ package io.paceline.http.filter;
 import java.util.List;
 
 /**
- * One word or sign of an expression.
+ * A lexical token in a filter expression.
  *
- * @param text as it is compared; of a quoted string what is inside the quotes
- * @param selector the parts of a word that may be a field's name; empty for anything else
- * @param at where it begins, counted from 1
+ * @param text the token text, without surrounding quotes
+ * @param selector the parts of a word that may be a field name; empty for other tokens
+ * @param at the 1-based start position
  */
 record Token(Kind kind, String text, List<String> selector, int at) {
   enum Kind {

@@ -57,7 +57,7 @@ public final class HealthApi {
     get(routes, "/v1/paceline/health", this::everything);
   }
 
-  /** A read that shows one service only. */
+  /** Returns a blocking query handler for a single-service read. */
   private HttpHandler ofService(Function<HttpCall, HttpReply> read) {
     return watchers.tracking(
         call ->
@@ -81,20 +81,20 @@ public final class HealthApi {
     routes.get(path, Right.READ, imports.ofAll(watchers.tracking(held)));
   }
 
-  /** A part of the catalog, and what {@link ShownChecks} adds to its instances. */
+  /** Combines catalog cache inputs with the state that {@link ShownChecks} depends on. */
   private Object withChecks(Object part, Object results) {
     return List.of(
         part, results, members.token(agent.members()), checks.token(agent.registry().checks()));
   }
 
-  /** As in Consul, a new output sends no notification: it may differ at each run of a check. */
+  /** Returns the latest check outputs. As in Consul, a new output does not wake queries. */
   private LocalOutputs outputs() {
     LocalOutputs current = outputs.updated(agent.registry().registrations());
     outputs = current;
     return current;
   }
 
-  /** Only {@code ?passing} fails over: other readers, such as monitoring, want the failures too. */
+  /** Lists instances. Only {@code ?passing} fails over, as monitoring needs to see failures. */
   HttpReply service(HttpCall call) {
     require(call, "service name");
     CatalogRead read = new CatalogRead(call, agent);
@@ -123,8 +123,8 @@ public final class HealthApi {
   }
 
   /**
-   * The instances of all services, each as {@link #service} shows it. A service with a doubt of its
-   * own also gets an entry without a node, which ACLs filter like the others.
+   * Lists all instances in the format of {@link #service}. A service that is stale or unknown
+   * independently of the catalog also gets a marker entry without a node, subject to the same ACLs.
    */
   private HttpReply everything(HttpCall call) {
     CatalogRead read = new CatalogRead(call, agent);
@@ -140,7 +140,7 @@ public final class HealthApi {
     return read.reply(CatalogRead.converted(items, toJson));
   }
 
-  /** The checks of a service, without those of the nodes that it runs on. */
+  /** Returns the checks of a service, without those of the nodes that it runs on. */
   HttpReply checks(HttpCall call) {
     require(call, "service name");
     CatalogRead read = new CatalogRead(call, agent);
@@ -164,7 +164,7 @@ public final class HealthApi {
     return read.reply(checks.stream().filter(ConsulFilters.of(call, ConsulFilters.CHECK)).toList());
   }
 
-  /** All checks in a state, or in {@code any}. */
+  /** Lists the checks in the given state, or all checks for {@code any}. */
   HttpReply state(HttpCall call) {
     require(call, "check state");
     CatalogRead read = new CatalogRead(call, agent);

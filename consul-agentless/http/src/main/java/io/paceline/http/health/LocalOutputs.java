@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The newest outputs of this agent's checks. Gossip's catalog gets an output up to 5 minutes later,
- * and Consul's never. Immutable.
+ * The latest outputs of this agent's checks. They take up to 5 minutes to reach the gossip catalog,
+ * and never reach the Consul catalog. Immutable.
  */
 final class LocalOutputs {
   private final String self;
@@ -31,18 +31,18 @@ final class LocalOutputs {
     }
   }
 
-  /** The outputs of these registrations. */
+  /** Returns the outputs of these registrations. */
   @SuppressWarnings("ReferenceEquality") // the registry returns the same list until it changes
   LocalOutputs updated(List<ServiceInstance> current) {
     return current == registrations ? this : new LocalOutputs(self, current);
   }
 
-  /** The results of a service's local instances, by instance ID. */
+  /** Returns the results of a service's local instances, by instance ID. */
   Map<String, List<CheckReport>> of(String service) {
     return byService.getOrDefault(service, Map.of());
   }
 
-  /** A check of the catalog with its newest output, unless that belongs to another status. */
+  /** Returns the check with its latest local output, provided that the statuses match. */
   CheckReport newest(ServiceEntry entry, CheckReport check) {
     if (!MemberNode.isOf(self, entry.node())) {
       return check;

@@ -40,7 +40,7 @@ public final class ShownChecks {
   private final List<Member> members;
   private final Set<String> linked = new LinkedHashSet<>();
 
-  /** For {@link #ofAgent}, which reads the registry alone. */
+  /** Creates a registry-only view, which is sufficient for {@link #ofAgent}. */
   public ShownChecks(ManagedRegistry registry, String self) {
     this.registry = registry;
     this.self = self;
@@ -56,7 +56,7 @@ public final class ShownChecks {
     agent.catalog().remotes().forEach(remote -> linked.add(remote.name()));
   }
 
-  /** The checks that determine an instance's health. */
+  /** Returns the checks that determine an instance's health. */
   List<CheckJson> of(ServiceEntry entry) {
     List<CheckJson> checks = new ArrayList<>();
     for (CheckReport check : DrainCheck.addedTo(entry.instance()).checks()) {
@@ -73,7 +73,7 @@ public final class ShownChecks {
     return checks;
   }
 
-  /** All checks of these nodes and their services, node by node, each check once. */
+  /** Returns all checks of these nodes and their services, node by node, each check once. */
   List<CheckJson> ofNodes(List<NodeEntry> nodes, CatalogSnapshot catalog) {
     Map<String, List<ServiceEntry>> byNode =
         catalog.services().stream()
@@ -84,7 +84,7 @@ public final class ShownChecks {
         .toList();
   }
 
-  /** A member that has registered in Consul is listed once, but has instances under both names. */
+  /** Returns a node's instances, under both its Consul node name and its member name. */
   private static List<ServiceEntry> instancesAt(
       NodeEntry node, Map<String, List<ServiceEntry>> byNode) {
     Stream<ServiceEntry> ofMember =
@@ -93,7 +93,7 @@ public final class ShownChecks {
     return Stream.concat(byNode.getOrDefault(node.name(), List.of()).stream(), ofMember).toList();
   }
 
-  /** All checks of one node and of its instances. */
+  /** Returns all checks of one node and of its instances. */
   List<CheckJson> ofNode(NodeEntry at, List<ServiceEntry> entries) {
     String node = at.name();
     Map<List<String>, CheckJson> checks = new LinkedHashMap<>();
@@ -112,7 +112,7 @@ public final class ShownChecks {
     return sorted;
   }
 
-  /** The checks of the local node and its services. */
+  /** Returns the checks of the local node and its services. */
   public List<CheckJson> ofAgent(List<ServiceInstance> registrations) {
     List<CheckJson> checks = new ArrayList<>();
     registry.nodeChecks().forEach(check -> checks.add(timed(CheckJson.ofNode(self, check))));
@@ -132,14 +132,14 @@ public final class ShownChecks {
     return linked.contains(node.datacenter());
   }
 
-  /** In a linked datacenter, members differ from external nodes by their tags. */
+  /** Returns whether a node is a member. In linked datacenters, this is inferred from tags. */
   private boolean isMember(NodeEntry node) {
     return isRemote(node)
         ? MemberNode.isMember(node)
         : Members.find(members, node.name()).isPresent();
   }
 
-  /** A host that is listed by its node in Consul keeps the check by which clients know agents. */
+  /** Returns whether a Consul node belongs to a live member, and so should show serfHealth. */
   private boolean isOfAliveMember(NodeEntry node) {
     return !isRemote(node)
         && MemberNode.registrant(node)
@@ -152,7 +152,7 @@ public final class ShownChecks {
     checks.put(List.of(check.serviceId(), check.checkId()), check);
   }
 
-  /** The check intervals of peers are not gossiped. */
+  /** Adds timing settings to a local check. They are not gossiped, so remote checks have none. */
   private CheckJson timed(CheckJson check) {
     if (!check.node().equals(self)) {
       return check;

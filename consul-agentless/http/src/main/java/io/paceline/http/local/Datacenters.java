@@ -9,15 +9,15 @@ import io.paceline.http.routing.HttpProblem;
 import java.util.Optional;
 
 /**
- * Resolves {@code ?dc=}. A datacenter is the set of the pool's nodes with the same {@code dc} tag,
- * or else a linked one.
+ * Resolves {@code ?dc=} to either the gossip pool's nodes with that {@code dc} tag or a linked
+ * datacenter.
  */
 public final class Datacenters {
   private static final String NO_PATH = "No path to datacenter"; // Consul's message
 
   private Datacenters() {}
 
-  /** The datacenter of the pool that a read asks for; rejects one without nodes. */
+  /** Returns the requested datacenter, or throws if it has no nodes in the gossip pool. */
   public static String requireKnown(HttpCall call, LocalAgent agent) {
     String name = call.parameter("dc").orElse("");
     if (isLocal(name, agent)) {
@@ -31,7 +31,7 @@ public final class Datacenters {
     return name;
   }
 
-  /** The linked datacenter that a read asks for, if any. */
+  /** Returns the linked datacenter that a read asks for, if any. */
   public static Optional<RemoteDatacenter> linked(
       HttpCall call, LocalAgent agent, CatalogSnapshot catalog) {
     return call.parameter("dc")
@@ -39,7 +39,9 @@ public final class Datacenters {
         .filter(remote -> !isInPool(remote.name(), agent, catalog));
   }
 
-  /** Whether a read asks for a linked datacenter, or for one that may turn out to be linked. */
+  /**
+   * Returns whether a read asks for a linked datacenter, or for one that may turn out to be linked.
+   */
   public static boolean mayBeLinked(HttpCall call, LocalAgent agent, CatalogSnapshot catalog) {
     String name = call.parameter("dc").orElse("");
     return !isLocal(name, agent)
@@ -47,14 +49,14 @@ public final class Datacenters {
         && !isInPool(name, agent, catalog);
   }
 
-  /** Whether the agent knows a datacenter itself: it is its own, in its pool, or linked. */
+  /** Returns whether a datacenter is local, part of the gossip pool, or linked. */
   public static boolean isKnown(String name, LocalAgent agent) {
     return isLocal(name, agent)
         || agent.catalog().remote(name).isPresent()
         || isInPool(name, agent, agent.catalog());
   }
 
-  /** Whether a read leaves the choice of the datacenter to the agent. */
+  /** Returns whether the request omits {@code ?dc=}, leaving the choice to the agent. */
   public static boolean isOpen(HttpCall call) {
     return call.parameter("dc").orElse("").isEmpty();
   }
@@ -63,7 +65,7 @@ public final class Datacenters {
     return agent.poolDatacenters().of(catalog).stream().anyMatch(each -> Names.equal(each, name));
   }
 
-  /** Rejects a write to another datacenter than the agent's. */
+  /** Rejects writes to any datacenter other than the local one. */
   public static void requireLocal(HttpCall call, LocalAgent agent) {
     requireLocal(call.parameter("dc").orElse(""), agent);
   }

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * What every endpoint knows about the agent that it answers for. Thread-safe.
+ * The local agent's state, shared by all endpoints. Thread-safe.
  *
  * @param name the name of the local node
  * @param datacenter the datacenter of the local node
@@ -32,12 +32,12 @@ public record LocalAgent(
     Function<String, RoundTrips> roundTripsFrom,
     PoolDatacenters poolDatacenters) {
 
-  /** The current state of {@link #services}. */
+  /** Returns the current state of {@link #services}. */
   public CatalogSnapshot catalog() {
     return services.snapshot();
   }
 
-  /** Ordered by name; empty without gossip. */
+  /** Returns the members sorted by name, or an empty list if gossip is disabled. */
   public List<Member> members() {
     return gossip.isPresent() ? gossip.get().members() : List.of();
   }
@@ -49,12 +49,12 @@ public record LocalAgent(
     gossip.ifPresent(node -> node.catalog().watchAll(snapshot -> listener.run()));
   }
 
-  /** The nodes that some agent writes. With gossip, that excludes those that only Consul has. */
+  /** Returns the nodes owned by Paceline agents. With gossip, Consul-only nodes are excluded. */
   public CatalogSnapshot ownedNodes() {
     return gossip.isPresent() ? gossip.get().catalog().snapshot() : catalog();
   }
 
-  /** The services of this node. */
+  /** Returns the services of this node. */
   public List<ServiceInstance> registrations() {
     return ownServices(registry);
   }

@@ -7,12 +7,12 @@ import io.paceline.common.collect.Multiset;
 import java.util.Collection;
 import java.util.List;
 
-/** An index of the datacenters of a catalog's nodes, updated by differences. Thread-safe. */
+/** An incrementally updated index of the datacenters in a catalog. Thread-safe. */
 public final class PoolDatacenters {
   private Collection<NodeEntry> nodes = List.of();
   private Multiset<String> names = Multiset.empty();
 
-  /** The distinct names, as the nodes spell them. */
+  /** Returns the distinct datacenter names, in their original case. */
   public synchronized List<String> of(CatalogSnapshot catalog) {
     for (Difference<NodeEntry> change : Difference.ofNodes(nodes, catalog.nodes())) {
       if (change.before() != null) {

@@ -22,7 +22,7 @@ import java.util.function.Predicate;
  * {@code aclfilter}). It works on the JSON, so responses are made and cached once for all tokens.
  */
 record AclFilter(HttpCall call, Bytes body) {
-  /** What a token needs to see the whole response. */
+  /** Returns the permissions needed to see the whole response. */
   Set<Permission> needed() {
     Set<Permission> needed = new HashSet<>();
     filter(
@@ -61,7 +61,7 @@ record AclFilter(HttpCall call, Bytes body) {
     }
   }
 
-  /** At the agent's own endpoints, the right to read a service covers its checks. */
+  /** Checks read access. Under {@code /v1/agent/}, {@code service:read} also covers checks. */
   private boolean isReadable(JsonObject entry, Predicate<Permission> allowed) {
     if (call.path().equals(RoutePermissions.MEMBERS)) {
       return allowed.test(readNode(entry.get("Name").getAsString()));

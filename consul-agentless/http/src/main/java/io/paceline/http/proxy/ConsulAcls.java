@@ -34,15 +34,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Applies Consul's ACLs to the requests that the agent handles itself, as Consul's agent does (ADR
- * 90). A request that the caller's token does not permit gets 403, and a list loses the entries
- * that the token may not read. Thread-safe.
+ * Enforces Consul ACLs on locally handled requests, as a Consul agent does (ADR 90). Unauthorized
+ * requests get a 403, and unreadable entries are filtered out of lists. Thread-safe.
  *
- * <p>There are two kinds of routes. Those of the <em>catalog</em> use a token that the agent holds:
- * its own, or that of a service. No caller may borrow its rights. If the caller has that same
- * token, there is nothing to borrow, and the request does not depend on the servers. The routes of
- * the <em>agent itself</em>, such as leave, use no token, so the servers decide for every caller.
- * The exception is a caller with one of Paceline's own tokens, whose rights the router has checked.
+ * <p><em>Catalog</em> routes act with a token that the agent holds, either its own or a service's,
+ * and callers must not gain that token's privileges. A caller that presents the same token gains
+ * nothing, so the servers are not consulted. <em>Agent</em> routes, such as leave, use no token, so
+ * the servers authorize every caller. The exception is a caller with a Paceline token, which the
+ * router has already authorized.
  */
 public final class ConsulAcls implements AutoCloseable {
   private static final String FILTERED = "X-Consul-Results-Filtered-By-Acls";
@@ -55,8 +54,8 @@ public final class ConsulAcls implements AutoCloseable {
   private final Optional<String> node;
 
   /**
-   * The permissions that a body needs, by the body's identity. Most responses are cached, and so
-   * are parsed only once.
+   * Caches the permissions needed to read each body, keyed by identity. Most bodies come from the
+   * response cache, so they are parsed only once.
    */
   private final Cache<Bytes, Set<Permission>> neededFor =
       Caffeine.newBuilder().weakKeys().maximumSize(BODIES_MAX).executor(Runnable::run).build();
@@ -65,7 +64,7 @@ public final class ConsulAcls implements AutoCloseable {
    * Creates the guard, which asks the given servers. Close it before the servers.
    *
    * @param defaultToken the token for requests without a token (Consul: {@code acl.tokens.default})
-   * @param showsConsul whether the agent's catalog has what it read from Consul
+   * @param showsConsul whether the agent's catalog includes data from Consul
    * @param node the agent's node in Consul; absent if it does not register its services there
    */
   public ConsulAcls(
@@ -88,7 +87,7 @@ public final class ConsulAcls implements AutoCloseable {
   }
 
   /**
-   * Returns the wrapper that puts the routes which the agent answers itself behind the ACLs.
+   * Returns a wrapper that enforces ACLs on locally handled routes.
    *
    * @param agent the agent's name, which {@code agent} rules match
    */
@@ -154,11 +153,11 @@ public final class ConsulAcls implements AutoCloseable {
         && !MessageDigest.isEqual(caller.secret().getBytes(UTF_8), held.getBytes(UTF_8));
   }
 
-  // The agent itself.
+  // Agent routes.
 
   /**
-   * Returns whether the agent rules apply to this call. They apply only if there is a sign that
-   * Consul has ACLs, so that an outage of the servers does not lock operators out otherwise.
+   * Returns whether {@code agent} rules apply to this request. They apply only if Consul appears to
+   * have ACLs enabled, so that a server outage cannot lock operators out of a cluster without ACLs.
    */
   private boolean protectsAgentFrom(HttpCall call) {
     return call.caller().identity().tokenName().isEmpty()
@@ -199,8 +198,8 @@ public final class ConsulAcls implements AutoCloseable {
     HttpCall later = given.map(secret -> withToken(call, secret)).orElse(call);
     CompletableFuture<Void> allowed = vetted ? require(call, caller, needed) : Futures.DONE;
     if (registers && given.isEmpty() && caller.isPresent() && couldBorrowRights(caller)) {
-      // Consul would use the default token. We prefer the host's, which follows a rotation, but it
-      // may be a node identity that writes no service.
+      // Consul would use the default token. We prefer the agent's token, which picks up rotations,
+      // but it may be a node identity without service:write.
       HttpCall withDefault = withToken(call, caller.secret());
       return allowed
           .thenCompose(ok -> authorizer.denied(writer, needed).exceptionally(failure -> needed))
@@ -239,7 +238,7 @@ public final class ConsulAcls implements AutoCloseable {
     CompletionStage<HttpReply> apply(ConsulToken token, HttpReply reply);
   }
 
-  /** The response is vetted, not the request: a blocking query may return services that are new. */
+  /** Runs a read and authorizes its response, since a blocking query may return new services. */
   private CompletionStage<HttpReply> read(HttpCall call, HttpHandler handler, Vetting vetting) {
     return couldBorrowRights(tokenOf(call)) ? vet(call, handler, vetting) : handler.handle(call);
   }
@@ -279,7 +278,7 @@ public final class ConsulAcls implements AutoCloseable {
     return token.isPresent() ? shorter.withHeader(FILTERED, "true") : shorter;
   }
 
-  // Decisions.
+  // Authorization.
 
   private CompletableFuture<Void> require(
       HttpCall call, ConsulToken token, Set<Permission> needed) {
@@ -310,7 +309,7 @@ public final class ConsulAcls implements AutoCloseable {
     };
   }
 
-  /** Fails further requests that need a decision of the servers. */
+  /** Closes the authorizer. Later requests fail if they need authorization from the servers. */
   @Override
   public void close() {
     authorizer.close();

@@ -13,17 +13,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * The rights that a write needs at the agent before it is passed through. Consul's ACLs then decide
- * as well, but they may see only the default token, which all clients share.
+ * Checks the agent's own permissions before a write is forwarded. Consul's ACLs also apply, but
+ * Consul may see only the default token, which all clients share.
  */
 final class ForwardedRights {
   private ForwardedRights() {}
 
   /**
-   * Throws the 403 if the client lacks a right.
+   * Throws a 403 if the client lacks a permission.
    *
    * @param deniesByDefault finds out whether Consul's default ACL policy is "deny"
-   * @return fails with the 403 if the write would be safe only under that policy
+   * @return fails with a 403 if the write would be safe only under that policy
    */
   static CompletableFuture<Void> require(
       HttpCall call, Supplier<CompletableFuture<Boolean>> deniesByDefault) {
@@ -35,15 +35,15 @@ final class ForwardedRights {
     if (call.caller().identity().rights().coversAllServices()) {
       return Futures.DONE;
     }
-    // An ID may belong to any service when the write arrives at Consul.
+    // By the time the write reaches Consul, the ID could belong to any service.
     if (path.startsWith("/v1/catalog/") || (path.equals("/v1/txn") && !hasOnlyKeys(call.body()))) {
       throw call.refuse("lacks the right register:*");
     }
-    // With the default token, it could change the keys and destroy the sessions of other services.
+    // With the default token, the client could modify other services' keys and sessions.
     if (call.aclToken().isEmpty()) {
       throw call.refuse("needs a Consul token of its own for this write, or the right register:*");
     }
-    // Its own token restricts it only if Consul enforces ACLs. Otherwise, an invented one would do.
+    // The client's token only restricts it if Consul enforces ACLs. Otherwise any token works.
     return deniesByDefault
         .get()
         .thenAccept(
@@ -55,7 +55,7 @@ final class ForwardedRights {
             });
   }
 
-  /** Reads tokens and not a tree, which would keep only the last of two fields with one name. */
+  /** Returns whether a transaction is KV-only. Streams the JSON to catch duplicate fields. */
   private static boolean hasOnlyKeys(Bytes transaction) {
     try (JsonReader json = new JsonReader(new StringReader(transaction.utf8()))) {
       json.setStrictness(Strictness.STRICT);

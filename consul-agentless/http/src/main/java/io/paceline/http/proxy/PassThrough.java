@@ -64,7 +64,7 @@ public final class PassThrough implements AutoCloseable {
     this.sessionNode = sessionNode;
   }
 
-  /** Whether writes of the catalog go to the servers. */
+  /** Returns whether catalog writes are forwarded to the servers. */
   public boolean takesCatalogWrites() {
     return catalogWrites;
   }
@@ -82,7 +82,7 @@ public final class PassThrough implements AutoCloseable {
 
   /**
    * Forwards two harmless reads in the background, one for each of the proxy's thread pools. A
-   * first request loads about 30 classes and opens a connection, which triples its time.
+   * first request loads about 30 classes and opens a connection, which triples its latency.
    */
   public void warmUp() {
     for (String index : List.of("0", "1")) {
@@ -118,7 +118,7 @@ public final class PassThrough implements AutoCloseable {
             call.caller()));
   }
 
-  /** Sends a request to the servers as it is. If they cannot be reached, the reply says so. */
+  /** Forwards a request unchanged. Returns an error response if no server is reachable. */
   public CompletionStage<HttpReply> forward(HttpCall call) {
     return forward(call, CompletableFuture.completedFuture(call.body()));
   }
@@ -147,7 +147,7 @@ public final class PassThrough implements AutoCloseable {
     return reply;
   }
 
-  /** Every response of a server states the policy, so it is requested only before the first. */
+  /** Checks for a default-deny policy. Sends a request only if no server has reported it yet. */
   private CompletableFuture<Boolean> deniesByDefault() {
     CompletableFuture<?> responded =
         servers.defaultAclPolicy().isPresent()
@@ -157,7 +157,7 @@ public final class PassThrough implements AutoCloseable {
   }
 
   /**
-   * Forwards a call to any endpoint, and buffers the response. Cancelling the future aborts the
+   * Forwards a call to any endpoint, and buffers the response. Canceling the future aborts the
    * request.
    *
    * @return fails with {@link ConsulException} if there is no complete response within the limit
@@ -187,7 +187,7 @@ public final class PassThrough implements AutoCloseable {
     return request;
   }
 
-  /** A blocking query may keep its thread for minutes anyway, and has its own limit. */
+  /** Creates a relay. Blocking queries have their own limit, so they skip the slow-client one. */
   private ResponseRelay relay(HttpCall call, CompletableFuture<HttpReply> reply) {
     return new ResponseRelay(
         reply, BlockingQueries.blockingTime(call).isZero() ? slowClients : new Semaphore(1));

@@ -13,12 +13,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 
 /**
- * Copies one response of a server to a client, on a thread of the proxy. A client that has kept
- * that thread waiting for a second in total is slow. It needs a permit to continue, so that slow
- * clients cannot take the threads that renew sessions.
+ * Copies a server response to a client on a proxy thread. A client that blocks the thread for a
+ * total of one second counts as slow and needs a permit to continue. This keeps slow clients from
+ * starving session renewals.
  */
 final class ResponseRelay implements ResponseReader<HttpReply> {
-  /** A shorter response is sent in one piece, which keeps the client's connection open. */
+  /** The chunk size. Smaller responses are sent whole, which keeps the connection open. */
   private static final int PART_BYTES = 32 << 10;
 
   private static final Duration SLOW_AFTER = Duration.ofSeconds(1);

@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What Consul's ACLs require for each route (Consul: {@code agent/acl.go}). An unknown service or
- * check requires nothing, because its handler responds with 404.
+ * The Consul ACL permissions required for each route (Consul: {@code agent/acl.go}). An unknown
+ * service or check requires nothing, because its handler responds with 404.
  */
 record RoutePermissions(ManagedRegistry registry) {
   static final String REGISTER = "/v1/agent/service/register";
@@ -51,7 +51,7 @@ record RoutePermissions(ManagedRegistry registry) {
     return new Permission("service", name, "write");
   }
 
-  /** Whether the route's responses go through an {@link AclFilter}. */
+  /** Returns whether the route's responses go through an {@link AclFilter}. */
   static boolean isFiltered(String route) {
     return route.startsWith("/v1/health/")
         || route.startsWith("/v1/catalog/service")
@@ -130,8 +130,8 @@ record RoutePermissions(ManagedRegistry registry) {
   }
 
   /**
-   * Returns the permissions of a route that shows or operates the agent itself. Every route that no
-   * other rule covers is one of them, so a new route is protected without an entry here.
+   * Returns the permissions needed to inspect or operate the agent itself. This is the fallback for
+   * routes that no other rule covers, so new routes are protected by default.
    *
    * @param agent the agent's name, which {@code agent} rules match
    */
@@ -221,7 +221,7 @@ record RoutePermissions(ManagedRegistry registry) {
         .map(service -> service.instance().service());
   }
 
-  /** Maintenance and reported results are checks too, and a deregistration removes them all. */
+  /** Finds the owners of a check ID, including maintenance and externally reported checks. */
   private Stream<String> ownersOfCheck(String id) {
     return Stream.concat(
         registry.nodeChecks().stream()

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 public final class SessionNode {
   private static final String SERF_HEALTH = "serfHealth";
 
-  /** The first registration is delayed at random by up to 5 s. */
+  /** How long to wait for the first registration, which has up to 5 s of jitter. */
   private static final int START_SECONDS_MAX = 10;
 
   private final RegistrationConfig config;
@@ -28,25 +28,25 @@ public final class SessionNode {
       new CompletableFuture<Void>().completeOnTimeout(null, START_SECONDS_MAX, TimeUnit.SECONDS);
   private volatile boolean registered;
 
-  /** A node that Consul does not have yet. */
+  /** Creates a node that is not yet registered in Consul. */
   public SessionNode(RegistrationConfig config) {
     this.config = config;
   }
 
-  /** From now on, new sessions belong to this node. */
+  /** Marks the node as registered, so that new sessions are assigned to it. */
   public void onRegistered() {
     registered = true;
     started.complete(null);
   }
 
-  /** Consul's name for a node that a client names. */
+  /** Translates a client-supplied node name to its name in Consul. */
   String nameInConsul(String node) {
     return Names.equal(node, config.member()) ? config.node() : node;
   }
 
   /**
-   * The body of {@code /v1/session/create} for the servers. A starting agent first waits for its
-   * node. If the node could not be registered, the session belongs to the server.
+   * Rewrites a {@code /v1/session/create} body to use this node. At startup, it first waits for the
+   * node to be registered. If registration fails, the session belongs to the server.
    */
   CompletableFuture<Bytes> assign(Bytes body) {
     JsonObject session = body.isEmpty() ? new JsonObject() : ConsulJson.parseRequest(body);
@@ -61,9 +61,7 @@ public final class SessionNode {
     return started.thenApply(over -> registered ? assigned : body);
   }
 
-  /**
-   * A Consul agent holds no session, so clients do not expect one. A streamed list is unchanged.
-   */
+  /** Hides the agent's own session, which clients don't expect. Streamed lists are unchanged. */
   HttpReply withoutOwnSession(HttpReply list) {
     String json = list.body().utf8();
     if (list.status() != 200 || !json.contains(config.sessionName())) {
@@ -102,7 +100,7 @@ public final class SessionNode {
     session.add(name, value);
   }
 
-  /** What is read of a session. Its other fields are passed on as they are. */
+  /** The session fields that the agent inspects. All others are forwarded unchanged. */
   @Ignored(unknownFields = true)
   private record Fields(String node, List<String> nodeChecks, List<String> checks) {}
 }

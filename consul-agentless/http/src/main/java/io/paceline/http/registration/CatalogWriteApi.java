@@ -30,8 +30,8 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * {@code /v1/catalog/register} and {@code deregister}. Only its owner writes a record: this agent
- * writes those of its own node, and of the external nodes that were registered here.
+ * Serves {@code /v1/catalog/register} and {@code deregister}. Only a record's owner may write it.
+ * This agent owns its own node and any external nodes registered through it.
  *
  * <p>An external node is, for instance, a managed database or a device. This member owns its
  * records, so they replicate to the cluster and disappear with the member.
@@ -59,7 +59,7 @@ public final class CatalogWriteApi {
   private record Request(
       RegisterJson json, Optional<ServiceInstance> service, List<Result> results) {}
 
-  /** A check of the node has no service ID. */
+  /** A reported check result. The service ID is empty for node checks. */
   private record Result(String serviceId, CheckReport check) {
     boolean isOfNode() {
       return serviceId.isEmpty();
@@ -96,7 +96,7 @@ public final class CatalogWriteApi {
         : change(call, draft -> registerExternal(draft, node, request));
   }
 
-  /** The node's address and meta stay the member's, as a Consul agent would restore them. */
+  /** Registers on the local node. Ignores node address and meta, as Consul would revert them. */
   private void registerLocally(RegistryDraft draft, Request request) {
     if (request.service().isPresent()) {
       ServiceInstance service = request.service().get();
@@ -143,7 +143,7 @@ public final class CatalogWriteApi {
         : change(call, draft -> draft.deregister(service));
   }
 
-  /** The name of a node that this agent may write, as its records spell it. */
+  /** Returns the node's canonical name, or throws if this agent may not write to it. */
   private String writableNode(HttpCall call, String datacenter, String name) {
     Datacenters.requireLocal(call, agent);
     Datacenters.requireLocal(datacenter, agent);
@@ -180,7 +180,7 @@ public final class CatalogWriteApi {
 
   // External nodes.
 
-  /** The spelling of an external node that was registered here. */
+  /** Returns the canonical name of an external node registered through this agent. */
   private Optional<String> ownExternal(String node) {
     return agent.registry().registrations().stream()
         .flatMap(service -> service.externalNode().stream())
@@ -193,7 +193,9 @@ public final class CatalogWriteApi {
     return service.externalNode().isPresent() && service.node().orElseThrow().equals(node);
   }
 
-  /** The records of a node that were registered here: its own, and those of its services. */
+  /**
+   * Returns the records of a node that were registered here: its own, and those of its services.
+   */
   private static List<ServiceInstance> on(String node, RegistryDraft draft) {
     return draft.services().stream()
         .map(RegisteredService::instance)
@@ -258,7 +260,7 @@ public final class CatalogWriteApi {
     }
   }
 
-  /** The record gets the checks of its node, and those of the record that it continues. */
+  /** Registers a record, inheriting the checks of its node and of its previous registration. */
   private static void add(
       RegistryDraft draft, ServiceInstance record, List<ServiceInstance> known) {
     if (draft
@@ -279,7 +281,7 @@ public final class CatalogWriteApi {
     draft.register(checked, List.of());
   }
 
-  /** Removes a check, a service, or the node with all of them: the first that is named. */
+  /** Removes the service if given, otherwise the check if given, otherwise the whole node. */
   private static void deregisterExternal(
       RegistryDraft draft, String node, String serviceId, String checkId) {
     for (ServiceInstance service : on(node, draft)) {

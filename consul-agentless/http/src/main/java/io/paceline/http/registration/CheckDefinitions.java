@@ -26,8 +26,8 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns Consul's definition of a check into one that the registry runs, with Consul's defaults and
- * messages. Its target must be one that the operator allows.
+ * Converts a Consul check definition into a {@link HealthCheck}, using Consul's defaults and error
+ * messages. The check's target must be allowed by the operator.
  */
 public final class CheckDefinitions {
   private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
@@ -50,11 +50,11 @@ public final class CheckDefinitions {
   }
 
   /**
-   * A check inside a service registration. A URL that is only a path is completed with the address
-   * and port of the service: Quarkus 3.33 registers {@code /q/health/live}, and does not start if
-   * that is rejected.
+   * Converts a check inside a service registration. A URL that is only a path is completed with the
+   * address and port of the service: Quarkus 3.33 registers {@code /q/health/live}, and does not
+   * start if that is rejected.
    *
-   * @param script runs the program of a check in a local file; a request never has one
+   * @param script runs a script check from a local file; always null for HTTP requests
    */
   public static HealthCheck ofService(
       CheckTypeJson json,
@@ -70,7 +70,7 @@ public final class CheckDefinitions {
         .check(idDefault, "Service '" + service.service() + "' check");
   }
 
-  /** A standalone check. It belongs to the service that it names, or else to the node. */
+  /** Converts a standalone check. It belongs to the service that it names, or else to the node. */
   public static RegisteredCheck alone(CheckTypeJson json, CheckTargets targets) {
     if (json.name().isEmpty()) {
       throw new HttpProblem(400, "Missing check name");
@@ -78,7 +78,7 @@ public final class CheckDefinitions {
     return inFile(json, targets, null);
   }
 
-  /** A standalone check in a local file, where it may have a script and needs no name. */
+  /** Converts a standalone check in a local file, where it may have a script and needs no name. */
   public static RegisteredCheck inFile(
       CheckTypeJson json, CheckTargets targets, @Nullable Callable<CheckResult> script) {
     return RegisteredCheck.of(
@@ -138,7 +138,7 @@ public final class CheckDefinitions {
     return HealthCheck.ttl(json.ttl());
   }
 
-  /** Absent if there is no target. Among several targets, Consul's precedence applies. */
+  /** Builds the probe, or returns empty if there is no target. Uses Consul's target precedence. */
   private Optional<HealthCheck.Builder> probe() {
     if (!url.isEmpty()) {
       return Optional.of(httpCheck());
@@ -202,7 +202,7 @@ public final class CheckDefinitions {
     }
   }
 
-  /** The addresses of a name are tested at each run of the check instead. */
+  /** Rejects a disallowed IP address. Host names are validated each time the check runs. */
   private void requireAllowed(String host) {
     InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
     if (literal != null && !targets.admits(literal)) {
@@ -216,7 +216,7 @@ public final class CheckDefinitions {
     }
   }
 
-  /** Consul raises a time that is too short; it does not reject the check. */
+  /** Raises a duration to the minimum. Consul does the same instead of rejecting the check. */
   private static Duration atLeast(Duration min, Duration time) {
     return time.compareTo(min) < 0 ? min : time;
   }

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** A service to register, still without a node, its checks and its token for Consul. */
+/** A service to register, with its checks and Consul token. It has no node assigned yet. */
 public record Registration(
     ServiceInstance instance, List<HealthCheck> checks, Optional<ServiceToken> token) {
   public Registration {
@@ -24,11 +24,11 @@ public record Registration(
   }
 
   /**
-   * The service that a definition describes. Consul numbers its checks if it has several.
+   * Converts a service definition. As in Consul, multiple checks get numbered IDs.
    *
-   * @param targets where checks may connect to
+   * @param targets the addresses that checks may connect to
    * @throws HttpProblem if a check is invalid
-   * @throws IllegalArgumentException naming the part and its value, if another one is
+   * @throws IllegalArgumentException if any other field is invalid
    */
   public static Registration of(ServiceDefinitionJson json, CheckTargets targets) {
     ServiceInstance instance = json.toInstance();
@@ -44,7 +44,7 @@ public record Registration(
   }
 
   /**
-   * The same with a token; an empty one is none.
+   * Returns a copy with the given token. An empty string means no token.
    *
    * @throws IllegalArgumentException if it is invalid
    */
@@ -72,8 +72,8 @@ public record Registration(
   }
 
   /**
-   * Makes the service match this definition, and disturbs nothing that already does: an unchanged
-   * check keeps its TTL, and a drain keeps its end.
+   * Updates the service to match this definition while preserving unchanged state: an unchanged
+   * check keeps its TTL, and a drain keeps its deadline.
    *
    * @param replaced as for {@link #applyTo}
    */
@@ -98,12 +98,12 @@ public record Registration(
     return owner.checks().stream().filter(check::equals).findFirst().orElse(check);
   }
 
-  /** The IDs of the listed checks. */
+  /** Returns the IDs of the listed checks. */
   public Stream<String> checkIds() {
     return checks.stream().map(HealthCheck::id);
   }
 
-  /** As in Consul, check IDs are unique within an agent, because an update carries only the ID. */
+  /** Rejects a duplicate check ID. As in Consul, IDs must be unique within an agent. */
   public static void requireOwnId(RegistryDraft draft, RegisteredCheck check) {
     Stream.concat(draft.services().stream(), draft.service(RegisteredService.NODE).stream())
         .filter(service -> !service.key().equals(check.serviceId()))

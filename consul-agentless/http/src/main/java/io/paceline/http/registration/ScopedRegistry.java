@@ -30,12 +30,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The registry as the client of one request may change it: only the services that its rights cover,
- * and a node only if they cover all. Consul's ACLs may restrict it further. Handlers change the
- * registry in no other way. What the client registers has its token as the {@link Origin}.
+ * A view of the registry that enforces one client's permissions. The client may modify only the
+ * services it has permission for, and a node only if it may modify all services. Consul ACLs may
+ * restrict it further. All handlers write through this class, which records the client's token as
+ * the {@link Origin}.
  *
- * <p>Each record is checked inside the change that writes it, so an ID cannot get another owner in
- * between. A refusal fails the whole change with 403.
+ * <p>Each record is authorized within the change that writes it, so an ID cannot change owner in
+ * between. If any record is denied, the whole change fails with 403.
  */
 public final class ScopedRegistry {
   private static final String SERVICE_MAINTENANCE = "_service_maintenance:";
@@ -52,7 +53,7 @@ public final class ScopedRegistry {
     this.restriction = call.caller().restriction();
   }
 
-  /** See {@link ManagedRegistry#change}. The audit log gets the records that it writes. */
+  /** Runs {@link ManagedRegistry#change} and adds the modified records to the audit log. */
   public <T> CompletableFuture<T> change(Function<RegistryDraft, T> change) {
     String token = call.caller().identity().tokenName().orElse("");
     Function<RegistryDraft, T> checked =
@@ -70,7 +71,7 @@ public final class ScopedRegistry {
     return !rights.coversAllServices() || restriction.isPresent();
   }
 
-  /** See {@link ManagedRegistry#report}. The audit log gets it only if the status changes. */
+  /** Runs {@link ManagedRegistry#report}. Only status changes are written to the audit log. */
   public CompletableFuture<Void> report(RegisteredCheck check, CheckResult result) {
     String checkId = check.check().id();
     return registry.report(
@@ -137,7 +138,7 @@ public final class ScopedRegistry {
       write(id, () -> draft.setToken(id, token));
     }
 
-    /** Registering a service of an external node updates the node's other records, to no effect. */
+    /** Skips no-op updates, which an external registration makes to the node's other records. */
     @Override
     public void update(String id, UnaryOperator<ServiceInstance> change) {
       Optional<ServiceInstance> old = draft.service(id).map(RegisteredService::instance);
@@ -178,7 +179,7 @@ public final class ScopedRegistry {
       write(serviceId, () -> draft.endMaintenance(serviceId));
     }
 
-    /** The record must be covered before and after the step, which may rename its service. */
+    /** Authorizes the record both before and after the step, which may rename its service. */
     private void write(String id, Runnable step) {
       Optional<RegisteredService> before = admit(id);
       step.run();
@@ -199,8 +200,8 @@ public final class ScopedRegistry {
     }
 
     /**
-     * Consul's catalog keys the services and the checks of a node by their IDs in lower case.
-     * There, a new ID would replace a record that has the same one.
+     * Rejects new IDs that collide with records the client may not modify. Consul compares service
+     * and check IDs case-insensitively, so it would overwrite those records.
      */
     private void requireOwnIds(Optional<ServiceInstance> before, ServiceInstance after) {
       Set<String> added = checkIds(after);
@@ -223,7 +224,7 @@ public final class ScopedRegistry {
     }
   }
 
-  /** Whether an agent may create a check with this ID later, which a client's check would hide. */
+  /** Returns whether the ID is reserved for a built-in check, which clients must not shadow. */
   private static boolean isReserved(String checkId) {
     return checkId.equals("serfhealth")
         || checkId.equals("_node_maintenance")

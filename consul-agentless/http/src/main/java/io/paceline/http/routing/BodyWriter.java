@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Collects a body in UTF-8, in at most twice its size of memory. It throws an {@link HttpProblem}
- * as soon as the body exceeds a limit. Not thread-safe.
+ * Buffers a UTF-8 response body, using at most twice its size in memory. It throws an {@link
+ * HttpProblem} as soon as the body exceeds a limit. Not thread-safe.
  */
 final class BodyWriter extends Writer {
   private static final int CHUNK_CHARS = 16 << 10;

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** One request, read whole and decoded. */
+/** A fully read and decoded HTTP request. */
 @AutoValue
 public abstract class HttpCall {
   /**
@@ -23,7 +23,7 @@ public abstract class HttpCall {
 
   HttpCall() {}
 
-  /** A request of this client. */
+  /** Creates a request from the given client. */
   public static HttpCall of(
       String method,
       String path,
@@ -35,7 +35,7 @@ public abstract class HttpCall {
         method, path, rest, Collections.unmodifiableMap(new LinkedHashMap<>(query)), body, caller);
   }
 
-  /** A request of this process: it has no headers, and every right. */
+  /** Creates an in-process request, which has no headers and all permissions. */
   public static HttpCall of(
       String method, String path, String rest, Map<String, List<String>> query, Bytes body) {
     return of(method, path, rest, query, body, HttpCaller.inProcess());
@@ -47,7 +47,7 @@ public abstract class HttpCall {
   /** The path, percent-decoded and without the query. */
   public abstract String path();
 
-  /** What follows the route's prefix in the path; empty for a route without one. */
+  /** The rest of the path after the route prefix; empty for exact-match routes. */
   public abstract String rest();
 
   /** The parameters; one without {@code =} has the value "". */
@@ -56,24 +56,24 @@ public abstract class HttpCall {
   /** The body; empty if there is none. */
   public abstract Bytes body();
 
-  /** The client that sent it. */
+  /** The client that sent the request. */
   public abstract HttpCaller caller();
 
   /**
-   * The caller's token for Consul, which is never a token of this server. Call it before the
-   * handler returns.
+   * Returns the caller's Consul token, ignoring Paceline tokens. Must be called before the handler
+   * returns.
    */
   public Optional<String> aclToken() {
     return caller().aclToken(query());
   }
 
-  /** Whether the method is one that changes nothing. */
+  /** Returns whether the method is GET or HEAD. */
   public boolean isRead() {
     return method().equals("GET") || method().equals("HEAD");
   }
 
   /**
-   * Checks a right of the client. For any thread.
+   * Checks that the client has a permission. Thread-safe.
    *
    * @throws HttpProblem with status 403 if the client lacks it
    */
@@ -87,15 +87,15 @@ public abstract class HttpCall {
   }
 
   /**
-   * Writes a refusal to the audit log, and returns its 403 to be thrown. For any thread.
+   * Writes a denied request to the audit log and returns the 403 to throw. Thread-safe.
    *
-   * @param reason continues a sentence whose subject is the client
+   * @param reason the text that follows the client's name in the message
    */
   public HttpProblem refuse(String reason) {
     Identity client = caller().identity();
     auditRefusal(reason);
     return new HttpProblem(
-        403, "Permission denied: " + client + " " + reason); // as Consul's begins
+        403, "Permission denied: " + client + " " + reason); // same prefix as in Consul
   }
 
   /** The part of {@link #refuse} that writes to the audit log. */
@@ -103,7 +103,7 @@ public abstract class HttpCall {
     caller().audit().refused(caller().identity(), toString(), reason);
   }
 
-  /** Writes the request to the audit log. The router does that for every change. For any thread. */
+  /** Writes the request to the audit log. The router does that for every change. Thread-safe. */
   public void audit(String detail) {
     caller()
         .audit()
@@ -118,22 +118,22 @@ public abstract class HttpCall {
     return of(method(), path(), value, query(), body(), caller());
   }
 
-  /** The same request with its body. */
+  /** Returns a copy with the given body. */
   public HttpCall withBody(Bytes value) {
     return of(method(), path(), rest(), query(), value, caller());
   }
 
-  /** Whether the parameter is there, with or without a value. */
+  /** Returns whether the query parameter is present, with or without a value. */
   public boolean has(String parameter) {
     return query().containsKey(parameter);
   }
 
-  /** The first value of a parameter. */
+  /** Returns the first value of a parameter. */
   public Optional<String> parameter(String name) {
     return parameters(name).stream().findFirst();
   }
 
-  /** All values of a parameter, in the order given. */
+  /** Returns all values of a parameter, in the order given. */
   public List<String> parameters(String name) {
     return query().getOrDefault(name, List.of());
   }

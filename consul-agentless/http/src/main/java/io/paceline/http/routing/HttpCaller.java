@@ -30,7 +30,7 @@ public final class HttpCaller {
   private volatile @Nullable Set<String> vettedServices; // null if there is no such restriction
 
   /**
-   * The client of a request that a server has read.
+   * Creates the caller for a request received over the network.
    *
    * @param headers the first value of a request header, in any letter case
    * @param isServerToken recognizes a token of this server, which is never forwarded
@@ -50,30 +50,30 @@ public final class HttpCaller {
     return new HttpCaller(name -> null, token -> false, Identity.IN_PROCESS, AuditLog.NONE);
   }
 
-  /** The name of the client's token, and its rights at this agent. For any thread. */
+  /** Returns the client's token name and permissions. Thread-safe. */
   public Identity identity() {
     return identity;
   }
 
   /**
-   * Lets the request change only the services that Consul's ACLs were asked about, and no node.
-   * Another request may give an ID to another service before this one is applied. For any thread.
+   * Restricts writes to the services that Consul authorized, and forbids node changes. This guards
+   * against a concurrent request reassigning an ID to another service. Thread-safe.
    */
   public void restrictTo(Set<String> services) {
     vettedServices = Set.copyOf(services);
   }
 
-  /** The services of {@link #restrictTo}; absent if only the rights apply. For any thread. */
+  /** Returns the services passed to {@link #restrictTo}, if it was called. Thread-safe. */
   public Optional<Set<String>> restriction() {
     return Optional.ofNullable(vettedServices);
   }
 
-  /** Names for the audit log what the request changes, if its path does not. For any thread. */
+  /** Describes the change for the audit log when the path alone is not enough. Thread-safe. */
   public void changes(String what) {
     change = what;
   }
 
-  /** Keeps a heartbeat, or a read that is sent as a PUT, out of the audit log. For any thread. */
+  /** Keeps a heartbeat, or a read that is sent as a PUT, out of the audit log. Thread-safe. */
   public void changesNothing() {
     change = null;
   }
@@ -91,7 +91,7 @@ public final class HttpCaller {
     return Optional.ofNullable(headers.apply(name));
   }
 
-  /** The tokens of a request, in Consul's order of precedence. */
+  /** Returns the tokens of a request, in Consul's order of precedence. */
   public static List<String> tokens(
       Function<String, @Nullable String> headers, Map<String, List<String>> query) {
     List<String> tokens = new ArrayList<>(0);
@@ -125,9 +125,9 @@ public final class HttpCaller {
     disconnectAwaited.complete(null);
   }
 
-  // The server's side.
+  // Methods called by the server.
 
-  /** Whether the handler has called {@link #onDisconnect}. */
+  /** Returns whether the handler has called {@link #onDisconnect}. */
   public boolean awaitsDisconnect() {
     return disconnectAwaited.isDone();
   }
@@ -137,7 +137,7 @@ public final class HttpCaller {
     disconnectAwaited.thenRun(action);
   }
 
-  /** Forgets the headers. Thousands of blocking queries would keep theirs for minutes. */
+  /** Releases the headers, which thousands of blocking queries would otherwise keep in memory. */
   public void releaseHeaders() {
     headers = name -> null;
   }

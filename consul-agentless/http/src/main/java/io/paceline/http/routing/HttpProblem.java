@@ -6,13 +6,13 @@ public final class HttpProblem extends RuntimeException {
 
   private final int status;
 
-  /** A rejection with this status, and the sentence as its body. */
+  /** Creates an error with the given status code and response body. */
   public HttpProblem(int status, String sentence) {
     super(sentence, null, false, false); // an expected error, so no stack trace
     this.status = status;
   }
 
-  /** The response that the client gets. */
+  /** Returns the response that the client gets. */
   public HttpReply reply() {
     return HttpReply.text(status, String.valueOf(getMessage()));
   }

@@ -16,14 +16,14 @@ public abstract class HttpReply {
 
   HttpReply() {}
 
-  /** A response whose content is the stream if there is one, and otherwise the body. */
+  /** Creates a response whose content is the stream if there is one, and otherwise the body. */
   public static HttpReply of(
       int status, Map<String, String> headers, Bytes body, Optional<HttpStream> stream) {
     return new AutoValue_HttpReply(
         status, Collections.unmodifiableMap(new LinkedHashMap<>(headers)), body, stream);
   }
 
-  /** A complete response. */
+  /** Creates a complete response. */
   public static HttpReply of(int status, Map<String, String> headers, Bytes body) {
     return of(status, headers, body, Optional.empty());
   }
@@ -40,7 +40,7 @@ public abstract class HttpReply {
   /** The content of a streaming response. */
   public abstract Optional<HttpStream> stream();
 
-  /** An uncacheable response that streams until the client disconnects. */
+  /** Creates an uncacheable response that streams until the client disconnects. */
   public static HttpReply following(String contentType, HttpStream stream) {
     Map<String, String> headers = new LinkedHashMap<>();
     headers.put(CONTENT_TYPE, contentType);
@@ -48,7 +48,7 @@ public abstract class HttpReply {
     return of(200, headers, Bytes.EMPTY, Optional.of(stream));
   }
 
-  /** A plain-text response. */
+  /** Creates a plain-text response. */
   public static HttpReply text(int status, String sentence) {
     // An error may quote the request, so a browser must not guess that it is HTML.
     Map<String, String> headers =
@@ -72,7 +72,7 @@ public abstract class HttpReply {
   }
 
   /**
-   * Returns a response with the JSON of a value that may be too large for the memory.
+   * Returns a response with the JSON of a value that may be too large to fit in memory.
    *
    * @throws HttpProblem with status 503, if the JSON exceeds the limit
    */
@@ -87,17 +87,17 @@ public abstract class HttpReply {
     return of(200, Map.of(CONTENT_TYPE, "application/json; charset=utf-8"), Bytes.EMPTY);
   }
 
-  /** The same with another status. */
+  /** Returns a copy with the given status. */
   public HttpReply withStatus(int value) {
     return of(value, headers(), body(), stream());
   }
 
-  /** The same with a header added or replaced. */
+  /** Returns a copy with a header added or replaced. */
   public HttpReply withHeader(String name, String value) {
     return withHeaders(Map.of(name, value));
   }
 
-  /** The same with headers added or replaced. */
+  /** Returns a copy with headers added or replaced. */
   public HttpReply withHeaders(Map<String, String> added) {
     Map<String, String> more = new LinkedHashMap<>(headers());
     more.putAll(added);

@@ -55,8 +55,8 @@ public final class HttpStream {
   }
 
   /**
-   * As {@link #offer}, but blocks until there is room. For a finite body, written by a single
-   * thread.
+   * Like {@link #offer}, but blocks while the buffer is full. Intended for finite bodies with a
+   * single writer thread.
    *
    * @return false if the client has disconnected, or has not made room within the timeout
    */
@@ -88,14 +88,14 @@ public final class HttpStream {
     end();
   }
 
-  /** Whether the buffer is empty. */
+  /** Returns whether the buffer is empty. */
   public synchronized boolean isDrained() {
     return parts.isEmpty();
   }
 
   /**
-   * Runs a task once, as soon as all offered parts were taken. It replaces a task that still waits.
-   * It may run on the connection's event loop, and does not run after the stream is closed.
+   * Runs a task once, when the buffer is empty, replacing any pending task. It may run on the
+   * connection's event loop, and does not run after the stream is closed.
    */
   public void whenDrained(Runnable task) {
     synchronized (this) {
@@ -126,7 +126,7 @@ public final class HttpStream {
     }
   }
 
-  // The connection's side.
+  // Methods called by the connection.
 
   /** Sets the callback for each offered part. */
   public synchronized void onOffered(Runnable callback) {
@@ -150,17 +150,17 @@ public final class HttpStream {
     return part;
   }
 
-  /** Whether ending the body now would make a truncated body look complete. */
+  /** Returns whether ending the body now would make a truncated body look complete. */
   public synchronized boolean isIncomplete() {
     return aborted || (finite && !isOver());
   }
 
-  /** Whether the body has ended and all its parts were taken. */
+  /** Returns whether the body has ended and all its parts were taken. */
   public synchronized boolean isOver() {
     return ended && parts.isEmpty();
   }
 
-  /** The connection takes no more parts. Idempotent. */
+  /** Closes the stream and discards any buffered parts. Idempotent. */
   public void close() {
     synchronized (this) {
       if (closed) {

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * ends in {@code /} matches all paths below it; the remainder is {@link HttpCall#rest}. The route
  * {@code /} matches only itself. Immutable and thread-safe.
  *
- * <p>No route exists without a {@link Right}. The router refuses a client that lacks it, and writes
+ * <p>Every route declares a {@link Right}. The router rejects clients that lack it, and writes
  * every change to the audit log.
  */
 public final class Router implements HttpHandler {
@@ -49,19 +49,19 @@ public final class Router implements HttpHandler {
     this.routes = new LinkedHashMap<>(routes);
   }
 
-  /** Starts without a route. */
+  /** Returns an empty builder. */
   public static Builder builder() {
     return new Builder();
   }
 
-  /** The right of each route, by method ({@code *} for all) and path: {@code GET /metrics}. */
+  /** Returns each route's permission, keyed like {@code GET /metrics} ({@code *}: any method). */
   public Map<String, Right> rights() {
     Map<String, Right> rights = new LinkedHashMap<>();
     routes.forEach((path, route) -> rights.put(route.method() + " " + path, route.right()));
     return rights;
   }
 
-  /** Never fails: an error becomes a response with a status of 400 or above. */
+  /** Handles a request. The stage never fails: errors become 4xx or 5xx responses. */
   @Override
   public CompletionStage<HttpReply> handle(HttpCall call) {
     CompletionStage<HttpReply> reply;
@@ -70,7 +70,7 @@ public final class Router implements HttpHandler {
     } catch (RuntimeException | Error e) {
       reply = CompletableFuture.failedStage(e);
     }
-    // The call is not captured, because thousands of blocking queries would keep theirs.
+    // Avoid capturing the call, which thousands of blocking queries would keep in memory.
     String method = call.method();
     String path = call.path();
     return reply.exceptionally(failure -> failed(method, path, failure));
@@ -96,7 +96,7 @@ public final class Router implements HttpHandler {
     return call.isRead() ? reply : reply.thenApply(made -> audited(call, made));
   }
 
-  /** A handler returns 500 for a change that may have been applied in part. */
+  /** Audits a write if it succeeded, or if it returned 500 and may be partially applied. */
   private static HttpReply audited(HttpCall call, HttpReply reply) {
     if (reply.status() < 400 || reply.status() == 500) {
       call.auditChange(reply.status());
@@ -104,7 +104,7 @@ public final class Router implements HttpHandler {
     return reply;
   }
 
-  /** The whole path, or the longest part of it that ends in a slash; "" if there is none. */
+  /** Returns the exact route or the longest matching prefix route, or "" if none matches. */
   private String longestRoute(String path) {
     String candidate = path;
     while (!candidate.isEmpty() && !routes.containsKey(candidate)) {
@@ -141,10 +141,10 @@ public final class Router implements HttpHandler {
     return CompletableFuture.completedStage(reply);
   }
 
-  /** Puts a handler in front of that of a route. */
+  /** Middleware that decorates a route's handler. */
   @FunctionalInterface
   public interface Wrapper {
-    /** Returns the handler that takes the place of the route's own. */
+    /** Returns the handler to use in place of the original. */
     HttpHandler wrap(String path, Right right, HttpHandler handler);
   }
 
@@ -171,7 +171,7 @@ public final class Router implements HttpHandler {
       return this;
     }
 
-    /** Sets what the {@link #write} routes that are added from now on wait for. */
+    /** Sets the stage that subsequently added {@link #write} routes await before responding. */
     public Builder afterWrite(Supplier<CompletionStage<Void>> value) {
       visible = value;
       return this;
@@ -187,7 +187,7 @@ public final class Router implements HttpHandler {
       return add("PUT", path, right, handler);
     }
 
-    /** Adds a PUT that changes what other routes read. It is answered when they show the change. */
+    /** Adds a PUT route that responds only once its change is visible to reads. */
     public Builder write(String path, Right right, HttpHandler handler) {
       Supplier<CompletionStage<Void>> awaited = visible;
       return put(
@@ -208,7 +208,7 @@ public final class Router implements HttpHandler {
       return this;
     }
 
-    /** Adds a route for all methods. The handler may {@link HttpCall#require} more for some. */
+    /** Adds a route for all methods. The handler may {@link HttpCall#require} more permissions. */
     public Builder any(String path, Right right, HttpHandler handler) {
       return add(ANY, path, right, handler);
     }
@@ -227,7 +227,7 @@ public final class Router implements HttpHandler {
       return this;
     }
 
-    /** A router with the routes that were added so far. */
+    /** Creates a router with the routes that were added so far. */
     public Router build() {
       return new Router(routes);
     }

@@ -20,11 +20,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies the client of a request, and rejects by the headers what no route would accept. The
- * router then compares the client's rights with those of the route.
+ * Authenticates a request and rejects it early if its headers are unacceptable for any route. The
+ * router then checks the route's permission.
  *
- * <p>A request with a token may name any host, because a DNS rebinding page cannot know the token.
- * One that has rights without a token must name this server.
+ * <p>A request with a token may use any {@code Host}, because a DNS rebinding page cannot know the
+ * token. A request that relies on anonymous permissions must address this server.
  */
 final class AccessGuard {
   private final HostGuard host;
@@ -44,7 +44,7 @@ final class AccessGuard {
    */
   record Client(HttpCaller caller, BooleanSupplier isCurrent) {}
 
-  /** A token that the server does not know may be Consul's, so it counts as none. */
+  /** Identifies the client. Unknown tokens count as anonymous, as they may be Consul tokens. */
   Client identify(HttpRequest request, Map<String, List<String>> query, AuditLog audit) {
     Function<String, @Nullable String> headers = request.headers()::get;
     for (String secret : HttpCaller.tokens(headers, query)) {
@@ -58,7 +58,7 @@ final class AccessGuard {
     return new Client(new HttpCaller(headers, HttpTokens::isOwn, anonymous, audit), () -> true);
   }
 
-  /** The reason for rejection; absent if the request is admitted. */
+  /** Returns the reason for rejection; absent if the request is admitted. */
   Optional<Rejection> rejection(HttpRequest request, Identity client) {
     List<String> hosts = request.headers().getAll(HttpHeaderNames.HOST);
     boolean needsHost = request.protocolVersion().equals(HttpVersion.HTTP_1_1);
@@ -75,7 +75,7 @@ final class AccessGuard {
     if (hasRightsWithoutToken(client) && !hosts.isEmpty() && !host.admits(hosts.get(0))) {
       return Optional.of(Rejection.FOREIGN_HOST);
     }
-    // A client that can change nothing must not use up the memory for bodies.
+    // Clients without write access must not be able to exhaust the request body budget.
     return !client.has(Right.REGISTER) && hasBody(request)
         ? Optional.of(Rejection.BODY_WITHOUT_RIGHT)
         : Optional.empty();
@@ -90,7 +90,7 @@ final class AccessGuard {
         || HttpUtil.isTransferEncodingChunked(request);
   }
 
-  /** A cross-origin POST needs no CORS preflight, unlike PUT and DELETE. */
+  /** Detects a POST from a browser. Unlike PUT and DELETE, it needs no CORS preflight. */
   private static boolean isFromPage(HttpRequest request) {
     return request.method().equals(HttpMethod.POST)
         && request.headers().contains(HttpHeaderNames.ORIGIN);

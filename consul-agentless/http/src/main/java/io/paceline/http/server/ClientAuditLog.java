@@ -10,13 +10,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the requests of one connection with the client's address. Any client can cause a refusal, so
- * those are counted as faults, which limits their rate in the log. Thread-safe.
+ * Logs one connection's requests with the client address. Any client can trigger denied requests,
+ * so they are counted as faults, whose logging is rate-limited. Thread-safe.
  */
 final class ClientAuditLog implements AuditLog {
   private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
 
-  /** Anonymous refusals are counted apart, so that a flood of them hides no refusal of a token. */
+  /** Anonymous requests are counted separately, so that a flood cannot hide denied tokens. */
   private static final String ANONYMOUS = "request refused: no known token";
 
   private static final String TOKEN = "request refused: the token lacks a right";

@@ -6,8 +6,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.paceline.gossip.transport.Faults;
 
 /**
- * Closes a connection whose large head does not fit into the memory for requests. It precedes the
- * codec, which reports a head only when that is complete.
+ * Closes a connection whose request headers exceed the memory budget. It sits before the codec,
+ * which only reports headers once they are complete.
  */
 final class HeadMeter extends ChannelInboundHandlerAdapter {
   private final RequestReader reader;

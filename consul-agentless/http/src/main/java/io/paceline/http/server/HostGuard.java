@@ -48,7 +48,7 @@ final class HostGuard {
         || (!own.isLoopbackAddress() && PRIVATE_NAME.matcher(host).matches());
   }
 
-  /** An IP address cannot be rebound, but only our own is expected. */
+  /** Accepts only this server's IP addresses, although IP literals cannot be rebound. */
   private boolean admits(byte[] literal) {
     try {
       InetAddress address = InetAddress.getByAddress(literal);
@@ -60,7 +60,7 @@ final class HostGuard {
     }
   }
 
-  /** Empty if the header is malformed or has no host. */
+  /** Returns the host part of the header, or "" if it is missing or malformed. */
   private static String withoutPort(String header) {
     try {
       return HostAndPort.parseLocal(header, 0).host(); // parse() would read ":80" as localhost

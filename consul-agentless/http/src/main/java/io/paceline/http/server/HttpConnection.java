@@ -44,7 +44,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private static final Logger log = LoggerFactory.getLogger(HttpConnection.class);
 
-  /** All that is kept of a request until its reply, which can take minutes. */
+  /** The minimal state kept while a request awaits its response, which can take minutes. */
   private record Pending(int bodyBytes, boolean keepAlive, BooleanSupplier tokenIsCurrent) {}
 
   private final HttpHandler handler;
@@ -244,7 +244,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  /** A stream has no end of its own, so it would outlive its token indefinitely. */
+  /** Closes a stream when its token is revoked. Otherwise it could stay open indefinitely. */
   private void closeWhenRevoked(ChannelHandlerContext ctx, BooleanSupplier tokenIsCurrent) {
     Runnable check =
         () -> {

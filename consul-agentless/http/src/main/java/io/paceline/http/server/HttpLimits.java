@@ -9,17 +9,17 @@ final class HttpLimits {
   /** A registration is a few KiB; anything near this is a mistake or an attack. */
   static final int BODY_BYTES_MAX = 1 << 20;
 
-  /** The memory of all requests in progress. Half of it holds the largest one. */
+  /** The memory budget for in-flight requests. The largest request fits in half of it. */
   static final long REQUESTS_BYTES_MAX =
       Math.max(5 << 20, HeapShare.HTTP_REQUESTS.bytesUpTo(64 << 20));
 
-  /** A client that has read nothing for this long loses its response if another needs the room. */
+  /** A client that reads nothing for this long is disconnected if memory runs short. */
   static final Duration STALL = Duration.ofSeconds(2);
 
-  /** A stream is charged only while it has more unsent bytes than this. */
+  /** A stream counts against the memory budget only while its unsent bytes exceed this. */
   static final WriteBufferWaterMark STREAM_WATER_MARK = new WriteBufferWaterMark(8 << 10, 16 << 10);
 
-  /** This much of a request's head is not charged, because the connection's charge covers it. */
+  /** Header bytes up to this size are already covered by the per-connection memory estimate. */
   static final int HEAD_BYTES_FREE = 1 << 10;
 
   /**
@@ -30,7 +30,7 @@ final class HttpLimits {
 
   static final int HEADER_BYTES_MAX = 16 << 10;
 
-  /** A header can be as short as five bytes, but takes far more memory. */
+  /** Limits the header count, since even a five-byte header takes far more heap than that. */
   static final int HEADERS_MAX = 100;
 
   static final int REQUEST_LINE_BYTES_MAX = 8 << 10;
@@ -46,19 +46,19 @@ final class HttpLimits {
    */
   static final int CONNECTIONS_MAX = 10_240;
 
-  /** The connections at the address for metrics and probes. */
+  /** The connection limit for the metrics and probes listener. */
   static final int METRICS_CONNECTIONS_MAX = 64;
 
-  /** From the first byte of a request (of a connection, for its first request) to its last. */
+  /** The timeout for reading a request, from its first byte or from connection setup. */
   static final Duration READ_DEADLINE = Duration.ofSeconds(10);
 
   /** How long a connection may be idle between requests. */
   static final Duration IDLE_MAX = Duration.ofSeconds(75);
 
-  /** How long a client that was rejected may go on sending, so that it reads the reply. */
+  /** How long to keep discarding input after a rejection, so the client can read the response. */
   static final Duration LINGER = Duration.ofMillis(500);
 
-  /** Concurrent streaming responses: log monitors, change feeds and pages. */
+  /** The limit on concurrent streams, such as log monitors, change feeds and status pages. */
   static final int STREAMS_MAX = 256;
 
   private HttpLimits() {}

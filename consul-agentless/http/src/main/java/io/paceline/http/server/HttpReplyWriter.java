@@ -40,7 +40,7 @@ final class HttpReplyWriter {
     this.sent = ctx.newPromise().addListener(done -> budget.release(ctx.channel()));
   }
 
-  /** The future succeeds when the socket has taken the last byte. */
+  /** Writes a response. The future completes once the last byte is written to the socket. */
   static ChannelFuture write(
       ChannelHandlerContext ctx, ResponseBudget budget, HttpReply reply, boolean keepAlive) {
     if (reply.body().size() <= PART_BYTES) {

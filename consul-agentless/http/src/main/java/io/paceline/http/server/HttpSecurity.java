@@ -9,7 +9,7 @@ import java.util.function.Function;
 /**
  * A server's authentication and encryption.
  *
- * @param tokens finds the token with a secret; it is asked for each request
+ * @param tokens looks up a token by its secret; called for each request
  * @param anonymous the rights of a request without such a token
  * @param tls the certificate and key for HTTPS
  */
@@ -19,7 +19,7 @@ public record HttpSecurity(
   public static final HttpSecurity NONE =
       new HttpSecurity(HttpTokens.NONE::identify, Rights.OPERATE, Optional.empty());
 
-  /** The same, but also accepting these tokens. */
+  /** Returns a copy that also accepts the given tokens. */
   public HttpSecurity withTokens(Function<String, Optional<Identity>> more) {
     return new HttpSecurity(
         secret -> tokens.apply(secret).or(() -> more.apply(secret)), anonymous, tls);

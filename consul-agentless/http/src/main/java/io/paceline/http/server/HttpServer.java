@@ -89,8 +89,8 @@ public final class HttpServer implements AutoCloseable {
   }
 
   /**
-   * Binds and starts a server for metrics and probes. It speaks plain HTTP, has room for few
-   * connections, and serves only the routes that need no right.
+   * Binds and starts a server for metrics and probes. It speaks plain HTTP, has a low connection
+   * limit, and serves only routes that need no permission.
    *
    * @throws BindException if the address cannot be bound
    */
@@ -204,7 +204,7 @@ public final class HttpServer implements AutoCloseable {
   }
 
   /**
-   * Listens at another IP address from now on, on the same port. Open connections stay.
+   * Moves the listener to another IP address on the same port. Existing connections stay open.
    *
    * @throws BindException if the address cannot be bound; nothing is changed
    */
@@ -310,8 +310,8 @@ public final class HttpServer implements AutoCloseable {
   }
 
   /**
-   * Headers of a request, at most {@link HttpLimits#HEADERS_MAX}: the codec bounds their bytes
-   * only, and 3,000 headers of five bytes take half a megabyte.
+   * Enforces {@link HttpLimits#HEADERS_MAX}. The codec only limits the total size, and 3,000
+   * five-byte headers take half a megabyte of heap.
    */
   private static final class BoundedHeaders extends DefaultHttpHeaders {
     static final HttpHeadersFactory FACTORY =

@@ -15,13 +15,13 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The named tokens of a server, known by their hashes. Their file has a line for each, and comments
- * that begin with {@code #}:
+ * A server's named tokens, stored as hashes. The token file has one token per line, and {@code #}
+ * starts a comment:
  *
  * <pre>web sha256:9f86d081884c7d65... read,register:web</pre>
  *
- * <p>Lines with the same name and rights are one token with several secrets. So a secret can be
- * replaced while the registrations of the token keep their origin. Immutable.
+ * <p>Lines with the same name and rights are one token with several secrets. This allows rotating a
+ * secret without changing the origin of the token's registrations. Immutable.
  */
 public final class HttpTokens {
   /*
@@ -31,7 +31,7 @@ public final class HttpTokens {
 
   public static final HttpTokens NONE = new HttpTokens(Map.of());
 
-  /** Tells the agent's tokens from Consul's, also after they were revoked. */
+  /** Distinguishes Paceline tokens from Consul tokens, even after they are revoked. */
   private static final String PREFIX = "paceline_";
 
   private static final int SECRET_BYTES = 32;
@@ -44,13 +44,13 @@ public final class HttpTokens {
     this.byHash = byHash;
   }
 
-  /** A single token. */
+  /** Creates a set that contains a single token. */
   public static HttpTokens of(String secret, Identity identity) {
     return new HttpTokens(Map.of(hash(secret), identity));
   }
 
   /**
-   * Reads the content of a file. An empty one has no tokens.
+   * Parses a token file, which may be empty.
    *
    * @throws IllegalArgumentException naming the line, but not its content, which may be a secret
    */
@@ -94,7 +94,7 @@ public final class HttpTokens {
     return name;
   }
 
-  /** A new random secret. */
+  /** Creates a new random secret. */
   public static String newSecret() {
     byte[] random = new byte[SECRET_BYTES];
     new SecureRandom().nextBytes(random);
@@ -102,7 +102,7 @@ public final class HttpTokens {
   }
 
   /**
-   * A token's line in the file, with its line feed.
+   * Formats a token file line, including the trailing newline.
    *
    * @throws IllegalArgumentException if the name is invalid
    */
@@ -110,12 +110,12 @@ public final class HttpTokens {
     return validName(name) + " " + hash(secret) + " " + rights + "\n";
   }
 
-  /** The token with this secret. */
+  /** Returns the token with this secret. */
   public Optional<Identity> identify(String secret) {
     return byHash.isEmpty() ? Optional.empty() : Optional.ofNullable(byHash.get(hash(secret)));
   }
 
-  /** Whether a secret was made by {@link #newSecret}, and so means nothing to Consul. */
+  /** Returns whether a secret was made by {@link #newSecret}, and so means nothing to Consul. */
   static boolean isOwn(String secret) {
     return secret.startsWith(PREFIX);
   }

@@ -13,9 +13,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Closes a connection that takes too long to send a request, or that is idle too long between two.
- * While it waits for either, its slot may go to a new connection. Sits before the codec, where it
- * sees bytes. Used on the connection's event loop only, except that metrics ask whether it is idle.
+ * Closes a connection that takes too long to send a request, or that is idle too long between
+ * requests. In either state, it may be evicted for a new connection. This handler sits before the
+ * codec to see raw bytes. Used on the connection's event loop only, except that metrics ask whether
+ * it is idle.
  */
 final class ReadDeadline extends ChannelInboundHandlerAdapter
     implements ConnectionSlots.Connection {
@@ -47,7 +48,7 @@ final class ReadDeadline extends ChannelInboundHandlerAdapter
     channel.close();
   }
 
-  /** The first request is due when the connection opens. */
+  /** Starts the first request's timeout as soon as the connection opens. */
   @Override
   public void channelActive(ChannelHandlerContext ctx) {
     arm(ctx, request);
@@ -69,18 +70,18 @@ final class ReadDeadline extends ChannelInboundHandlerAdapter
     ctx.fireChannelInactive();
   }
 
-  /** The request is complete. The handler's time does not count against the client. */
+  /** Stops the timeout, so that time spent in the handler does not count against the client. */
   void onRequestRead() {
     disarm();
   }
 
-  /** The reply was written. Part of the next request may have arrived already. */
+  /** Starts the idle timeout. Part of the next request may already have arrived. */
   void onReplyWritten(ChannelHandlerContext ctx) {
     insideRequest = false;
     arm(ctx, idle);
   }
 
-  /** The reply was written before the request was complete. The client gets time to read it. */
+  /** Gives the client time to read a rejection that was sent before its request was complete. */
   void onRejected(ChannelHandlerContext ctx) {
     rejected = true;
     insideRequest = true;

@@ -36,7 +36,7 @@ final class RequestReader {
    * A request that was read, or rejected.
    *
    * @param call without its body if it was rejected
-   * @param rejection why no handler is to see it
+   * @param rejection why it was rejected, if it was
    * @param keepAlive whether the client may send another one
    * @param tokenIsCurrent whether the client's token still has the same name and rights
    */
@@ -63,7 +63,7 @@ final class RequestReader {
   private ByteArrayOutputStream body = new ByteArrayOutputStream(0);
   private int taken; // bytes of the budget, for all requests of this connection
 
-  // Bytes that were read and belong to no body: since the latest head, and before it.
+  // Non-body bytes read after and before the most recently decoded request head.
   private long headBytes;
   private long earlierHeadBytes;
   private int takenForHeads;
@@ -79,7 +79,7 @@ final class RequestReader {
     this.client = client;
   }
 
-  /** Takes one part; returns a request when it is whole, or as soon as it is rejected. */
+  /** Consumes one part. Returns the request once it is complete or rejected, otherwise null. */
   @Nullable Received read(HttpObject part) {
     if (part instanceof HttpRequest) {
       earlierHeadBytes = headBytes;
@@ -182,7 +182,7 @@ final class RequestReader {
     return fits;
   }
 
-  /** What a body takes with the objects that parsing makes of it. */
+  /** Estimates a body's heap usage, including the objects created by parsing it. */
   static int heapBytes(Bytes body) {
     int values = 0;
     for (int i = 0; i < body.size() && values < ConsulJson.REQUEST_VALUES_MAX; i++) {
@@ -192,7 +192,7 @@ final class RequestReader {
   }
 
   /**
-   * Charges what the codec and a waiting request hold of heads, after the codec has had a read.
+   * Charges the budget for headers held by the codec or a pending request. Called after each read.
    *
    * @return false if there is too little memory
    */
@@ -208,7 +208,7 @@ final class RequestReader {
     return fits;
   }
 
-  /** Whether the client is still sending a request, as far as the codec can tell. */
+  /** Returns whether the client is still sending a request, as far as the codec can tell. */
   boolean isInsideRequest() {
     return !ended;
   }
@@ -220,7 +220,7 @@ final class RequestReader {
     memory.release(client, bytes);
   }
 
-  /** The connection is closed. */
+  /** Releases this connection's share of the memory budget. */
   void close() {
     release(taken);
     takenForHeads = 0;

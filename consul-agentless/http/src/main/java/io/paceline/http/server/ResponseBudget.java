@@ -17,12 +17,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory of responses that wait for their clients. A body that many clients get, as after a
- * change, is charged once. One charge at a time may exceed the budget, or the largest responses
- * could never be sent. Used on the server's event loop only.
+ * Limits the memory used by unsent responses. A body shared by many clients is counted once. One
+ * allocation at a time may exceed the budget; otherwise the largest responses could never be sent.
+ * Used on the server's event loop only.
  */
 final class ResponseBudget {
-  /** What a connection holds, and since when its client has read nothing. */
+  /** A connection's unsent body and the time its client last made progress. */
   private record Hold(Bytes body, long sinceNanos) {}
 
   private static final class Charge {
@@ -57,7 +57,7 @@ final class ResponseBudget {
    * Charges a connection until {@link #release}, unless it is charged already. Connections whose
    * clients have stopped reading are closed to make room.
    *
-   * @return false, which is counted, if there is too little memory
+   * @return false if the budget is exhausted, which is counted as a fault
    */
   boolean take(Channel channel, Bytes body, long bufferBytes) {
     if (holds.containsKey(channel)) {
@@ -77,7 +77,7 @@ final class ResponseBudget {
     return false;
   }
 
-  /** The client has read a part. */
+  /** Resets the stall timer after the client has read part of its response. */
   void onProgress(Channel channel) {
     Hold hold = holds.remove(channel);
     if (hold != null) {
@@ -85,7 +85,7 @@ final class ResponseBudget {
     }
   }
 
-  /** Returns what a connection was charged, if anything. */
+  /** Releases any memory charged to the connection. */
   void release(Channel channel) {
     Hold hold = holds.remove(channel);
     if (hold != null) {

@@ -1,4 +1,4 @@
-/** A small HTTP/1.1 server with resource limits. It knows no endpoint. */
+/** A small HTTP/1.1 server with resource limits, independent of any endpoint. */
 @NullMarked
 package io.paceline.http.server;
 
