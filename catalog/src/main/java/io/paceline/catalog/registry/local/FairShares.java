@@ -87,7 +87,7 @@ final class FairShares {
     if (own > share) {
       throw new IllegalArgumentException(
           ("the services of this client would take %s bytes of memory, but its share of the"
-                  + " agent's room is %s; deregister those that it no longer needs")
+                  + " agent's memory is %s; deregister those that it no longer needs")
               .formatted(own, share));
     }
   }

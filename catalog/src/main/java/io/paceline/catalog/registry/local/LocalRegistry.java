@@ -352,7 +352,7 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
     if (batch.withResults) {
       if (!noRoom && !storeFailureLogged) {
         storeFailureLogged = true;
-        LOG.warn("could not store the results of checks; retrying: {}", cause.getMessage());
+        LOG.warn("could not store the check results; retrying: {}", cause.getMessage());
       }
       storeResultsIn(STORE_RETRY);
     }
@@ -609,7 +609,7 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
       SharedThreads.failAfter(STORE_AT_CLOSE, store(state))
           .exceptionally(
               failure -> {
-                LOG.warn("could not store the last results of checks", Futures.unwrap(failure));
+                LOG.warn("could not store the last check results", Futures.unwrap(failure));
                 return null;
               })
           .join();

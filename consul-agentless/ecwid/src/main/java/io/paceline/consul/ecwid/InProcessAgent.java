@@ -49,7 +49,7 @@ final class InProcessAgent implements AutoCloseable {
     // The datacenter is left empty because the Ecwid client never reads it.
     Router.Builder routes = HttpApi.registryRoutes(registry, LOCAL, "", CheckTargets.ANYWHERE);
     HttpReply unsupported =
-        HttpReply.text(501, "this endpoint needs Consul's agent, and this client has none");
+        HttpReply.text(501, "this endpoint needs a Consul agent, and this client has none");
     local =
         routes
             .any("/v1/agent/", Right.OPERATE, call -> CompletableFuture.completedStage(unsupported))

@@ -159,7 +159,7 @@ public final class ClusterApi {
     if (change.delete().contains("dc") || change.set().containsKey("dc")) {
       throw new HttpProblem(
           400,
-          "the tag dc cannot be changed: it names the agent's datacenter (" + datacenter + ")");
+          "the dc tag cannot be changed: it names the agent's datacenter (" + datacenter + ")");
     }
     return changeTags(change.set(), change.delete()).thenApply(changed -> HttpReply.empty());
   }

@@ -37,11 +37,12 @@ final class ForwardedRights {
     }
     // By the time the write reaches Consul, the ID could belong to any service.
     if (path.startsWith("/v1/catalog/") || (path.equals("/v1/txn") && !hasOnlyKeys(call.body()))) {
-      throw call.refuse("lacks the right register:*");
+      throw call.refuse("lacks the register:* permission");
     }
     // With the default token, the client could modify other services' keys and sessions.
     if (call.aclToken().isEmpty()) {
-      throw call.refuse("needs a Consul token of its own for this write, or the right register:*");
+      throw call.refuse(
+          "needs a Consul token of its own for this write, or the register:* permission");
     }
     // The client's token only restricts it if Consul enforces ACLs. Otherwise any token works.
     return deniesByDefault
@@ -50,7 +51,7 @@ final class ForwardedRights {
             denies -> {
               if (!denies) {
                 throw call.refuse(
-                    "needs the right register:*, because Consul's default ACL policy is allow");
+                    "needs the register:* permission, because Consul's default ACL policy is allow");
               }
             });
   }

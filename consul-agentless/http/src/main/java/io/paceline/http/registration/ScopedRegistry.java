@@ -96,7 +96,7 @@ public final class ScopedRegistry {
   private void requireCovered(String id, ServiceInstance record) {
     boolean node = isNode(id, record);
     if (node ? !rights.coversAllServices() : !rights.covers(record.service())) {
-      throw call.refuse("lacks the right register:" + (node ? "*" : record.service()));
+      throw call.refuse("lacks the register:" + (node ? "*" : record.service()) + " permission");
     }
     if (restriction.isPresent() && (node || !restriction.get().contains(record.service()))) {
       throw call.refuse(

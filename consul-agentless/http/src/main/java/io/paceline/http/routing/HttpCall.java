@@ -81,8 +81,8 @@ public abstract class HttpCall {
     if (!caller().identity().has(right)) {
       throw refuse(
           right == Right.KEYS
-              ? "needs a token with the right operate"
-              : "lacks the right " + right.name().toLowerCase(Locale.ROOT));
+              ? "needs a token with the operate permission"
+              : "lacks the " + right.name().toLowerCase(Locale.ROOT) + " permission");
     }
   }
 

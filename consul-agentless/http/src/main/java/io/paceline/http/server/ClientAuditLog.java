@@ -19,7 +19,7 @@ final class ClientAuditLog implements AuditLog {
   /** Anonymous requests are counted separately, so that a flood cannot hide denied tokens. */
   private static final String ANONYMOUS = "request refused: no known token";
 
-  private static final String TOKEN = "request refused: the token lacks a right";
+  private static final String TOKEN = "request refused: the token lacks a permission";
 
   private final InetSocketAddress address;
   private final Faults faults;

@@ -103,7 +103,7 @@ class ScopedRegistryTest {
     }
     assertThat(web.audited)
         .hasSameSizeAs(FOREIGN_CHANGES)
-        .allMatch(line -> line.startsWith("lacks the right register:"));
+        .allMatch(line -> line.startsWith("lacks the register:"));
   }
 
   @Test
@@ -218,7 +218,7 @@ class ScopedRegistryTest {
         new ScopedRegistry(agent.registry(), web.call("PUT", "/", ""))
             .report(found, CheckResult.of(HealthStatus.PASSING, ""));
     assertThat(reported.handle((ok, failure) -> failure).join())
-        .hasMessageContaining("lacks the right register:db");
+        .hasMessageContaining("lacks the register:db permission");
   }
 
   private static String service(String name) {

@@ -132,7 +132,8 @@ class RouterTest {
     HttpCall call = HttpCall.of("PUT", "/v1/thing/register", "", Map.of(), Bytes.EMPTY, reader);
     HttpReply reply = router.handle(call).toCompletableFuture().join();
     assertThat(reply.status()).isEqualTo(403);
-    assertThat(reply.body().utf8()).isEqualTo("Permission denied: token r lacks the right operate");
+    assertThat(reply.body().utf8())
+        .isEqualTo("Permission denied: token r lacks the operate permission");
   }
 
   @Test

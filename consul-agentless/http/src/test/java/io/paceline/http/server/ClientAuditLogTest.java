@@ -22,13 +22,14 @@ class ClientAuditLogTest {
         new ClientAuditLog(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), faults);
 
     for (int i = 0; i < 100; i++) {
-      audit.refused(Identity.anonymous(Rights.NONE), "GET /metrics", "lacks the right read");
+      audit.refused(Identity.anonymous(Rights.NONE), "GET /metrics", "lacks the read permission");
     }
-    audit.refused(Identity.ofToken("web", Rights.NONE), "GET /metrics", "lacks the right read");
+    audit.refused(
+        Identity.ofToken("web", Rights.NONE), "GET /metrics", "lacks the read permission");
 
     assertThat(faults.counts())
         .containsOnly(
             entry("request refused: no known token", 100L),
-            entry("request refused: the token lacks a right", 1L));
+            entry("request refused: the token lacks a permission", 1L));
   }
 }

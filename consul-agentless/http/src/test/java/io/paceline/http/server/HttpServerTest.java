@@ -206,7 +206,7 @@ class HttpServerTest {
     server = HttpServer.start(LOOPBACK, routes(), withToken(Rights.NONE), faults, new HeapBudget());
     assertThat(exchange(GET_AND_CLOSE))
         .startsWith("HTTP/1.1 403 ")
-        .endsWith("lacks the right read");
+        .endsWith("lacks the read permission");
     for (String wrong : List.of("", "0123456789abcdef", SECRET + "x", SECRET.substring(1))) {
       assertThat(exchange(with("X-Consul-Token: " + wrong))).startsWith("HTTP/1.1 403 ");
       assertThat(exchange(with("Authorization: Bearer " + wrong))).startsWith("HTTP/1.1 403 ");
