@@ -45,6 +45,8 @@ final class DefinedServices implements AutoCloseable {
   private static final long REGISTER_SECONDS_MAX = 10;
   private static final long RETRY_SECONDS = 30;
 
+  private record Change(String what, String id, CompletableFuture<?> done) {}
+
   private final ServiceDirectory directory;
   private final OriginRegistry registry;
   private final Optional<StoredNames> storedCheckIds;
@@ -58,6 +60,7 @@ final class DefinedServices implements AutoCloseable {
   private Set<String> serviceIds = Set.of(); // that the files defined when they were last read
   private @Nullable String seen;
   private final List<String> failures = new ArrayList<>();
+  private final List<Change> submitted = new ArrayList<>();
   private long retryAtNanos;
 
   private DefinedServices(
@@ -138,15 +141,18 @@ final class DefinedServices implements AutoCloseable {
     registry.instances().stream()
         .map(ServiceInstance::id)
         .filter(id -> !defined.containsKey(id) && (allFilesValid || serviceIds.contains(id)))
-        .forEach(id -> await("deregister", id, registry.deregister(id)));
+        .forEach(id -> track("deregister", id, registry.deregister(id)));
     if (allFilesValid) {
-      await(
+      track(
           "remove",
           "checks of the node",
           removeNodeChecks(registry.registry(), checkIds, all.nodeChecks()));
     }
     defined.forEach(this::register);
     all.nodeChecks().forEach(this::registerNodeCheck);
+    // The registry stores waiting changes together, and each write stores all services.
+    submitted.forEach(change -> await(change.what(), change.id(), change.done()));
+    submitted.clear();
     serviceIds = defined.keySet();
     rememberChecks(all, allFilesValid && failures.isEmpty());
   }
@@ -171,7 +177,7 @@ final class DefinedServices implements AutoCloseable {
               wanted.reconcile(draft, fromFile);
               return null;
             });
-    await("register", id, change);
+    track("register", id, change);
   }
 
   private void registerNodeCheck(HealthCheck check) {
@@ -183,7 +189,7 @@ final class DefinedServices implements AutoCloseable {
               draft.putCheck(node.key(), Registration.runningOr(check, node));
               return null;
             });
-    await("register", "check " + check.id(), change);
+    track("register", "check " + check.id(), change);
   }
 
   /** Removes those checks of the node that came from files, except for the wanted ones. */
@@ -223,6 +229,10 @@ final class DefinedServices implements AutoCloseable {
 
   private static Optional<StoredNames> storedCheckIds(Optional<Path> dataDirectory) {
     return dataDirectory.map(data -> new StoredNames(data.resolve("service-file-checks")));
+  }
+
+  private void track(String what, String id, CompletableFuture<?> change) {
+    submitted.add(new Change(what, id, change));
   }
 
   private void await(String what, String id, CompletableFuture<?> change) {

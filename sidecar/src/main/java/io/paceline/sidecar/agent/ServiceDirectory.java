@@ -1,5 +1,9 @@
 package io.paceline.sidecar.agent;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.local.RegisteredCheck;
 import io.paceline.catalog.registry.local.RegisteredService;
@@ -108,9 +112,9 @@ final class ServiceDirectory {
     if (ofConsul.filter(path -> path.equals(file) || path.equals(file.getParent())).isPresent()) {
       return content; // Its settings are applied, and the last definition of an ID wins.
     }
-    Set<String> ids = new HashSet<>(takenIds);
+    Set<String> ids = new HashSet<>();
     for (Registration one : content.services()) {
-      if (!ids.add(one.instance().id())) {
+      if (takenIds.contains(one.instance().id()) || !ids.add(one.instance().id())) {
         throw new IllegalArgumentException(
             file + ": service id \"" + one.instance().id() + "\" is defined twice");
       }
@@ -150,12 +154,11 @@ final class ServiceDirectory {
         log.warn("check ID \"{}\" is defined twice; only the last definition runs", check.id());
       }
     }
-    Function<String, List<HealthCheck>> checksOf =
-        owner ->
-            byId.values().stream()
-                .filter(check -> check.serviceId().equals(owner))
-                .map(RegisteredCheck::check)
-                .toList();
+    Map<String, List<HealthCheck>> byOwner =
+        byId.values().stream()
+            .collect(
+                groupingBy(RegisteredCheck::serviceId, mapping(RegisteredCheck::check, toList())));
+    Function<String, List<HealthCheck>> checksOf = owner -> byOwner.getOrDefault(owner, List.of());
     services.replaceAll(
         (id, service) -> new Registration(service.instance(), checksOf.apply(id), service.token()));
     services.replaceAll(

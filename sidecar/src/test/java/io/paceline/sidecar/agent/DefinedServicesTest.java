@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,6 +53,21 @@ class DefinedServicesTest {
 
   private void reload() {
     assertThat(defined.reload().join()).isEmpty();
+  }
+
+  @Test
+  void the_services_of_a_reload_are_registered_in_batches() throws IOException {
+    long before = node.catalog().snapshot().version();
+    Files.writeString(
+        files.resolve("many.hcl"),
+        IntStream.range(0, 500)
+            .mapToObj(i -> "services { name = \"s" + i + "\" }\n")
+            .collect(Collectors.joining()));
+
+    reload();
+
+    assertThat(registry.registrations()).hasSize(501);
+    assertThat(node.catalog().snapshot().version() - before).isLessThan(500);
   }
 
   @Test
