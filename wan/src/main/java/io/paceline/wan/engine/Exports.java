@@ -266,7 +266,12 @@ final class Exports {
     for (String name : names) {
       listed = list(listed, name, directory.name.reader());
     }
-    Copy next = listed.marked(catalog.freshness().isCurrent(), OptionalLong.empty());
+    // An unlisted reader can still ask through a third datacenter, and must not appear linked.
+    OptionalLong staleSinceNanos =
+        local.pool().lists(directory.name.reader())
+            ? OptionalLong.empty()
+            : OptionalLong.of(listed.staleSinceNanos().orElse(clock.now()));
+    Copy next = listed.marked(catalog.freshness().isCurrent(), staleSinceNanos);
     // An extra name is harmless, unlike an extra instance.
     publish(
         directory, next, next.complete() ? each -> each.respond(next) : each -> each.merge(next));

@@ -611,12 +611,18 @@ final class LinkedPoolsTest {
 
     assertLinked(WEST, FAR);
     assertThat(view(WEST).via()).containsExactly("far");
+    assertThat(view(WEST).freshness().isStale()).isTrue();
     assertThat(view(WEST).directory()).isEmpty();
     assertThat(imported()).isEmpty();
     assertThat(members(WEST, true)).flatMap(gateway -> gateway.status().problems()).isEmpty();
     assertThat(members(EAST, true))
         .flatMap(gateway -> gateway.status().problems())
         .anyMatch(problem -> problem.contains("west does not list east in --wan-datacenters"));
+
+    federation.reconfigure(members(WEST, false).get(0), listing(EAST, FAR));
+    run(5);
+    assertThat(view(WEST).freshness().isCurrent()).isTrue();
+    assertThat(imported()).containsExactly("a");
   }
 
   @Test
