@@ -57,6 +57,8 @@ final class LinkFailure {
       return "the peer has no valid certificate of a CA in this node's CA file";
     } else if (message.matches(".*Received fatal alert: (.*certificate.*|unknown_ca)")) {
       return "the peer rejected this node's certificate; its log has the reason";
+    } else if (message.contains("AEAD cipher fragment (2)")) {
+      return CLOSED; // The peer gave up during the handshake, and sent an unencrypted alert.
     }
     return "TLS: " + DisplayText.excerpt(message);
   }

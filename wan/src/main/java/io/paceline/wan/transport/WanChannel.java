@@ -18,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
@@ -107,6 +108,7 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
   private void secure(Channel plain, SSLEngine engine) {
     tlsEngine = engine;
     SslHandler handler = new SslHandler(engine);
+    handler.setHandshakeTimeout(WanLimits.OPENING_NANOS, TimeUnit.NANOSECONDS);
     // A resumed session skips the verification, and its certificate may have expired since.
     handler.handshakeFuture().addListener(done -> verifyPeer(Instant.now()));
     plain.pipeline().addFirst(handler);
