@@ -439,17 +439,19 @@ public final class Settings {
 
   // ---- Other datacenters ----
 
+  // These settings call build() to validate their values, so that an error names its option.
+
   public static final Setting<List<String>> WAN_DATACENTERS =
       wan("wan-datacenters", list("DATACENTER"), "names of the linked datacenters")
           .details(
               "All others are refused. The list may include the local datacenter. Every gateway"
                   + " candidate needs it, and other members learn it from the candidates.")
-          .sets((to, names) -> to.wan.datacenters(names));
+          .sets((to, names) -> to.wan.datacenters(names).build());
 
   public static final Setting<List<String>> WAN_JOIN =
       wan("wan-join", list("HOST[:PORT]"), "WAN addresses of members in other datacenters")
           .details("The default port is 8302. The addresses apply to the whole local datacenter.")
-          .sets((to, addresses) -> to.wan.join(addresses));
+          .sets((to, addresses) -> to.wan.join(addresses).build());
 
   public static final Setting<List<String>> WAN_EXPORT =
       wan("wan-export", list("SERVICE"), "services that other datacenters may import")
@@ -457,7 +459,7 @@ public final class Settings {
               "Give a name such as 'web', a prefix such as 'web*', '*' for all, or 'tag:public' for"
                   + " the instances with that tag. 'web@berlin' exports a service to one datacenter"
                   + " only.")
-          .sets((to, patterns) -> to.wan.exports(patterns));
+          .sets((to, patterns) -> to.wan.exports(patterns).build());
 
   public static final Setting<List<String>> WAN_IMPORT =
       wan(
@@ -465,7 +467,7 @@ public final class Settings {
               list("SERVICE"),
               "services to import at the start, before a client asks for them")
           .details("'*' means all. The member imports any other service at its first query.")
-          .sets((to, names) -> to.wan.imports(names));
+          .sets((to, names) -> to.wan.imports(names).build());
 
   public static final Setting<String> WAN_BIND =
       wan("wan-bind", ADDRESS, "address for links between datacenters, over TCP")
@@ -475,7 +477,7 @@ public final class Settings {
       wan("wan-advertise", text("HOST[:PORT]"), "WAN address that other datacenters connect to")
           .details("Set it if the member is behind NAT.")
           .byDefault("the address of --wan-bind")
-          .sets((to, address) -> to.wan.advertise(address));
+          .sets((to, address) -> to.wan.advertise(address).build());
 
   public static final Setting<Path> WAN_CA_FILE =
       wan("wan-ca-file", FILE, "CA certificate of all gateways, from 'paceline tls'")
@@ -517,12 +519,12 @@ public final class Settings {
               TIME,
               "how long the member keeps the instances of an unreachable datacenter")
           .byDefault("the setting of the gateway, or 15m")
-          .sets((to, time) -> to.wan.staleTime(time));
+          .sets((to, time) -> to.wan.staleTime(time).build());
 
   public static final Setting<List<String>> WAN_FAILOVER =
       wan("wan-failover", list("DATACENTER"), "the only datacenters to fail over to, in this order")
           .byDefault("the setting of the gateway, or all datacenters, the nearest first")
-          .sets((to, names) -> to.wan.failoverOrder(names));
+          .sets((to, names) -> to.wan.failoverOrder(names).build());
 
   // ---- Without membership ----
 

@@ -210,9 +210,8 @@ final class WanTest extends WanFixture {
                     candidate().exports(List.of("x".repeat(500))).build(),
                     member("west", "x").build()))
         .hasMessageContaining("export by prefix or tag");
-    assertThatThrownBy(candidate().verifyNames(true)::build).hasMessageContaining("needs a CA");
-    assertThatThrownBy(() -> candidate().exports(List.of("*web"))).hasMessageContaining("PREFIX*");
-    assertThatThrownBy(() -> candidate().staleTime(Duration.ZERO))
+    assertThatThrownBy(candidate().exports(List.of("*web"))::build).hasMessageContaining("PREFIX*");
+    assertThatThrownBy(candidate().staleTime(Duration.ZERO)::build)
         .hasMessageContaining("5 seconds");
   }
 

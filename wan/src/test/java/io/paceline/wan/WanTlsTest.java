@@ -115,7 +115,8 @@ final class WanTlsTest extends WanFixture {
 
   @Test
   void addresses_that_cannot_work_are_rejected(@TempDir Path dir) throws Exception {
-    WanConfig.Builder vpn = ownCa(new TestCa(dir, "ca"), "w").bind("198.51.100.1", 8302);
+    WanConfig.Builder vpn =
+        ownCa(new TestCa(dir, "ca"), "w").bind(new InetSocketAddress("198.51.100.1", 8302));
     GossipConfig.Builder wildcard =
         member("west", "w")
             .bind("0.0.0.0", 7946)
@@ -123,9 +124,13 @@ final class WanTlsTest extends WanFixture {
 
     assertThatThrownBy(() -> WanRules.check(vpn.build(), wildcard.build()))
         .hasMessageContaining("must be the gossip address (192.0.2.1)");
-    assertThatThrownBy(() -> WanRules.check(vpn.bind("192.0.2.1", 7946).build(), wildcard.build()))
+    assertThatThrownBy(
+            () ->
+                WanRules.check(
+                    vpn.bind(new InetSocketAddress("192.0.2.1", 7946)).build(), wildcard.build()))
         .hasMessageContaining("must differ from the gossip port");
-    assertThatThrownBy(() -> candidate().advertise("0.0.0.0")).hasMessageContaining("wildcard");
+    assertThatThrownBy(() -> candidate().advertise("0.0.0.0").build())
+        .hasMessageContaining("wildcard");
     assertThatThrownBy(
             () ->
                 WanRules.check(

@@ -10,6 +10,7 @@ import io.paceline.testing.RealProgram;
 import io.paceline.testing.TestCa;
 import io.paceline.wan.config.WanConfig;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -79,7 +80,11 @@ final class WildcardNodes {
       throws IOException {
     String port = PEER + ":" + gateway.address().orElseThrow().getPort();
     WanConfig wan =
-        candidate(ca, "far").bind(PEER, 0).join(List.of(port)).exports(List.of("web")).build();
+        candidate(ca, "far")
+            .bind(new InetSocketAddress(PEER, 0))
+            .join(List.of(port))
+            .exports(List.of("web"))
+            .build();
     try (DefaultGossipNode far =
         start("far", PEER, config -> config.tag("dc", "dc2"), new Wan(wan))) {
       far.registry().register(ServiceInstance.builder("web").port(0).build()).join();

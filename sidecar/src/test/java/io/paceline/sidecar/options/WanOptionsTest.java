@@ -33,7 +33,7 @@ class WanOptionsTest {
     assertThat(config.exports()).containsExactly("web", "tag:public");
     assertThat(config.imports()).containsExactly("db");
     assertThat(config.failoverOrder()).containsExactly("dc3", "dc2");
-    assertThat(config.datacenters()).containsExactly("old");
+    assertThat(config.datacenters()).containsExactly("Old");
     assertThat(config.staleTime()).contains(Duration.ofHours(1));
     assertThat(config.isCandidate()).isFalse();
   }

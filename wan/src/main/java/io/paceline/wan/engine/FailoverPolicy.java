@@ -1,6 +1,7 @@
 package io.paceline.wan.engine;
 
 import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.common.validation.Names;
 import io.paceline.wan.config.WanConfig;
 import io.paceline.wan.config.WanLimits;
 import java.time.Duration;
@@ -18,7 +19,9 @@ record FailoverPolicy(long staleNanos, List<String> order) {
   FailoverPolicy overriddenBy(WanConfig config) {
     return new FailoverPolicy(
         config.staleTime().map(Duration::toNanos).orElse(staleNanos),
-        config.failoverOrder().isEmpty() ? order : config.failoverOrder());
+        config.failoverOrder().isEmpty()
+            ? order
+            : config.failoverOrder().stream().map(Names::lowerCase).toList());
   }
 
   /** Returns whether data that is stale since then would exceed the stale time before a review. */
