@@ -1,14 +1,13 @@
 package io.paceline.wan;
 
 import static io.paceline.catalog.source.CatalogSource.ALL;
+import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Subscription;
 import io.paceline.common.validation.Names;
-import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -16,87 +15,61 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * The services that a member imports. A name is never refused. The table stays bounded, because it
- * keeps only names with imported instances, and the engine limits those. Thread-safe.
+ * The services that a member imports, because they were queried or are retained. A name is never
+ * refused. The table stays bounded, because it keeps only the queried names that a directory lists,
+ * and the engine limits those. Thread-safe.
  */
 final class ImportedNames {
-  /** Beyond this many names, those without imported instances are evicted. */
+  /** The number of queried names at which the unlisted ones are first evicted. */
   static final int EVICTION_SIZE = 1_024;
 
   static final long ALL_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-  /** Beyond this many names, even those with a pending response are evicted. */
-  private static final int PENDING_MAX = 32_768;
-
-  /** Old names that are examined for each new one. */
-  private static final int EVICTION_SCAN = 8;
-
-  private final Predicate<String> hasInstances;
-  private final Predicate<String> isPending;
+  private final Predicate<String> isListed;
   private final LongSupplier clockNanos;
   private final Runnable onChanged;
 
-  private final Set<String> queried = ConcurrentHashMap.newKeySet();
-  private final ArrayDeque<String> evictionOrder = new ArrayDeque<>(); // guarded by this
+  /** All queries for a name together retain it once. */
+  private final Map<String, Subscription> queried = new ConcurrentHashMap<>();
+
   private final Map<String, Integer> retained = new HashMap<>(); // guarded by this
   private Map<String, Boolean> changes = new LinkedHashMap<>(); // guarded by this
+  private int evictionSize = EVICTION_SIZE; // guarded by this
   private volatile long allQueriedNanos;
 
-  /**
-   * Creates an empty table.
-   *
-   * @param hasInstances whether instances of a service are imported
-   * @param isPending whether a response about a service is about to arrive
-   */
-  ImportedNames(
-      Predicate<String> hasInstances,
-      Predicate<String> isPending,
-      LongSupplier clockNanos,
-      Runnable onChanged) {
-    this.hasInstances = hasInstances;
-    this.isPending = isPending;
+  ImportedNames(Predicate<String> isListed, LongSupplier clockNanos, Runnable onChanged) {
+    this.isListed = isListed;
     this.clockNanos = clockNanos;
     this.onChanged = onChanged;
   }
 
-  /** Implements {@code RemoteCatalogs.request}. */
+  /** Records a query, and returns whether the name is valid. */
   boolean request(String service) {
     String name = Names.lowerCase(service);
     if (name.equals(ALL)) {
       allQueriedNanos = clockNanos.getAsLong();
     }
-    if (!queried.contains(name)) {
+    if (!queried.containsKey(name)) {
       if (!Names.isValid(name)) {
         return false;
       }
       add(name);
     }
-    return isPending.test(name);
+    return true;
   }
 
   private synchronized void add(String name) {
-    if (queried.add(name)) {
-      evict();
-      evictionOrder.add(name);
-      noteQueried(name, true);
+    if (queried.size() >= evictionSize) {
+      queried.keySet().stream()
+          .filter(old -> !old.equals(ALL) && !isListed.test(old))
+          .forEach(this::forget);
+      evictionSize = Math.max(EVICTION_SIZE, 2 * queried.size());
     }
+    queried.computeIfAbsent(name, this::retain);
   }
 
-  /**
-   * Evicts old names, but only those without instances, so that queries for random names cannot
-   * displace a service that may have to fail over.
-   */
-  private void evict() {
-    for (int i = 0; i < EVICTION_SCAN && queried.size() > EVICTION_SIZE; i++) {
-      String name = evictionOrder.remove();
-      boolean awaited = queried.size() <= PENDING_MAX && isPending.test(name);
-      if (name.equals(ALL) || awaited || hasInstances.test(name)) {
-        evictionOrder.add(name);
-      } else {
-        queried.remove(name);
-        noteQueried(name, false);
-      }
-    }
+  private synchronized void forget(String name) {
+    requireNonNull(queried.remove(name)).close();
   }
 
   Subscription retain(String service) {
@@ -115,26 +88,13 @@ final class ImportedNames {
 
   private synchronized void count(String name, int change) {
     boolean first = retained.merge(name, change, Integer::sum) == change;
-    if ((first || retained.remove(name, 0)) && !queried.contains(name)) {
-      noteChange(name, first);
+    if (first || retained.remove(name, 0)) {
+      // Opposite changes cancel out, so that they do not pile up while no engine takes them.
+      if (!changes.remove(name, !first)) {
+        changes.put(name, first);
+      }
+      onChanged.run();
     }
-  }
-
-  private void noteQueried(String name, boolean isQueried) {
-    if (!retained.containsKey(name)) {
-      noteChange(name, isQueried);
-    }
-  }
-
-  /**
-   * Records a change. Opposite changes cancel out, so that they do not pile up while no engine
-   * takes them.
-   */
-  private void noteChange(String name, boolean wanted) {
-    if (!changes.remove(name, !wanted)) {
-      changes.put(name, wanted);
-    }
-    onChanged.run();
   }
 
   /** Returns the names that have become wanted (true) or unwanted since the last call. */
@@ -146,14 +106,8 @@ final class ImportedNames {
 
   /** Ends a scan that is no longer queried. */
   void expire() {
-    if (queried.contains(ALL) && clockNanos.getAsLong() - allQueriedNanos > ALL_NANOS) {
-      endAll();
+    if (queried.containsKey(ALL) && clockNanos.getAsLong() - allQueriedNanos > ALL_NANOS) {
+      forget(ALL);
     }
-  }
-
-  private synchronized void endAll() {
-    queried.remove(ALL);
-    evictionOrder.remove(ALL);
-    noteQueried(ALL, false);
   }
 }

@@ -76,14 +76,10 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
   private @Nullable CatalogSnapshot catalog;
   private volatile boolean joined;
 
-  /** The last pool, cached so that a status reads only the members that have changed since. */
-  private volatile @Nullable LanPool idlePool;
-
   public Wan(WanConfig config) {
     this.config = config;
     this.freshness = config.isCandidate() ? WanEngine.PENDING : Freshness.CURRENT;
-    this.names =
-        new ImportedNames(this::hasInstances, this::isPending, System::nanoTime, this::feedSoon);
+    this.names = new ImportedNames(this::isListed, System::nanoTime, this::feedSoon);
     for (String service : config.imports()) {
       names.retain(service);
     }
@@ -181,7 +177,7 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
     feedDue.set(false);
     NodeState state = node().events().state();
     if (members == null) {
-      running.start(config, pool(state), stored, node().store()::keepDatacenters);
+      running.start(config, pool(state), stored, node().store());
     } else if (members != state.members()) {
       running.input((engine, now) -> engine.onMembers(now, state.localMember(), state.members()));
     }
@@ -237,8 +233,9 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
     names.expire();
   }
 
-  private boolean hasInstances(String service) {
-    return datacenters.stream().anyMatch(each -> !each.catalog().service(service).isEmpty());
+  private boolean isListed(String service) {
+    return datacenters.stream()
+        .anyMatch(each -> !each.freshness().isUnknown() && each.mayHave(service));
   }
 
   // The next two methods run in every lookup, and do not allocate.
@@ -307,7 +304,7 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
 
   @Override
   public boolean request(String service) {
-    return mayExist(service) && names.request(service);
+    return mayExist(service) && names.request(service) && isPending(service);
   }
 
   @Override
@@ -365,25 +362,19 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
 
   @Override
   public CompletableFuture<List<Metric>> metrics() {
+    WanDriver running = driver;
+    if (running == null) {
+      return CompletableFuture.completedFuture(List.of());
+    }
     return status()
         .thenApply(
             status ->
-                Stream.concat(WanMetrics.of(status, this).stream(), certificateMetrics().stream())
+                Stream.concat(WanMetrics.of(status, this).stream(), running.metrics().stream())
                     .toList());
   }
 
-  /** Returns the metrics that tell when the WAN certificates expire. */
-  private List<Metric> certificateMetrics() {
-    WanDriver running = driver;
-    return running == null ? List.of() : running.metrics();
-  }
-
   private WanStatus idleStatus() {
-    NodeState state = node().events().state();
-    LanPool last = idlePool;
-    LanPool pool = last == null ? pool(state) : last.next(state.localMember(), state.members());
-    idlePool = pool;
-    return pool.idleStatus();
+    return pool(node().events().state()).idleStatus();
   }
 
   @Override

@@ -7,20 +7,17 @@ import io.paceline.catalog.Subscription;
 import io.paceline.testing.Promise;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
 final class ImportedNamesTest {
   private long nowNanos;
-  private final Set<String> pending = ConcurrentHashMap.newKeySet();
   private final Set<String> wanted = new HashSet<>();
   private final ImportedNames names =
-      new ImportedNames(
-          name -> name.startsWith("web"), pending::contains, () -> nowNanos, () -> {});
+      new ImportedNames(name -> name.startsWith("web"), () -> nowNanos, () -> {});
 
   @Test
   @Promise("L6")
-  void random_names_evict_neither_a_service_with_instances_nor_a_retained_one() {
+  void random_names_evict_neither_a_listed_service_nor_a_retained_one() {
     names.request("WEB");
     names.retain("watched");
     names.request("watched");
@@ -29,7 +26,7 @@ final class ImportedNamesTest {
     }
 
     assertThat(wanted())
-        .hasSize(ImportedNames.EVICTION_SIZE + 1)
+        .hasSizeLessThanOrEqualTo(ImportedNames.EVICTION_SIZE + 1)
         .contains("web", "watched", "random2999");
   }
 
@@ -44,16 +41,15 @@ final class ImportedNamesTest {
   }
 
   @Test
-  void a_name_is_pending_and_is_not_evicted_until_its_response_arrives() {
-    pending.add("db");
-    assertThat(names.request("db")).isTrue();
+  void an_evicted_name_returns_with_its_next_request() {
+    names.request("db");
     for (int i = 0; i < 3_000; i++) {
       names.request("random" + i);
     }
-    assertThat(wanted()).contains("db");
+    assertThat(wanted()).doesNotContain("db");
 
-    pending.clear();
-    assertThat(names.request("db")).isFalse();
+    names.request("db");
+    assertThat(wanted()).contains("db");
   }
 
   @Test

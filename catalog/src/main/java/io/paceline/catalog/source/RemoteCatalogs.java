@@ -52,9 +52,9 @@ public interface RemoteCatalogs {
   Subscription subscribe(Runnable onChange);
 
   /**
-   * Imports a service from now on, if a datacenter may have it. Beyond 1,024 such names, old ones
-   * without instances are evicted. {@link CatalogSource#ALL} loads the lists of services and nodes
-   * into separate memory, for ten minutes after the last call. An invalid name is ignored.
+   * Imports a service from now on, if a datacenter may have it. Beyond 1,024 such names, those that
+   * no datacenter exports are evicted. {@link CatalogSource#ALL} loads the lists of services and
+   * nodes into separate memory, for ten minutes after the last call. An invalid name is ignored.
    *
    * @return whether the response of a reachable datacenter is pending
    */

@@ -11,11 +11,15 @@ import io.paceline.wan.engine.WanMessage.Withdrawal;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A listed datacenter, reachable or not, and the gossip pool that owns its name (rule X7). */
 final class Destination {
+  /** The pause between two lines of the log, because a peer can make a route flap at will. */
+  private static final long LOG_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   private final EngineClock clock;
   private final LocalMember local;
   private final String name;
@@ -33,11 +37,15 @@ final class Destination {
   /** The last contact with an unreachable datacenter. The data directory stores no times. */
   private OptionalLong lostNanos = OptionalLong.empty();
 
+  private boolean loggedAsReachable;
+  private long loggedNanos;
+
   Destination(EngineClock clock, LocalMember local, String name, @Nullable PoolInfo stored) {
     this.clock = clock;
     this.local = local;
     this.name = name;
     this.listedNanos = clock.now();
+    this.loggedNanos = listedNanos - LOG_PAUSE_NANOS;
     this.pool = stored;
   }
 
@@ -51,6 +59,15 @@ final class Destination {
 
   boolean isReachable() {
     return link != null;
+  }
+
+  void logReachability(WanOutbox out) {
+    if (isReachable() != loggedAsReachable && clock.hasPassed(loggedNanos, LOG_PAUSE_NANOS)) {
+      loggedAsReachable = isReachable();
+      loggedNanos = clock.now();
+      String state = isReachable() ? "reachable" : "unreachable; its instances are stale";
+      out.info("datacenter " + name + " is " + state);
+    }
   }
 
   Optional<PoolInfo> pool() {
@@ -103,6 +120,11 @@ final class Destination {
             .map(live -> OptionalLong.of(live.ageNanos()))
             .orElseGet(() -> lostNanos.stream().map(clock::since).findAny());
     return pool().map(known -> new Withdrawal(name, ageNanos, known));
+  }
+
+  /** Keeps the log from calling a datacenter unreachable merely because the role has changed. */
+  void onRoleChanged() {
+    loggedAsReachable = false;
   }
 
   void follow(Link best, Route chosen) {

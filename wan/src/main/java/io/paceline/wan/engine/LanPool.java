@@ -42,7 +42,6 @@ public final class LanPool {
   /** Sums over the members of the datacenter. Only alive candidates can be elected. */
   private record Totals(
       int up,
-      int candidates,
       Multiset<Long> candidateIds,
       SortedTree<Long, Candidate> electable,
       SortedTree<Long, Candidate> electableExternal,
@@ -52,7 +51,6 @@ public final class LanPool {
       Multiset<String> exports) {
     static final Totals ZERO =
         new Totals(
-            0,
             0,
             Multiset.empty(),
             SortedTree.empty(),
@@ -69,7 +67,6 @@ public final class LanPool {
       Optional<Candidate> candidate = alive ? candidate(member) : Optional.empty();
       return new Totals(
           member.status().isUp() ? up + sign : up,
-          isCandidate(member) && !left ? candidates + sign : candidates,
           isCandidate(member) ? candidateIds.plus(id(member), sign) : candidateIds,
           plusCandidate(electable, candidate, sign),
           plusCandidate(electableExternal, candidate.filter(Candidate::external), sign),
@@ -161,6 +158,7 @@ public final class LanPool {
     remoteDatacenters =
         union(sum.lists().size() > 0 ? sum.lists() : sum.listsWithLeft())
             .map(Names::lowerCase)
+            .distinct()
             .filter(name -> Names.isValid(name) && !name.equals(datacenter))
             .limit(WanLimits.DATACENTERS)
             .toList();
@@ -181,7 +179,7 @@ public final class LanPool {
   /**
    * Returns the pool for a later member list. It takes O(log n) for each member that has changed.
    */
-  public LanPool next(Member local, List<Member> latest) {
+  LanPool next(Member local, List<Member> latest) {
     return datacenter(local).equals(datacenter)
         ? new LanPool(local, latest, all, totals, candidateDatacenters)
         : new LanPool(local, latest);
@@ -286,7 +284,7 @@ public final class LanPool {
 
   /** Returns whether a member that has not left is a candidate. */
   boolean hasCandidate() {
-    return totals.candidates() > 0;
+    return candidateDatacenters.contains(datacenter);
   }
 
   /**

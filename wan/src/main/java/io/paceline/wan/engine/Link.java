@@ -62,6 +62,7 @@ final class Link {
   private long bytesReceived;
   private long bytesAtLastSample;
   private long writableNanos;
+  private long lastSerial;
 
   Link(EngineClock clock, WanStream stream, boolean inPool, boolean dialled) {
     this.clock = clock;
@@ -84,6 +85,10 @@ final class Link {
 
   Hello peer() {
     return requireNonNull(peer);
+  }
+
+  long nextSerial() {
+    return ++lastSerial;
   }
 
   void send(WanMessage message) {

@@ -2,7 +2,6 @@ package io.paceline.wan.engine;
 
 import io.paceline.wan.config.WanConfig;
 import io.paceline.wan.config.WanLimits;
-import io.paceline.wan.engine.WanMessage.Gateway;
 import io.paceline.wan.engine.WanMessage.Hello;
 import io.paceline.wan.engine.WanMessage.Hop;
 import io.paceline.wan.engine.WanMessage.Refusal;
@@ -12,7 +11,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -236,24 +234,6 @@ final class Links {
             + " refused the link: "
             + reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX)));
     close(link, null);
-  }
-
-  /**
-   * Closes the links to gateways that their pool has replaced, without waiting for a timeout. Only
-   * a change counts, because the halves of a split pool may disagree for a long time.
-   *
-   * @param source the gateway that reports the change. If it leaves, it may still have removals to
-   *     send
-   */
-  void closeReplaced(long source, List<Gateway> before, List<Gateway> after) {
-    for (Link link : List.copyOf(gatewayLinks)) {
-      Predicate<Gateway> isPeer = gateway -> gateway.id() == link.peer().id();
-      if (link.peer().id() != source
-          && before.stream().anyMatch(isPeer)
-          && after.stream().noneMatch(isPeer)) {
-        close(link, null);
-      }
-    }
   }
 
   void closeAll() {

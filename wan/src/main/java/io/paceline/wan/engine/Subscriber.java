@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * difference between the copy that it has and the latest one. So a slow peer skips versions.
  */
 final class Subscriber {
-  /** The state of the peer's last request, which is a {@link Subscribe} or a {@link Refresh}. */
+  /** The state of the peer's last {@link Subscribe}. */
   enum Request {
     /** It arrived after the local member last asked its own upstream. */
     WAITING,
@@ -33,12 +33,13 @@ final class Subscriber {
   }
 
   private final Link link;
-  private final Subscribe subscription;
+  private final TopicName topic;
+  private final long firstDigest;
   private Request request = Request.WAITING;
   private Feed feed = Feed.STOPPED;
   private boolean fresh;
-  private long requestedRound;
-  private long answeredRound;
+  private long requestedSerial;
+  private long answeredSerial;
   private Unavailable.@Nullable Reason lastReason;
 
   /** The peer's copy once the running transfer has ended, or null if that is not known. */
@@ -47,14 +48,14 @@ final class Subscriber {
   private @Nullable Copy unsent;
   private @Nullable Transfer transfer;
 
-  Subscriber(Link link, Subscribe subscription) {
+  Subscriber(Link link, TopicName topic, long firstDigest) {
     this.link = link;
-    this.subscription = subscription;
-    this.fresh = subscription.fresh();
+    this.topic = topic;
+    this.firstDigest = firstDigest;
   }
 
   Purpose purpose() {
-    return subscription.topic().purpose();
+    return topic.purpose();
   }
 
   Request request() {
@@ -66,10 +67,10 @@ final class Subscriber {
     return fresh && request != Request.ANSWERED;
   }
 
-  void onRefresh(long round) {
+  void onRequest(long serial, boolean needsFresh) {
     request = Request.WAITING;
-    requestedRound = round;
-    fresh = true;
+    requestedSerial = serial;
+    fresh = needsFresh;
     lastReason = null;
   }
 
@@ -86,7 +87,7 @@ final class Subscriber {
       sent = null;
     } else if (request == Request.ANSWERED) {
       return;
-    } else if (sent == null && subscription.digest() == copy.digest() && feed == Feed.STOPPED) {
+    } else if (sent == null && firstDigest == copy.digest() && feed == Feed.STOPPED) {
       sent = copy;
     }
     answer(Feed.EXACT, copy);
@@ -103,7 +104,7 @@ final class Subscriber {
   private void answer(Feed next, Copy copy) {
     feed = next;
     request = Request.ANSWERED;
-    answeredRound = requestedRound;
+    answeredSerial = requestedSerial;
     onChanged(copy);
   }
 
@@ -111,7 +112,7 @@ final class Subscriber {
   void defer(Unavailable.Reason reason) {
     if (request != Request.ANSWERED && reason != lastReason) {
       lastReason = reason;
-      link.send(new Unavailable(subscription.topic(), subscription.serial(), reason));
+      link.send(new Unavailable(topic, requestedSerial, reason));
     }
   }
 
@@ -119,7 +120,7 @@ final class Subscriber {
   void suspend() {
     if (feed != Feed.STOPPED) {
       feed = Feed.STOPPED;
-      onRefresh(requestedRound);
+      onRequest(requestedSerial, true);
     }
   }
 
@@ -136,7 +137,7 @@ final class Subscriber {
 
   Update nextPart(long nowNanos) {
     if (transfer == null) {
-      transfer = new Transfer(subscription, answeredRound, sent, requireNonNull(unsent));
+      transfer = new Transfer(topic, answeredSerial, sent, requireNonNull(unsent));
       sent = unsent;
       unsent = null;
     }

@@ -62,15 +62,11 @@ final class Topic {
     return subscribers.values();
   }
 
-  @Nullable Subscriber subscriber(Link link) {
-    return subscribers.get(link);
-  }
-
   Subscriber subscribe(Link link, Subscribe request) {
-    unsubscribe(link);
-    // Thousands of subscribers share this topic's name instead of keeping their decoded ones.
-    Subscribe compact = new Subscribe(name, request.serial(), request.fresh(), request.digest());
-    return subscribers.computeIfAbsent(link, key -> new Subscriber(link, compact));
+    Subscriber subscriber =
+        subscribers.computeIfAbsent(link, key -> new Subscriber(link, name, request.digest()));
+    subscriber.onRequest(request.serial(), request.fresh());
+    return subscriber;
   }
 
   void unsubscribe(Link link) {

@@ -6,14 +6,12 @@ import io.paceline.common.memory.HeapBudget;
 import io.paceline.common.memory.HeapShare;
 import io.paceline.common.validation.Names;
 import io.paceline.wan.engine.TopicName.Purpose;
-import io.paceline.wan.engine.WanMessage.Refresh;
 import io.paceline.wan.engine.WanMessage.Subscribe;
 import io.paceline.wan.engine.WanMessage.Unavailable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** All topics that the local member or one of its subscribers uses. An unused one is dropped. */
@@ -26,7 +24,6 @@ final class Topics {
   private final EngineClock clock;
   private final LocalMember local;
   private final ProblemLog problems;
-  private final RandomGenerator random;
   private final Routes routes;
   private final Exports exports;
   private final FairBudget<String> lookups;
@@ -41,14 +38,12 @@ final class Topics {
       EngineClock clock,
       LocalMember local,
       ProblemLog problems,
-      RandomGenerator random,
       Routes routes,
       Exports exports,
       HeapBudget heap) {
     this.clock = clock;
     this.local = local;
     this.problems = problems;
-    this.random = random;
     this.routes = routes;
     this.exports = exports;
     this.lookups = new FairBudget<>(heap.open(HeapShare.WAN_TOPICS));
@@ -98,15 +93,6 @@ final class Topics {
             && link.subscriptions.add(topic));
   }
 
-  void onRefresh(Link link, Refresh request) {
-    Topic topic = topics.get(request.topic());
-    Subscriber subscriber = topic == null ? null : topic.subscriber(link);
-    if (topic != null && subscriber != null) {
-      subscriber.onRefresh(request.round());
-      serve(topic, subscriber);
-    }
-  }
-
   private void serve(Topic topic, Subscriber subscriber) {
     if (topic.name.datacenter().equals(local.datacenter())) {
       exports.serve(topic);
@@ -148,8 +134,7 @@ final class Topics {
   private Upstream upstream(Topic topic) {
     Upstream upstream =
         upstreams.computeIfAbsent(
-            topic.name,
-            name -> new Upstream(topic, clock, local, problems, random, () -> pool(name)));
+            topic.name, name -> new Upstream(topic, clock, local, problems, () -> pool(name)));
     upstream.follow(routes.upstream(topic.name.datacenter()));
     return upstream;
   }

@@ -3,7 +3,6 @@ package io.paceline.wan.engine;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.snapshot.Difference;
 import io.paceline.wan.config.WanLimits;
-import io.paceline.wan.engine.WanMessage.Subscribe;
 import io.paceline.wan.engine.WanMessage.Update;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -15,16 +14,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Cuts the changes between two copies into updates. Each is encoded only when it is due. */
 final class Transfer {
-  private final Subscribe request;
-  private final long round;
+  private final TopicName topic;
+  private final long serial;
   private final Copy copy;
   private final boolean whole;
   private final Iterator<Difference<TopicEntry>> changes;
 
   /** Starts a transfer. {@code base} is the receiver's copy, or null to replace whatever it has. */
-  Transfer(Subscribe request, long round, @Nullable Copy base, Copy copy) {
-    this.request = request;
-    this.round = round;
+  Transfer(TopicName topic, long serial, @Nullable Copy base, Copy copy) {
+    this.topic = topic;
+    this.serial = serial;
     this.copy = copy;
     this.whole = base == null;
     this.changes =
@@ -51,14 +50,6 @@ final class Transfer {
     OptionalLong ageNanos =
         copy.staleSinceNanos().stream().map(since -> nowNanos - since).findAny();
     return new Update(
-        request.topic(),
-        request.serial(),
-        round,
-        whole,
-        changes.hasNext(),
-        copy.complete(),
-        ageNanos,
-        entries,
-        removed);
+        topic, serial, whole, changes.hasNext(), copy.complete(), ageNanos, entries, removed);
   }
 }

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.wire.WireFormatException;
-import io.paceline.wan.engine.WanMessage.Refresh;
 import io.paceline.wan.engine.WanMessage.Subscribe;
 import io.paceline.wan.engine.WanMessage.Unavailable;
 import io.paceline.wan.engine.WanMessage.Unsubscribe;
@@ -14,7 +13,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,13 +47,12 @@ final class Upstream {
   private final EngineClock clock;
   private final LocalMember local;
   private final ProblemLog problems;
-  private final RandomGenerator random;
   private final Supplier<EntryPool> pool;
 
   private @Nullable Link link;
   private Phase phase = Phase.DEFERRED;
-  private long serial;
-  private long round;
+  private long firstSerial;
+  private long lastSerial;
   private long rejectedNanos;
   private boolean hasReceivedCopy;
 
@@ -67,13 +64,11 @@ final class Upstream {
       EngineClock clock,
       LocalMember local,
       ProblemLog problems,
-      RandomGenerator random,
       Supplier<EntryPool> pool) {
     this.topic = topic;
     this.clock = clock;
     this.local = local;
     this.problems = problems;
-    this.random = random;
     this.pool = pool;
   }
 
@@ -103,14 +98,18 @@ final class Upstream {
       return;
     }
     if (link != null) {
-      serial = random.nextLong();
-      round = 0;
-      boolean fresh =
-          hasReceivedCopy || topic.subscribers().stream().anyMatch(Subscriber::needsFreshResponse);
-      topic.subscribers().forEach(Subscriber::onForwarded);
-      link.send(new Subscribe(topic.name, serial, fresh, topic.copy().digest()));
+      request(link);
+      firstSerial = lastSerial;
     }
     enter(link == null ? Phase.DEFERRED : Phase.REQUESTED);
+  }
+
+  private void request(Link peer) {
+    boolean fresh =
+        hasReceivedCopy || topic.subscribers().stream().anyMatch(Subscriber::needsFreshResponse);
+    topic.subscribers().forEach(Subscriber::onForwarded);
+    lastSerial = peer.nextSerial();
+    peer.send(new Subscribe(topic.name, lastSerial, fresh, topic.copy().digest()));
   }
 
   private void unsubscribe() {
@@ -139,8 +138,7 @@ final class Upstream {
       subscriber.respond(topic.copy());
     } else if (phase == Phase.FOLLOWING) {
       phase = Phase.REQUESTED;
-      topic.subscribers().forEach(Subscriber::onForwarded);
-      requireNonNull(link).send(new Refresh(topic.name, ++round));
+      request(requireNonNull(link));
     } else if (phase != Phase.REQUESTED) {
       subscriber.defer(
           phase == Phase.REJECTED ? Unavailable.Reason.LIMIT : Unavailable.Reason.NOT_YET);
@@ -150,8 +148,8 @@ final class Upstream {
   // Responses.
 
   /** Returns whether a message belongs to the present subscription. */
-  boolean expects(Link from, long itsSerial) {
-    return from.equals(link) && itsSerial == serial && phase != Phase.REJECTED;
+  boolean expects(Link from, long serial) {
+    return from.equals(link) && serial >= firstSerial && phase != Phase.REJECTED;
   }
 
   void onUnavailable(Unavailable.Reason reason) {
@@ -179,7 +177,7 @@ final class Upstream {
       replaceCopy(
           next.marked(
               part.complete(), part.ageNanos().stream().map(age -> clock.now() - age).findAny()));
-      if (phase != Phase.FOLLOWING && part.round() == round) {
+      if (phase != Phase.FOLLOWING && part.serial() == lastSerial) {
         onResponse();
       }
       dropIfExpired();
@@ -238,8 +236,8 @@ final class Upstream {
   }
 
   private void release(Copy dropped, Copy kept) {
-    if (!dropped.isEmpty()
-        || !kept.isEmpty()) { // a peer can name any datacenter, which needs no pool
+    // A peer can name any datacenter, which must not create a pool.
+    if (!dropped.isEmpty() || !kept.isEmpty()) {
       EntryPool entries = pool.get();
       kept.changesSince(dropped).forEach(change -> entries.release(change.before()));
       entries.settle();
@@ -248,7 +246,7 @@ final class Upstream {
 
   /** Uses a stale copy from the data directory until any other one arrives. */
   void assume(Copy stored) {
-    discardIncoming();
+    unsubscribe();
     Copy next = Copy.EMPTY.marked(true, stored.staleSinceNanos());
     for (TopicEntry entry : stored.entries().values()) {
       next = with(next, entry.key(), EntryCodec.value(entry));
@@ -271,7 +269,7 @@ final class Upstream {
    */
   private void dropIfExpired() {
     if (!topic.name.isDirectory() && !topic.copy().isEmpty() && hasExpired()) {
-      discardIncoming();
+      unsubscribe();
       topic.subscribers().forEach(Subscriber::suspend);
       replaceCopy(Copy.EMPTY.marked(true, topic.copy().staleSinceNanos()));
       subscribe();

@@ -16,7 +16,6 @@ import io.paceline.wan.engine.WanMessage.Hop;
 import io.paceline.wan.engine.WanMessage.OriginState;
 import io.paceline.wan.engine.WanMessage.PoolId;
 import io.paceline.wan.engine.WanMessage.PoolInfo;
-import io.paceline.wan.engine.WanMessage.Refresh;
 import io.paceline.wan.engine.WanMessage.Refusal;
 import io.paceline.wan.engine.WanMessage.Route;
 import io.paceline.wan.engine.WanMessage.Subscribe;
@@ -47,8 +46,7 @@ final class WanCodec {
   private static final int UPDATE = 7;
   private static final int WITHDRAWAL = 8;
   private static final int POOL_ID = 9;
-  private static final int REFRESH = 10;
-  private static final int UNAVAILABLE = 11;
+  private static final int UNAVAILABLE = 10;
 
   // The code of a constant is its index.
   private static final List<OriginState> STATES =
@@ -82,9 +80,6 @@ final class WanCodec {
       out.int64(request.serial()).bool(request.fresh()).int64(request.digest());
     } else if (message instanceof Unsubscribe request) {
       writeTopic(out.rawByte(UNSUBSCRIBE), request.topic());
-    } else if (message instanceof Refresh request) {
-      writeTopic(out.rawByte(REFRESH), request.topic());
-      out.int64(request.round());
     } else if (message instanceof Unavailable response) {
       writeTopic(out.rawByte(UNAVAILABLE), response.topic());
       out.int64(response.serial()).uint64(REASONS.indexOf(response.reason()));
@@ -122,7 +117,7 @@ final class WanCodec {
 
   private static void writeUpdate(MsgpackWriter out, Update update) {
     writeTopic(out, update.topic());
-    out.int64(update.serial()).int64(update.round()).bool(update.whole()).bool(update.more());
+    out.int64(update.serial()).bool(update.whole()).bool(update.more());
     writeAge(out.bool(update.complete()), update.ageNanos());
     out.mapHeader(update.entries().size());
     update.entries().forEach((key, value) -> out.string(key).bytes(value));
@@ -165,12 +160,10 @@ final class WanCodec {
       case WITHDRAWAL -> new Withdrawal(folded(in), age(in), pool(in));
       case SUBSCRIBE -> new Subscribe(topic(in), in.int64(), in.bool(), in.int64());
       case UNSUBSCRIBE -> new Unsubscribe(topic(in));
-      case REFRESH -> new Refresh(topic(in), in.int64());
       case UNAVAILABLE -> new Unavailable(topic(in), in.int64(), oneOf(in, REASONS));
       case UPDATE ->
           new Update(
               topic(in),
-              in.int64(),
               in.int64(),
               in.bool(),
               in.bool(),

@@ -17,7 +17,6 @@ import io.paceline.wan.engine.WanMessage.Hello;
 import io.paceline.wan.engine.WanMessage.OriginState;
 import io.paceline.wan.engine.WanMessage.PoolId;
 import io.paceline.wan.engine.WanMessage.PoolInfo;
-import io.paceline.wan.engine.WanMessage.Refresh;
 import io.paceline.wan.engine.WanMessage.Refusal;
 import io.paceline.wan.engine.WanMessage.Route;
 import io.paceline.wan.engine.WanMessage.Subscribe;
@@ -28,7 +27,6 @@ import io.paceline.wan.engine.WanMessage.Withdrawal;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -107,9 +105,6 @@ public final class WanEngine {
   private final Standby standby;
   private final Links links;
 
-  /** The datacenters that the log last called reachable. */
-  private final Set<String> loggedAsReachable = new TreeSet<>();
-
   // The parts read these through LocalMember.
   private LanPool pool;
   private FailoverPolicy policy;
@@ -143,7 +138,7 @@ public final class WanEngine {
     problems = new ProblemLog(clock, out);
     exports = new Exports(clock, local, problems);
     routes = new Routes(clock, local, problems, random, exports, memory, this::onTopologyChanged);
-    topics = new Topics(clock, local, problems, random, routes, exports, heap);
+    topics = new Topics(clock, local, problems, routes, exports, heap);
     imports = new Imports(clock, local, routes, topics, memory);
     standby = new Standby(clock, local, routes);
     links =
@@ -337,8 +332,6 @@ public final class WanEngine {
       onPoolId(proposed.id());
     } else if (message instanceof Subscribe request && role == Role.GATEWAY) {
       topics.onSubscribe(link, request);
-    } else if (message instanceof Refresh request) {
-      topics.onRefresh(link, request);
     } else if (message instanceof Unsubscribe request) {
       topics.onUnsubscribe(link, request.topic());
     } else if (message instanceof Update update) {
@@ -381,13 +374,7 @@ public final class WanEngine {
 
   private void onRoute(Link link, Route route) {
     if (!route.datacenter().equals(pool.datacenter())) {
-      Route last = link.received.get(route.datacenter());
       routes.onRoute(link, route);
-      if (last != null
-          && route.isCurrent()
-          && route.datacenter().equals(link.peer().datacenter())) {
-        links.closeReplaced(link.peer().id(), last.pool().gateways(), route.pool().gateways());
-      }
     } else if (links.isConflict(route.origin())) {
       links.refuseConflict(link, link.peer());
     }
@@ -424,7 +411,6 @@ public final class WanEngine {
       links.closeUnlisted();
     }
     updateRole();
-    links.closeReplaced(pool.localId(), before.gateways(), pool.gateways());
     onTopologyChanged();
   }
 
@@ -454,7 +440,7 @@ public final class WanEngine {
     links.closeAll();
     role = serves ? Role.GATEWAY : Role.CANDIDATE;
     links.dialAgain();
-    loggedAsReachable.clear();
+    routes.destinations().forEach(Destination::onRoleChanged);
     clock.schedule(LINKING_NANOS, this::onStarted);
     out.info(
         (serves ? "now" : "no longer")
@@ -479,21 +465,14 @@ public final class WanEngine {
     topics.followRoutes();
     links.allOpen().forEach(link -> routes.announce(link, false));
     links.dial();
-    if (role == Role.GATEWAY) {
-      logReachability();
-    }
+    logReachability();
     store(0);
     clock.reviewSoon();
   }
 
   private void logReachability() {
-    loggedAsReachable.retainAll(pool.remoteDatacenters());
-    for (Destination each : routes.destinations()) {
-      if (each.isReachable() && loggedAsReachable.add(each.name())) {
-        out.info("datacenter " + each.name() + " is reachable");
-      } else if (!each.isReachable() && loggedAsReachable.remove(each.name())) {
-        out.info("datacenter " + each.name() + " is unreachable; its instances are stale");
-      }
+    if (role == Role.GATEWAY) {
+      routes.destinations().forEach(each -> each.logReachability(out));
     }
   }
 
@@ -524,6 +503,7 @@ public final class WanEngine {
     imports.review();
     pool.misconfiguration().ifPresent(problems::report);
     links.dial();
+    logReachability();
     store(STORE_PAUSE_NANOS);
   }
 

@@ -4,7 +4,6 @@ import io.paceline.catalog.Bytes;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.wan.engine.WanMessage.PoolId;
 import io.paceline.wan.engine.WanMessage.PoolInfo;
-import io.paceline.wan.engine.WanMessage.Subscribe;
 import io.paceline.wan.engine.WanMessage.Update;
 import io.paceline.wan.engine.WanMessage.Withdrawal;
 import java.util.ArrayList;
@@ -84,9 +83,9 @@ public final class WanMemory {
         (name, pool) -> lines.add(format(new Withdrawal(name, OptionalLong.empty(), pool))));
     directories.forEach(
         (name, directory) -> {
-          Subscribe request = new Subscribe(TopicName.directory(name, name), 0, false, 0);
+          TopicName topic = TopicName.directory(name, name);
           Transfer transfer =
-              new Transfer(request, 0, null, directory.marked(true, OptionalLong.empty()));
+              new Transfer(topic, 0, null, directory.marked(true, OptionalLong.empty()));
           Update part;
           do {
             part = transfer.nextPart(0);

@@ -99,9 +99,10 @@ sealed interface WanMessage {
       implements Announcement {}
 
   /**
-   * Asks for a topic and its changes; replaces an earlier subscription to it on this link.
+   * Asks for a topic and its changes. If the subscription is already running, it asks for another
+   * response, and does not interrupt the updates.
    *
-   * @param serial returned in updates, so that those of an earlier subscription can be ignored
+   * @param serial grows with each request on a link
    * @param fresh whether the response must have been read at the origin after this request
    * @param digest the digest of the subscriber's copy; an equal copy is not sent again
    */
@@ -110,13 +111,6 @@ sealed interface WanMessage {
 
   /** Ends a subscription. */
   record Unsubscribe(TopicName topic) implements WanMessage {}
-
-  /**
-   * Asks for a fresh response to a running subscription, without interrupting its updates.
-   *
-   * @param round counts these requests; the subscription itself is round 0
-   */
-  record Refresh(TopicName topic, long round) implements WanMessage {}
 
   /** Tells a subscriber that no update is on its way. */
   record Unavailable(TopicName topic, long serial, Reason reason) implements WanMessage {
@@ -131,7 +125,7 @@ sealed interface WanMessage {
   /**
    * The response to a request, or a later change.
    *
-   * @param round the last {@link Refresh#round} that is answered once this update has taken effect
+   * @param serial the last request that is answered once this update has taken effect
    * @param whole whether the entries replace the copy
    * @param more whether further parts follow; all parts take effect together
    * @param complete see {@link Copy#complete}
@@ -140,7 +134,6 @@ sealed interface WanMessage {
   record Update(
       TopicName topic,
       long serial,
-      long round,
       boolean whole,
       boolean more,
       boolean complete,

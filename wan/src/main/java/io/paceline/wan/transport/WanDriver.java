@@ -8,9 +8,11 @@ import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.server.ListenException;
 import io.paceline.common.concurrent.LoggedTask;
 import io.paceline.common.memory.HeapBudget;
+import io.paceline.common.validation.DisplayText;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.metrics.CertificateMetrics;
+import io.paceline.gossip.storage.NodeStore;
 import io.paceline.gossip.transport.EngineTimer;
 import io.paceline.gossip.transport.Faults;
 import io.paceline.gossip.transport.NettyDriver;
@@ -97,17 +99,13 @@ public final class WanDriver implements Executor, AutoCloseable {
     old.close().awaitUninterruptibly();
   }
 
-  /**
-   * Starts the engine and accepts connections.
-   *
-   * @param stored what {@code store} last got before a restart
-   */
-  public void start(
-      WanConfig config, LanPool pool, List<String> stored, Consumer<List<String>> store) {
+  /** Starts the engine with what an earlier run has stored, and accepts connections. */
+  public void start(WanConfig config, LanPool pool, List<String> stored, NodeStore store) {
     RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
     WanMemory memory = WanMemory.restore(stored, System.currentTimeMillis(), random);
     engine =
-        new WanEngine(System.nanoTime(), config, pool, memory, random, new Output(store), heap);
+        new WanEngine(
+            System.nanoTime(), config, pool, memory, random, new Output(transport, store), heap);
     timer.arm();
     tls.ifPresent(
         own ->
@@ -195,17 +193,10 @@ public final class WanDriver implements Executor, AutoCloseable {
     transport.close();
   }
 
-  private final class Output implements WanOutbox {
-    private final Consumer<List<String>> store;
-    private final WanEventLog events = new WanEventLog(line -> LOG.info("{}", line), faults);
-
-    Output(Consumer<List<String>> store) {
-      this.store = store;
-    }
-
+  private record Output(WanTransport transport, NodeStore data) implements WanOutbox {
     @Override
     public void store(List<String> lines) {
-      store.accept(lines);
+      data.keepDatacenters(lines);
     }
 
     @Override
@@ -215,7 +206,7 @@ public final class WanDriver implements Executor, AutoCloseable {
 
     @Override
     public void info(String text) {
-      events.log(System.nanoTime(), text);
+      LOG.info("{}", DisplayText.line(text));
     }
 
     @Override

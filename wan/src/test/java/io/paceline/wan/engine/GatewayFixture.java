@@ -14,7 +14,6 @@ import io.paceline.wan.engine.WanMessage.Hello;
 import io.paceline.wan.engine.WanMessage.Hop;
 import io.paceline.wan.engine.WanMessage.OriginState;
 import io.paceline.wan.engine.WanMessage.PoolInfo;
-import io.paceline.wan.engine.WanMessage.Refresh;
 import io.paceline.wan.engine.WanMessage.Route;
 import io.paceline.wan.engine.WanMessage.Subscribe;
 import io.paceline.wan.engine.WanMessage.Update;
@@ -41,6 +40,7 @@ final class GatewayFixture implements WanOutbox {
   final HeapBudget heap;
   final WanEngine engine;
   final List<String> warnings = new ArrayList<>();
+  final List<String> events = new ArrayList<>();
   long nowNanos;
   private long ids;
 
@@ -155,13 +155,10 @@ final class GatewayFixture implements WanOutbox {
               .filter(each -> each.topic().equals(topic))
               .reduce((a, b) -> b)
               .orElseThrow();
-      long round =
-          received(Refresh.class).stream().filter(each -> each.topic().equals(topic)).count();
       deliver(
           new Update(
               topic,
               last.serial(),
-              round,
               false,
               more,
               true,
@@ -199,7 +196,9 @@ final class GatewayFixture implements WanOutbox {
   public void store(List<String> lines) {}
 
   @Override
-  public void info(String text) {}
+  public void info(String text) {
+    events.add(text);
+  }
 
   @Override
   public void warn(String text) {

@@ -16,7 +16,6 @@ import io.paceline.wan.engine.WanMessage.Hop;
 import io.paceline.wan.engine.WanMessage.OriginState;
 import io.paceline.wan.engine.WanMessage.PoolId;
 import io.paceline.wan.engine.WanMessage.PoolInfo;
-import io.paceline.wan.engine.WanMessage.Refresh;
 import io.paceline.wan.engine.WanMessage.Refusal;
 import io.paceline.wan.engine.WanMessage.Route;
 import io.paceline.wan.engine.WanMessage.Subscribe;
@@ -58,7 +57,6 @@ class ReleasedWanMessagesTest {
             new Update(
                 WEB,
                 7,
-                2,
                 true,
                 false,
                 true,
@@ -66,7 +64,7 @@ class ReleasedWanMessagesTest {
                 Map.of("n1\nw1", Bytes.utf8("entry")),
                 List.of("n1\nw2")),
             new PoolId(77),
-            new Refresh(TopicName.directory("west", "east"), 2),
+            new Unsubscribe(TopicName.directory("west", "east")),
             new Unavailable(
                 new TopicName("west", Optional.of("web"), "east", Purpose.SCAN),
                 7,

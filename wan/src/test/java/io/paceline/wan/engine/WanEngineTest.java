@@ -33,6 +33,7 @@ import io.paceline.wan.engine.WanMessage.Subscribe;
 import io.paceline.wan.engine.WanMessage.Unavailable;
 import io.paceline.wan.engine.WanMessage.Unsubscribe;
 import io.paceline.wan.engine.WanMessage.Update;
+import io.paceline.wan.engine.WanMessage.Withdrawal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -237,7 +238,6 @@ final class WanEngineTest {
             new Update(
                 WEB,
                 serial,
-                0,
                 true,
                 false,
                 true,
@@ -338,11 +338,41 @@ final class WanEngineTest {
     west.update(WEB, true, encoded("web", "a"));
     trickle(120);
     subscriber(true);
+    assertThat(west.received(Subscribe.class)).extracting(Subscribe::topic).containsOnlyOnce(WEB);
     assertThat(imports().service("web").freshness()).isEqualTo(WanEngine.PENDING);
 
     west.update(WEB, false, encoded("web", "b"));
     assertThat(shown()).containsExactly("a", "b");
-    assertThat(west.received(Subscribe.class)).extracting(Subscribe::topic).containsOnlyOnce(WEB);
+    assertThat(west.received(Unsubscribe.class)).isEmpty();
+  }
+
+  @Test
+  @Promise("X3")
+  void a_repeated_request_is_answered_without_a_second_transfer() {
+    west.update(WEB, false, encoded("web", "a"));
+    Peer member = subscriber(false);
+
+    member.deliver(new Subscribe(WEB, 2, true, 0));
+    west.update(WEB, false, Map.of());
+
+    assertThat(member.received(Update.class))
+        .last()
+        .matches(update -> update.serial() == 2 && !update.whole() && update.entries().isEmpty());
+  }
+
+  @Test
+  @Promise("L6")
+  void a_flapping_route_does_not_flood_the_log_and_its_last_state_is_logged() {
+    Route route = GatewayFixture.route("west", List.of(new Hop(1, "west")));
+    for (int i = 0; i < 100; i++) {
+      west.deliver(route);
+      gateway.advance(Duration.ofMillis(50));
+      west.deliver(new Withdrawal("west", OptionalLong.of(0), route.pool()));
+      gateway.advance(Duration.ofMillis(50));
+    }
+    trickle(6);
+
+    assertThat(gateway.events).hasSizeLessThan(6).last().asString().contains("west is unreachable");
   }
 
   @Test
