@@ -1,12 +1,16 @@
 package io.paceline.simulator.wan;
 
 import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.wan.engine.WanStatus;
 import java.util.List;
 
 /**
- * Checks that once faults are repaired, a pool that was unlinked or shut down is neither listed nor
- * connected. Also checks that no member accepts the gateways of a second pool that uses a linked
- * datacenter's name.
+ * <<<<<<< HEAD Checks that once faults are repaired, a pool that was unlinked or shut down is
+ * neither listed nor connected. Also checks that no member accepts the gateways of a second pool
+ * that uses a linked ======= After the heal, a pool that was unlinked or shut down is neither
+ * listed nor linked, and reaches no datacenter itself. No member ever shows the gateways of a
+ * second pool with a linked >>>>>>> 2490ea64f (Check in the swarm that no link to an unlisted
+ * datacenter stays open) datacenter's name.
  */
 final class StaysOut implements WanChecker {
   private final Federation federation;
@@ -34,6 +38,13 @@ final class StaysOut implements WanChecker {
       for (RemoteDatacenter remote : member.datacenters()) {
         if (inside ? !linked.contains(remote.name()) : remote.freshness().isCurrent()) {
           throw federation.broken(member, "still lists " + remote.name());
+        }
+      }
+      if (inside && member.isRunning()) {
+        for (WanStatus.Link link : member.status().links()) {
+          if (!linked.contains(link.datacenter())) {
+            throw federation.broken(member, "still links to " + link.datacenter());
+          }
         }
       }
     }

@@ -60,7 +60,7 @@ final class WanMutationTest {
   void stays_out() {
 
     find(
-        "still lists",
+        "still links to",
         new Mutation(
             "links stay when the list changes",
             WAN + "Links",
