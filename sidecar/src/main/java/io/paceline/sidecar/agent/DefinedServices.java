@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 final class DefinedServices implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DefinedServices.class);
   private static final long POLL_SECONDS = 2;
-  private static final long REGISTER_SECONDS_MAX = 10;
+  private static final long REGISTER_SECONDS_MAX = 30;
   private static final long RETRY_SECONDS = 30;
 
   private record Change(String what, String id, CompletableFuture<?> done) {}
@@ -232,12 +232,12 @@ final class DefinedServices implements AutoCloseable {
   }
 
   private void track(String what, String id, CompletableFuture<?> change) {
-    submitted.add(new Change(what, id, change));
+    submitted.add(new Change(what, id, change.orTimeout(REGISTER_SECONDS_MAX, TimeUnit.SECONDS)));
   }
 
   private void await(String what, String id, CompletableFuture<?> change) {
     try {
-      change.orTimeout(REGISTER_SECONDS_MAX, TimeUnit.SECONDS).join();
+      change.join();
       log.debug("{} {} to match the service files", what, id);
     } catch (RuntimeException e) {
       Throwable cause = Futures.unwrap(e);
