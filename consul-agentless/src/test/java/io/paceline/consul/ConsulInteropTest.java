@@ -161,8 +161,13 @@ class ConsulInteropTest {
       assertThat(consul.status(node(), liveness())).isEqualTo("passing");
 
       ServiceEntry read = current(catalog, written.service()).entries().get(0);
+      // Like a Consul agent, Paceline derives two tagged addresses from the service's address.
+      HostAndPort own = HostAndPort.of("127.0.0.7", written.port());
+      var tagged =
+          Map.of("wan", written.taggedAddresses().get("wan"), "lan_ipv4", own, "wan_ipv4", own);
       assertThat(read.instance().toBuilder().checks(List.of()).build())
-          .isEqualTo(written.toBuilder().node(node()).checks(List.of()).build());
+          .isEqualTo(
+              written.toBuilder().node(node()).taggedAddresses(tagged).checks(List.of()).build());
       assertThat(read.instance().health()).isEqualTo(HealthStatus.WARNING);
       assertThat(read.node().meta()).containsEntry("member", member);
       assertThat(read.node().address()).isEqualTo("127.0.0.9");
