@@ -5,12 +5,9 @@ import io.paceline.wan.engine.WanStatus;
 import java.util.List;
 
 /**
- * <<<<<<< HEAD Checks that once faults are repaired, a pool that was unlinked or shut down is
- * neither listed nor connected. Also checks that no member accepts the gateways of a second pool
- * that uses a linked ======= After the heal, a pool that was unlinked or shut down is neither
- * listed nor linked, and reaches no datacenter itself. No member ever shows the gateways of a
- * second pool with a linked >>>>>>> 2490ea64f (Check in the swarm that no link to an unlisted
- * datacenter stays open) datacenter's name.
+ * Checks that once faults are repaired, a pool that was unlinked or shut down is neither listed nor
+ * connected. Also checks that no member accepts the gateways of a second pool that uses a linked
+ * datacenter's name.
  */
 final class StaysOut implements WanChecker {
   private final Federation federation;
