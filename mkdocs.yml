@@ -10,6 +10,7 @@ use_directory_urls: false
 nav:
   - Home:
       - index.md
+      - known-limitations.md
       - glossary.md
       - repository/CHANGELOG.md
   - Tutorials:
