@@ -7,8 +7,8 @@ info:
     Every agent serves these endpoints on its HTTP port. The page "HTTP API" of the documentation
     (http-api.md) describes Consul's endpoints, blocking queries and stale responses.
 
-    Each operation names the right that it requires: `read`, `register` or `operate`. The right
-    `operate` includes the other two. A request without a token has the rights of the agent's
+    Each operation names the permission it requires: `read`, `register` or `operate`. The
+    `operate` permission includes the other two. A request without a token has the permissions of the agent's
     option `--http-anonymous`.
 
     The parameter `pretty` indents any JSON response. Clients should ignore unknown fields.
@@ -168,7 +168,7 @@ paths:
       description: |
         Clients stop choosing the instance until it has restarted. The agent responds when all
         members have acknowledged that, or after 3 seconds, and in both cases after `linger`.
-        The right `register` must cover the service of the instance.
+        The `register` permission must cover the service of the instance.
       security: [{bearer: [register]}, {header: [register]}, {query: [register]}]
       parameters:
         - name: id
@@ -195,7 +195,7 @@ paths:
       tags: [Services]
       summary: Drain all instances of this agent
       description: |
-        Works like the drain of one instance. It drains either all instances or none, so the right
+        Works like the drain of one instance. It drains either all instances or none, so the permission
         `register` must cover all their services.
       security: [{bearer: [register]}, {header: [register]}, {query: [register]}]
       parameters:
@@ -218,7 +218,7 @@ paths:
       security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
       responses:
         '200':
-          description: The instances, each as an entry of Consul's `/v1/health/service/{service}`. A service that is stale or unknown for a reason of its own also has an entry with only `Service.Service` and no `Node`.
+          description: The instances, each as an entry of Consul's `/v1/health/service/{service}`. A service that is stale or unknown independently of the rest of the catalog also has an entry with only `Service.Service` and no `Node`.
           content:
             application/json:
               schema: {type: array, items: {type: object}}
@@ -234,7 +234,7 @@ paths:
       summary: Register an instance for as long as its application renews it
       description: |
         The instance gets a TTL check of 15 seconds, and is removed after that has been critical for
-        a minute. The right `register` must cover its service. A stopping agent responds with 503.
+        a minute. The `register` permission must cover its service. A stopping agent responds with 503.
       security: [{bearer: [register]}, {header: [register]}, {query: [register]}]
       requestBody:
         required: true
@@ -287,7 +287,7 @@ paths:
     put:
       operationId: awaitAcknowledgements
       tags: [Services]
-      summary: Wait until the members have all changes of this agent's instances
+      summary: Wait until all members have received the changes to this agent's instances
       security: [{bearer: [register]}, {header: [register]}, {query: [register]}]
       responses:
         '200':
@@ -363,7 +363,7 @@ paths:
       operationId: sendQuery
       tags: [Members]
       summary: Send a query to members and collect their responses
-      description: This is a query of the Serf protocol. It is not a prepared query of Consul.
+      description: This is a Serf query, not a Consul prepared query.
       security: [{bearer: [operate]}, {header: [operate]}, {query: [operate]}]
       parameters:
         - name: name
@@ -421,7 +421,7 @@ paths:
       operationId: bootstrap
       tags: [Agent]
       summary: Declare that the members that this agent reaches are the whole cluster
-      description: The agent stops waiting for seeds and peers that do not respond, and denies their services.
+      description: The agent stops waiting for seeds and peers that do not respond, and reports that their services do not exist.
       security: [{bearer: [operate]}, {header: [operate]}, {query: [operate]}]
       responses:
         '200':
@@ -465,7 +465,7 @@ paths:
       tags: [Agent]
       summary: Find the token of the user that runs the agent
       description: |
-        The agent writes a token with the right `operate` to a file that only its own user can
+        The agent writes a token with the `operate` permission to a file that only its own user can
         read. The response names that file, and never contains the token.
       security: []
       responses:
@@ -576,7 +576,7 @@ components:
       description: A parameter or the body is invalid. Nothing has changed.
       content: {text/plain: {schema: {type: string}}}
     Forbidden:
-      description: The client lacks the right, or it sent no token and its `Host` header does not name this agent.
+      description: The client lacks the required permission, or it sent no token and its `Host` header does not name this agent.
       content: {text/plain: {schema: {type: string}}}
     NotCurrent:
       description: The datacenter is unknown, or the catalog is not current enough for this read.
@@ -588,7 +588,7 @@ components:
   schemas:
     Duration:
       type: string
-      description: A duration as Go writes it.
+      description: A duration in Go syntax.
       examples: [500ms, 30s, 1h30m]
 
     Instance:
@@ -620,7 +620,7 @@ components:
       required: [Acknowledged, Missing]
       properties:
         Acknowledged: {type: integer, description: How many members have acknowledged the change.}
-        Missing: {type: array, items: {type: string}, description: The members that have not.}
+        Missing: {type: array, items: {type: string}, description: The members that have not acknowledged it.}
 
     Member:
       type: object
@@ -800,7 +800,7 @@ components:
       type: object
       required: [Number, Time, What, Name, Detail]
       properties:
-        Number: {type: integer, format: int64, description: Counts the entries at this agent.}
+        Number: {type: integer, format: int64, description: The sequence number of the entry on this agent.}
         Time: {type: string, format: date-time}
         What:
           type: string
