@@ -52,6 +52,10 @@ final class AgentClient {
     this.trusted = trusted;
   }
 
+  AgentClient withToken(String secret) {
+    return new AgentClient(agent, secret, trusted);
+  }
+
   /** A client with the agent's {@link OwnerToken} if this user can read it, or else this client. */
   AgentClient asOwner() throws CommandFailure {
     Optional<Path> file;
@@ -64,9 +68,7 @@ final class AgentClient {
       throw unreachable(e);
     }
     InetSocketAddress server = new InetSocketAddress(agent.host(), agent.port());
-    return file.flatMap(path -> OwnerToken.read(path, server))
-        .map(secret -> new AgentClient(agent, secret, trusted))
-        .orElse(this);
+    return file.flatMap(path -> OwnerToken.read(path, server)).map(this::withToken).orElse(this);
   }
 
   private record Location(@SerializedName("File") @Nullable String file) {}

@@ -11,6 +11,7 @@ import io.paceline.sidecar.options.AgentSettings;
 import io.paceline.sidecar.options.HostAgent;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -52,25 +53,30 @@ final class AgentConnection {
   private boolean json;
 
   AgentClient client() throws CommandFailure {
-    Optional<HostAgent> local =
-        address == null ? HostAgent.find(System.getenv()) : Optional.empty();
-    if (local.isPresent()) {
-      return client(url(local.get()), local.get().certificate());
-    }
-    Optional<String> ofConsul =
-        address == null ? HostAgent.consulAddress(System.getenv()) : Optional.empty();
-    if (ofConsul.isPresent()) {
-      AgentClient client = client(ofConsul.get(), Optional.empty());
-      // The variable may name a Consul server, which 'paceline leave' must not stop.
-      if (client.find("/healthz").isPresent()) {
-        return client;
-      }
-    }
-    return client(
-        Objects.requireNonNullElse(address, AgentSettings.HTTP_ADDRESS), Optional.empty());
+    return client(System.getenv());
   }
 
-  private AgentClient client(String url, Optional<Path> certificate) throws CommandFailure {
+  /** Returns a client for the agent that the options or these variables point to. */
+  AgentClient client(Map<String, String> environment) throws CommandFailure {
+    Optional<HostAgent> local = address == null ? HostAgent.find(environment) : Optional.empty();
+    if (local.isPresent()) {
+      return authenticate(anonymous(url(local.get()), local.get().certificate()));
+    }
+    Optional<String> ofConsul =
+        address == null ? HostAgent.consulAddress(environment) : Optional.empty();
+    if (ofConsul.isPresent()) {
+      AgentClient client = anonymous(ofConsul.get(), Optional.empty());
+      // The variable may name a Consul server, which must get neither our token nor a leave.
+      if (client.find("/healthz").equals(Optional.of("ok\n"))) {
+        return authenticate(client);
+      }
+    }
+    return authenticate(
+        anonymous(
+            Objects.requireNonNullElse(address, AgentSettings.HTTP_ADDRESS), Optional.empty()));
+  }
+
+  private AgentClient anonymous(String url, Optional<Path> certificate) throws CommandFailure {
     ConsulAddress target = parse(url);
     Optional<AgentTrust> trust = Optional.empty();
     try {
@@ -88,7 +94,11 @@ final class AgentConnection {
           certificate.isPresent() ? "http-cert-file of the agent: " : "--http-ca-file: ";
       throw new CommandFailure(ExitCode.BAD_KEY, option + e.getMessage());
     }
-    AgentClient client = new AgentClient(target, token(), trust);
+    return new AgentClient(target, "", trust);
+  }
+
+  private AgentClient authenticate(AgentClient anonymous) throws CommandFailure {
+    AgentClient client = anonymous.withToken(token());
     return tokenFile == null ? client.asOwner() : client;
   }
 
