@@ -8,6 +8,9 @@ import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Holds a client's requests back until a server has confirmed its datacenter. A process that
@@ -15,9 +18,11 @@ import java.util.function.Consumer;
  * writes nothing, and those services stay unknown. It belongs to the driver's thread.
  */
 public final class DatacenterCheck {
+  private static final Logger log = LoggerFactory.getLogger(DatacenterCheck.class);
+
   private final String expected;
   private final Consumer<String> onMismatch;
-  private boolean confirmed;
+  private boolean done;
 
   /** Creates a check that passes the error message of each mismatch to the listener. */
   public DatacenterCheck(String expected, Consumer<String> onMismatch) {
@@ -47,17 +52,43 @@ public final class DatacenterCheck {
         .formatted(own, ofServers);
   }
 
-  boolean isConfirmed() {
-    return confirmed;
+  boolean isDone() {
+    return done;
   }
 
-  Done verify(ConsulResponse response) throws ConsulException {
+  /**
+   * Verifies the response to {@link #request}, and then sends the next request. If only the check
+   * is refused, a proxy is blocking its path, so it is skipped from then on.
+   */
+  Pending<ConsulResponse> verifyThen(
+      Pending<ConsulResponse> datacenters, Supplier<Pending<ConsulResponse>> next) {
+    return datacenters
+        .map(this::verify)
+        .recover(
+            e ->
+                ServerGroup.isRefusal(e) || e.kind() == Kind.NOT_FOUND
+                    ? Pending.done()
+                    : Pending.failed(e))
+        .then(checked -> next.get())
+        .map(
+            response -> {
+              if (!done) {
+                done = true;
+                log.warn(
+                    "could not verify the datacenter, because /v1/catalog/datacenters is blocked; assuming that the Consul servers are in {}",
+                    expected);
+              }
+              return response;
+            });
+  }
+
+  private Done verify(ConsulResponse response) throws ConsulException {
     String found = parse(response);
     if (!Names.equal(found, expected)) {
       onMismatch.accept(mismatch(expected, found));
       throw new ConsulException(Kind.BAD_RESPONSE, mismatch(expected, found));
     }
-    confirmed = true;
+    done = true;
     return Done.DONE;
   }
 }

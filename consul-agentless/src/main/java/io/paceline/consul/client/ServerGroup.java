@@ -285,13 +285,13 @@ public final class ServerGroup implements AutoCloseable {
    */
   public Pending<ConsulResponse> sendTo(ConsulAddress server, ConsulRequest request) {
     DatacenterCheck check = datacenterCheck;
-    if (check == null || check.isConfirmed()) {
+    if (check == null || check.isDone()) {
       return sendWithToken(server, request);
     }
     Duration deadline = request.index() > 0 ? requestDeadline() : request.deadline();
-    return sendUnchecked(server, DatacenterCheck.request(deadline))
-        .map(check::verify)
-        .then(done -> sendWithToken(server, request));
+    return check.verifyThen(
+        sendUnchecked(server, DatacenterCheck.request(deadline)),
+        () -> sendWithToken(server, request));
   }
 
   private Pending<ConsulResponse> sendWithToken(ConsulAddress server, ConsulRequest request) {

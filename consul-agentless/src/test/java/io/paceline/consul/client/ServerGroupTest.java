@@ -62,6 +62,26 @@ final class ServerGroupTest {
   }
 
   @Test
+  void a_proxy_that_blocks_the_datacenter_check_does_not_block_other_requests()
+      throws ConsulException {
+    for (int status : new int[] {403, 404}) {
+      asked.clear();
+      VirtualDriver driver = new VirtualDriver(consul, ClientConfig.of("a"), 1);
+      driver.script =
+          (server, request) -> {
+            String endpoint = request.segments().get(1);
+            asked.add(endpoint);
+            return Optional.of(VirtualDriver.error(endpoint.equals("leader") ? 200 : status, ""));
+          };
+      ServerGroup client = driver.servers();
+      client.require(new DatacenterCheck("dc1", mismatch -> {}));
+      call(client);
+      call(client);
+      assertThat(asked).containsExactly("datacenters", "leader", "leader");
+    }
+  }
+
+  @Test
   void first_server_is_a_random_one() throws ConsulException {
     Set<String> first = new HashSet<>();
     for (int seed = 0; seed < 50; seed++) {
