@@ -303,16 +303,19 @@ public final class Agent implements AutoCloseable {
     paceline
         .consul()
         .ifPresent(
-            consul -> api.passThrough(passThrough(consul, checked)).acls(acls(consul, checked)));
+            consul ->
+                api.passThrough(passThrough(consul, checked)).acls(acls(consul, options, checked)));
     return api.build();
   }
 
-  private ConsulAcls acls(ConsulIntegration consul, CheckedOptions checked) {
+  private ConsulAcls acls(ConsulIntegration consul, AgentOptions options, CheckedOptions checked) {
     AgentlessConfig config = checked.member().consul().orElseThrow();
     Optional<String> node =
         consul.ownNode().filter(own -> config.register()).map(RegistrationConfig::node);
+    boolean enabled = options.get(AgentSettings.ACL_ENABLED).isPresent();
     return parts.add(
-        new ConsulAcls(consul.servers(), checked.defaultToken(), config.showsConsul(), node));
+        new ConsulAcls(
+            consul.servers(), checked.defaultToken(), enabled, config.showsConsul(), node));
   }
 
   /** Catalog writes go to Consul only if this agent shows their result. */

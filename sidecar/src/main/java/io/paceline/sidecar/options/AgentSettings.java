@@ -227,6 +227,7 @@ public final class AgentSettings {
   /** The certificate, its key and, if clients need a certificate, the CA. */
   static final Setting<List<Path>> HTTPS_FILES = ofConsul("tls.https", list("FILE", "", Path::of));
 
+  public static final Setting<Boolean> ACL_ENABLED = ofConsul("acl.enabled", SWITCH);
   static final Setting<ConsulToken> DEFAULT_TOKEN =
       ofConsul("acl.tokens.default", Settings.CONSUL_TOKEN.type());
   static final Setting<ConsulToken> DNS_TOKEN =

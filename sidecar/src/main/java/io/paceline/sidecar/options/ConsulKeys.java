@@ -110,6 +110,10 @@ public final class ConsulKeys {
           copied("dns_config.only_passing", Settings.DNS_ONLY_PASSING),
           derived("dns_config.soa.min_ttl", Settings.DNS_NEGATIVE_TTL, ""),
           derived(
+              "acl.enabled acl_datacenter",
+              null,
+              "the servers authorize HTTP requests, even if the agent has no token"),
+          derived(
               "acl.tokens.agent acl_agent_token",
               Settings.CONSUL_TOKEN_FILE,
               "DNS and catalog reads use it too, if it may read other nodes"),
@@ -240,8 +244,8 @@ public final class ConsulKeys {
               "30s",
               "ACL decisions are cached for 30 s; allow for that when you revoke a token"),
           irrelevant(
-              "acl.{enabled,default_policy,enable_key_list_policy} acl_{datacenter,default_policy,enable_key_list_policy}",
-              "the servers make all ACL decisions"),
+              "acl.{default_policy,enable_key_list_policy} acl_{default_policy,enable_key_list_policy}",
+              "the servers make all ACL decisions, using their own default policy"),
           irrelevant(
               """
               acl.{enable_token_replication,msp_disable_bootstrap} acl_{master,replication}_token

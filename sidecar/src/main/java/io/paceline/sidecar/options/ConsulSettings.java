@@ -352,6 +352,12 @@ final class ConsulSettings {
               file ->
                   consul.add(file, "acl.tokens", Objects.requireNonNull(file.read("token file"))));
     }
+    // In Consul, acl_datacenter enables ACLs too. A DNS token implies them here, because HTTP
+    // clients must not see everything that the agent has read with it.
+    if (consul.flag(false, "acl.enabled")
+        || consul.text("acl_datacenter", "acl.tokens.dns").isPresent()) {
+      put(AgentSettings.ACL_ENABLED, "true");
+    }
     Optional<String> byDefault = consul.text("acl.tokens.default", "acl_token");
     if (!has(Settings.CONSUL_TOKEN_FILE)) {
       put(

@@ -16,9 +16,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 class ConsulListenersTest {
@@ -60,6 +63,29 @@ class ConsulListenersTest {
               .formatted(seed.getLocalPort(), Ports.free()));
       assertThat(Agents.error(3, "--http 0 --consul-config-dir " + files))
           .contains("with --consul");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "acl: {enabled: true}",
+        "acl: {enabled: true, tokens: {default: read-only}}",
+        "acl: {tokens: {dns: read-all}}",
+        "acl_datacenter: dc1"
+      })
+  void with_acls_the_api_fails_closed_until_a_server_responds(String acl) throws Exception {
+    Path config = Files.writeString(files.resolve("agent.yaml"), acl);
+    try (Agent agent = Agents.start("a", "--consul 127.0.0.1:1 --config " + config)) {
+      String api = "http://127.0.0.1:" + agent.httpAddress().getPort() + "/v1/agent/";
+      assertThat(
+              List.of(
+                  Http.send("GET", api + "members", ""),
+                  Http.send("PUT", api + "check/register", "{\"Name\":\"c\",\"TTL\":\"1h\"}"),
+                  Http.send("PUT", api + "service/register", "{\"Name\":\"web\"}"),
+                  Http.send("PUT", api + "maintenance?enable=true", ""),
+                  Http.send("PUT", api + "leave", "")))
+          .allSatisfy(reply -> assertThat(reply.body()).contains("could not check the ACL token"));
     }
   }
 

@@ -39,7 +39,7 @@ import java.util.concurrent.CompletionStage;
  *
  * <p><em>Catalog</em> routes act with a token that the agent holds, either its own or a service's,
  * and callers must not gain that token's privileges. A caller that presents the same token gains
- * nothing, so the servers are not consulted. <em>Agent</em> routes, such as leave, use no token, so
+ * nothing, so the servers are not consulted unless {@code acl.enabled} is set. <em>Agent</em> routes, such as leave, use no token, so
  * the servers authorize every caller. The exception is a caller with a Paceline token, which the
  * router has already authorized.
  */
@@ -50,6 +50,7 @@ public final class ConsulAcls implements AutoCloseable {
   private final ServerGroup servers;
   private final AclAuthorizer authorizer;
   private final ConsulToken defaultToken;
+  private final boolean aclEnabled;
   private final boolean showsConsul;
   private final Optional<String> node;
 
@@ -64,17 +65,20 @@ public final class ConsulAcls implements AutoCloseable {
    * Creates the guard, which asks the given servers. Close it before the servers.
    *
    * @param defaultToken the token for requests without a token (Consul: {@code acl.tokens.default})
+   * @param aclEnabled whether to enforce ACLs from startup, whatever tokens the agent holds
    * @param showsConsul whether the agent's catalog includes data from Consul
    * @param node the agent's node in Consul; absent if it does not register its services there
    */
   public ConsulAcls(
       ConsulConnection servers,
       ConsulToken defaultToken,
+      boolean aclEnabled,
       boolean showsConsul,
       Optional<String> node) {
     this.servers = servers.group();
     this.authorizer = new AclAuthorizer(this.servers);
     this.defaultToken = defaultToken;
+    this.aclEnabled = aclEnabled;
     this.showsConsul = showsConsul;
     this.node = node;
   }
@@ -144,6 +148,11 @@ public final class ConsulAcls implements AutoCloseable {
     return call.caller().identity().equals(Identity.OWNER);
   }
 
+  /** Returns whether the servers must authorize a catalog request. */
+  private boolean needsDecision(HttpCall call) {
+    return (aclEnabled && !isOwner(call)) || couldBorrowRights(tokenOf(call));
+  }
+
   private boolean couldBorrowRights(ConsulToken caller) {
     return differs(caller, authorizer.ownToken().secret());
   }
@@ -161,7 +170,9 @@ public final class ConsulAcls implements AutoCloseable {
    */
   private boolean protectsAgentFrom(HttpCall call) {
     return call.caller().identity().tokenName().isEmpty()
-        && (authorizer.ownToken().isPresent() || defaultPolicy().equals(Optional.of("deny")));
+        && (aclEnabled
+            || authorizer.ownToken().isPresent()
+            || defaultPolicy().equals(Optional.of("deny")));
   }
 
   /**
@@ -184,7 +195,7 @@ public final class ConsulAcls implements AutoCloseable {
     ConsulToken caller = tokenOf(call);
     boolean vetted =
         !isOwner(call)
-            && (couldBorrowRights(caller)
+            && (needsDecision(call)
                 || permissions.tokensOf(needed).anyMatch(held -> differs(caller, held.secret())));
     boolean registers = call.path().equals(RoutePermissions.REGISTER);
     ConsulToken writer = given.isPresent() ? caller : authorizer.ownToken();
@@ -240,7 +251,7 @@ public final class ConsulAcls implements AutoCloseable {
 
   /** Runs a read and authorizes its response, since a blocking query may return new services. */
   private CompletionStage<HttpReply> read(HttpCall call, HttpHandler handler, Vetting vetting) {
-    return couldBorrowRights(tokenOf(call)) ? vet(call, handler, vetting) : handler.handle(call);
+    return needsDecision(call) ? vet(call, handler, vetting) : handler.handle(call);
   }
 
   private CompletionStage<HttpReply> vet(HttpCall call, HttpHandler handler, Vetting vetting) {
