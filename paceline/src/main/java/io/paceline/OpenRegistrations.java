@@ -23,14 +23,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The registrations that {@link Paceline#register} has returned and that have not ended. It knows
- * which of them owns an ID, so that closing a replaced one does not remove its successor.
- * Thread-safe.
+ * Tracks the open registrations that {@link Paceline#register} has returned. It knows which one
+ * owns each ID, so closing a replaced registration does not remove its successor. Thread-safe.
  */
 final class OpenRegistrations {
   private static final Logger LOG = LoggerFactory.getLogger(OpenRegistrations.class);
 
-  /** The usual grace period of a server that is told to stop. */
+  /** The typical grace period for a server shutdown. */
   private static final Duration DRAIN_TIME = Duration.ofSeconds(30);
 
   private final ManagedRegistry registry;
@@ -89,12 +88,12 @@ final class OpenRegistrations {
   Acknowledgements drain(ServiceRegistration registration) {
     Instant until = Instant.now().plus(DRAIN_TIME);
     UnaryOperator<ServiceInstance> draining = old -> old.toBuilder().drainingUntil(until).build();
-    try { // without the lock, so that several instances drain at once
+    try { // The lock is not held here, so that several instances can drain concurrently.
       return await(changeIfOpen(registration, draft -> draft.update(registration.id(), draining)))
           ? await(registry.acknowledged())
           : Acknowledgements.NONE;
     } catch (IllegalArgumentException | IllegalStateException notDrained) {
-      // The catalog has no room for the drain, or the member is closed.
+      // The catalog is over its memory limit, or the member is closed.
       return Acknowledgements.NONE;
     }
   }
@@ -107,7 +106,7 @@ final class OpenRegistrations {
             changeIfOpen(registration, draft -> draft.deregister(registration.id()))
                 .thenCompose(removed -> shown.get()));
       } catch (IllegalStateException closed) {
-        // The instance has ended with its member.
+        // The member is closed, so the instance is already gone.
       }
       open.remove(registration);
     }

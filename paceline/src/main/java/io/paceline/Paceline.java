@@ -100,9 +100,9 @@ public final class Paceline implements AutoCloseable {
   }
 
   /**
-   * Registers an instance at this process's address. Its ID is the service's name. Each further
-   * port of the service is another instance, with the ID {@code NAME-2}, {@code NAME-3} and so on.
-   * It blocks and fails as {@link #register(ServiceInstance, HealthCheck...)} does.
+   * Registers an instance at this process's address. Its ID is the service's name. Each additional
+   * port of the service becomes another instance, with the ID {@code NAME-2}, {@code NAME-3} and so
+   * on. It blocks and fails as {@link #register(ServiceInstance, HealthCheck...)} does.
    *
    * @param port 1 to 65535
    */
@@ -112,15 +112,16 @@ public final class Paceline implements AutoCloseable {
   }
 
   /**
-   * Registers an instance, or replaces the one with its id. It blocks until the instance is stored
-   * and published locally, but waits for neither peers nor Consul; see {@link
+   * Registers an instance, or replaces the one with the same ID. It blocks until the instance is
+   * stored and published locally, but waits for neither peers nor Consul; see {@link
    * ServiceRegistration#awaitConsul}. {@link #registry} can register without blocking, and make
    * other changes.
    *
-   * @param checks run in this process
+   * @param checks the health checks, which run in this process
    * @return a handle that drains and removes the instance. You can ignore it if the instance runs
    *     until {@link #close}
-   * @throws IllegalArgumentException if the instance breaks a limit of gossip or a rule of Consul
+   * @throws IllegalArgumentException if the instance exceeds a gossip limit or violates a Consul
+   *     rule
    * @throws UncheckedIOException if the data directory could not be written
    * @throws IllegalStateException if this is closed
    */
@@ -145,14 +146,17 @@ public final class Paceline implements AutoCloseable {
 
   /**
    * Returns the catalog of the cluster and of linked datacenters. {@link Builder#catalogSource}
-   * decides whether it includes Consul's services. If it does not, the service {@code consul} lists
+   * decides whether it includes Consul's services. If it does not, the {@code consul} service lists
    * the members.
    */
   public ServiceCatalog catalog() {
     return runtime.catalog();
   }
 
-  /** Returns the local services and their checks. Gossip, DNS and Consul all follow it. */
+  /**
+   * Returns the registry of local services and their checks. Changes are published to gossip, DNS
+   * and Consul.
+   */
   public ServiceRegistry registry() {
     return runtime.registry();
   }
@@ -213,8 +217,8 @@ public final class Paceline implements AutoCloseable {
 
   /**
    * Stops abruptly, without draining or leaving, and blocks until the threads have ended. Unless
-   * {@link #leave} came first, peers treat this as a crash, and the registrations stay in Consul
-   * until peers report the failure. For an orderly stop, use {@link #close}. Idempotent.
+   * {@link #leave} was called first, peers treat this as a crash, and the registrations stay in
+   * Consul until peers report the failure. For a graceful shutdown, use {@link #close}. Idempotent.
    */
   public void abort() {
     runtime.abort();
@@ -228,8 +232,9 @@ public final class Paceline implements AutoCloseable {
   /**
    * Configures a {@link Paceline}. Every setting has a default. Not thread-safe.
    *
-   * <p>Each setting has the name of the agent's option: {@link #wanJoin} is {@code --wan-join}. A
-   * later call replaces an earlier one. Files are read and values are checked at the start.
+   * <p>Each setting is named after the corresponding agent option: {@link #wanJoin} is {@code
+   * --wan-join}. A later call replaces an earlier one. Files are read and values are checked at
+   * startup.
    *
    * <pre>{@code
    * Paceline.builder().join("seeds").keyFile(key).tag("role", "web").start()
@@ -256,9 +261,9 @@ public final class Paceline implements AutoCloseable {
     // ---- Cluster ----
 
     /**
-     * Sets the member's name, which must be unique in the cluster and in Consul. Default: the
-     * host's name with a suffix, which is random, or derived from the path of the data directory if
-     * there is one.
+     * Sets the member's name, which must be unique in the cluster and in Consul. Default: the host
+     * name with a suffix, which is random, or derived from the path of the data directory if there
+     * is one.
      */
     public Builder node(String name) {
       return set(Settings.NODE, name);
@@ -266,8 +271,8 @@ public final class Paceline implements AutoCloseable {
 
     /**
      * Sets the address for gossip, UDP and TCP: {@code ADDRESS[:PORT]}, {@code PORT} for the
-     * default address, or {@code :PORT} for all addresses. An interface or a CIDR block may stand
-     * for the address; port 0 selects a free port.
+     * default address, or {@code :PORT} for all addresses. An interface or a CIDR block can be used
+     * in place of the address; port 0 selects a free port.
      *
      * <p>Default: all addresses with {@link #keyFile} or {@link #key}, and otherwise 127.0.0.1. The
      * port is then 7946, or a free one if that is in use and {@link #advertise} is not set.
@@ -278,9 +283,9 @@ public final class Paceline implements AutoCloseable {
 
     /**
      * Sets the address that peers and callers connect to: {@code ADDRESS[:PORT]}, where an
-     * interface or a CIDR block may stand for the address. Default: the bound address, or a private
-     * address of this host if all are bound. Without gossip, the default is the address from which
-     * this host reaches Consul or the agents.
+     * interface or a CIDR block can be used in place of the address. Default: the bound address, or
+     * a private address of this host if all are bound. Without gossip, the default is the address
+     * from which this host reaches Consul or the agents.
      */
     public Builder advertise(String address) {
       return set(Settings.ADVERTISE, address);
@@ -302,33 +307,35 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.JOIN, List.of(seeds));
     }
 
-    /** Sets the label that keeps clusters on one network apart. Default: none. */
+    /** Sets the label that separates clusters on the same network. Default: none. */
     public Builder cluster(String label) {
       return set(Settings.CLUSTER, label);
     }
 
-    /** Sets the timing of gossip, which must be the same on all members. Default: {@code LAN}. */
+    /**
+     * Sets the gossip timing profile, which must be the same on all members. Default: {@code LAN}.
+     */
     public Builder profile(GossipProfile profile) {
       return set(Settings.PROFILE, profile);
     }
 
-    /** Adds a tag of this member. All tags together are limited to 512 bytes. */
+    /** Adds a tag to this member. All tags together are limited to 512 bytes. */
     public Builder tag(String key, String value) {
       return put(Settings.TAG, key, value);
     }
 
     /**
-     * Sets the datacenter, which must be a single DNS label. With Consul, it must be that of the
-     * servers. Default: theirs, or dc1 without Consul.
+     * Sets the datacenter, which must be a single DNS label. With Consul, it must match the
+     * servers. Default: the servers' datacenter, or dc1 without Consul.
      */
     public Builder dc(String name) {
       return set(Settings.DC, name);
     }
 
     /**
-     * Sets the directory in which known peers and rotated keys survive a restart. The application's
-     * registrations do not: they end with its process. The directory is created if necessary.
-     * Default: nothing is stored.
+     * Sets the directory that persists known peers and rotated keys across restarts. The
+     * application's registrations are not persisted: they end with its process. The directory is
+     * created if necessary. Default: nothing is stored.
      */
     public Builder dataDir(Path directory) {
       return set(Settings.DATA_DIR, directory);
@@ -375,8 +382,9 @@ public final class Paceline implements AutoCloseable {
     // ---- DNS ----
 
     /**
-     * Adds a DNS server at an address, written as for {@link #bind}. A bare port is on 127.0.0.1,
-     * even with a key. The default port is 8600. All other DNS settings require this one.
+     * Adds a DNS server at an address, in the same format as {@link #bind}. A bare port binds to
+     * 127.0.0.1, even with a key. The default port is 8600. All other DNS settings require this
+     * one.
      */
     public Builder dns(String address) {
       return set(Settings.DNS, address);
@@ -455,12 +463,12 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.DNS_RATE_LIMIT, count);
     }
 
-    /** Adds multicast DNS on the networks that have these addresses of the host. */
+    /** Enables multicast DNS on the networks of the given local addresses. */
     public Builder mdns(String... addresses) {
       return set(Settings.MDNS, List.of(addresses));
     }
 
-    /** Publishes these services of the member by {@link #mdns}. */
+    /** Publishes these local services over {@link #mdns}. */
     public Builder mdnsPublish(String... services) {
       return set(Settings.MDNS_PUBLISH, List.of(services));
     }
@@ -473,35 +481,35 @@ public final class Paceline implements AutoCloseable {
     // ---- Consul ----
 
     /**
-     * Adds Consul's servers, {@code [https://]HOST[:PORT]} each. The local services are registered
-     * there, and the catalog has Consul's services. Unreachable servers only delay that. All other
-     * Consul settings require this one.
+     * Sets the Consul servers, each as {@code [https://]HOST[:PORT]}. The local services are
+     * registered there, and the catalog includes Consul's services. Unreachable servers only delay
+     * that. All other Consul settings require this one.
      *
      * <p>Gossip then runs only if there are seeds or a key, or if {@link #bind} or {@link
      * #consulLan} is called too. Without it, no gossip port is opened, and it takes up to a minute
-     * instead of seconds until a crashed process is critical. A process that registers no service
-     * gets no node in Consul.
+     * instead of seconds until a crashed process is marked critical. A process that registers no
+     * service gets no node in Consul.
      */
     public Builder consul(String... servers) {
       return set(Settings.CONSUL, List.of(servers));
     }
 
-    /** Sets the file with the ACL token for Consul. It is reloaded when it changes. */
+    /** Sets the file with the Consul ACL token. It is reloaded when it changes. */
     public Builder consulTokenFile(Path file) {
       return set(Settings.CONSUL_TOKEN_FILE, file);
     }
 
-    /** Sets the ACL token for Consul instead of {@link #consulTokenFile}. Default: none. */
+    /** Sets the Consul ACL token instead of {@link #consulTokenFile}. Default: none. */
     public Builder consulToken(String secret) {
       return set(Settings.CONSUL_TOKEN, ConsulToken.of(secret));
     }
 
-    /** Verifies Consul's servers with the CAs in this PEM file. Default: those of the JVM. */
+    /** Verifies the Consul servers with the CAs in this PEM file. Default: the JVM trust store. */
     public Builder consulCaFile(Path file) {
       return set(Settings.CONSUL_CA_FILE, file);
     }
 
-    /** Sets the PEM file with the client certificate for Consul's servers. */
+    /** Sets the PEM file with the client certificate for the Consul servers. */
     public Builder consulCertFile(Path file) {
       return set(Settings.CONSUL_CERT_FILE, file);
     }
@@ -511,7 +519,7 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.CONSUL_KEY_FILE, file);
     }
 
-    /** Sets the name that the servers' certificates must have. Default: that of each address. */
+    /** Sets the name to verify in the server certificates. Default: the host of each address. */
     public Builder consulTlsServerName(String name) {
       return set(Settings.CONSUL_TLS_SERVER_NAME, name);
     }
@@ -529,7 +537,7 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.CONSUL_MERGE, List.of(services));
     }
 
-    /** Sets the mode in which Consul's catalog is read. Default: {@code STALE}. */
+    /** Sets the consistency mode for Consul catalog reads. Default: {@code STALE}. */
     public Builder consulConsistency(ReadConsistency mode) {
       return set(Settings.CONSUL_CONSISTENCY, mode);
     }
@@ -557,14 +565,14 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Sets the TTL of the session that shows Consul that this process runs. A killed process counts
-     * as failed after twice this time, unless gossip reports it sooner. Default: 25 seconds.
+     * Sets the TTL of this process's liveness session in Consul. A killed process counts as failed
+     * after twice this time, unless gossip reports it sooner. Default: 25 seconds.
      */
     public Builder consulSessionTtl(Duration time) {
       return set(Settings.CONSUL_SESSION_TTL, time);
     }
 
-    /** Joins the LAN gossip pool of Consul's servers, as a Consul client does. Default: false. */
+    /** Joins the LAN gossip pool of the Consul servers, as a Consul client does. Default: false. */
     public Builder consulLan(boolean on) {
       return set(Settings.CONSUL_LAN, on);
     }
@@ -606,8 +614,8 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Imports these services at the start; {@code *} means all. Default: each service is imported
-     * on first use.
+     * Imports these services at startup; {@code *} means all. Default: each service is imported on
+     * first use.
      */
     public Builder wanImport(String... services) {
       return set(Settings.WAN_IMPORT, List.of(services));
@@ -618,7 +626,9 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.WAN_BIND, address);
     }
 
-    /** Sets the address that other datacenters connect to. Default: that of {@link #wanBind}. */
+    /**
+     * Sets the address that other datacenters connect to. Default: the {@link #wanBind} address.
+     */
     public Builder wanAdvertise(String address) {
       return set(Settings.WAN_ADVERTISE, address);
     }
@@ -628,7 +638,7 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.WAN_CA_FILE, file);
     }
 
-    /** Sets the PEM file with this member's certificate as a gateway. */
+    /** Sets the PEM file with this member's gateway certificate. */
     public Builder wanCertFile(Path file) {
       return set(Settings.WAN_CERT_FILE, file);
     }
@@ -649,16 +659,16 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Sets how long the instances of an unreachable datacenter are kept. Default: the setting of
-     * the gateway, or 15 minutes.
+     * Sets how long the instances of an unreachable datacenter are kept. Default: the gateway's
+     * setting, or 15 minutes.
      */
     public Builder wanStaleTime(Duration time) {
       return set(Settings.WAN_STALE_TIME, time);
     }
 
     /**
-     * Fails over only to these datacenters, in this order. Default: the setting of the gateway, or
-     * all datacenters, the nearest first.
+     * Fails over only to these datacenters, in this order. Default: the gateway's setting, or all
+     * datacenters, the nearest first.
      */
     public Builder wanFailover(String... datacenters) {
       return set(Settings.WAN_FAILOVER, List.of(datacenters));
@@ -667,10 +677,10 @@ public final class Paceline implements AutoCloseable {
     // ---- Without membership ----
 
     /**
-     * Uses these agents, {@code [https://]HOST[:PORT]} each, instead of joining the cluster. The
-     * process then needs no gossip key and opens no port. It registers, drains and watches through
-     * one agent at a time, and fails over to the others. Its catalog has only the services that it
-     * uses, and none of a linked datacenter.
+     * Uses these agents, each given as {@code [https://]HOST[:PORT]}, instead of joining the
+     * cluster. The process then needs no gossip key and opens no port. It registers, drains and
+     * watches through one agent at a time, and fails over to the others. Its catalog has only the
+     * services that it uses, and none from a linked datacenter.
      *
      * <p>The agent lists an instance on its own node, with the ID {@code ID@NAME}, where the name
      * is that of {@link #node}. It removes the instance a second after this process was killed. Of
@@ -691,7 +701,7 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.AGENT_TOKEN, ConsulToken.of(secret));
     }
 
-    /** Verifies the agents with the CAs in this PEM file. Default: those of the JVM. */
+    /** Verifies the agents with the CAs in this PEM file. Default: the JVM trust store. */
     public Builder agentCaFile(Path file) {
       return set(Settings.AGENT_CA_FILE, file);
     }
@@ -709,8 +719,8 @@ public final class Paceline implements AutoCloseable {
 
     /**
      * Takes settings from the environment: {@code PACELINE_WAN_JOIN} for {@link #wanJoin}, and so
-     * on. They replace those of earlier calls, so call it last. An empty variable counts as absent.
-     * If no token for Consul is set, it may be in {@code CONSUL_HTTP_TOKEN_FILE} or {@code
+     * on. They override earlier calls, so call it last. An empty variable counts as absent. If no
+     * Consul token is set, it is read from {@code CONSUL_HTTP_TOKEN_FILE} or {@code
      * CONSUL_HTTP_TOKEN}.
      *
      * @throws IllegalArgumentException naming a variable that is invalid, or that has the prefix
@@ -749,7 +759,7 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Binds the ports, but shows nothing to peers or Consul until {@link Paceline#activate}. In
+     * Binds the ports, but stays invisible to peers and Consul until {@link Paceline#activate}. In
      * between, a process can start other servers that may fail. It blocks and fails as {@link
      * #start} does.
      */

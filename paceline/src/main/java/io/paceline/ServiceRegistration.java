@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * An instance that {@link Paceline#register} has registered. To stop its server without a failed
- * call, close the registration first and stop the server afterwards. You need not close it if the
- * instance runs until {@link Paceline#close}, which drains all instances.
+ * An instance that {@link Paceline#register} has registered. To stop its server without failing
+ * requests, close the registration first and stop the server afterwards. You need not close it if
+ * the instance runs until {@link Paceline#close}, which drains all instances.
  *
  * <p>A registration ends when it is closed, when a later call of {@code register} replaces its
  * instance, or when its ID is deregistered or given to another service. Its methods then do
@@ -74,10 +74,10 @@ public final class ServiceRegistration implements AutoCloseable {
   }
 
   /**
-   * Tells callers to send the instance no new calls, and blocks until they have acknowledged that,
-   * for at most {@link Acknowledgements#TIME_LIMIT}. If all instances of the service are draining,
-   * this one still gets calls for 30 seconds. The instance stays registered, and keeps draining
-   * until it is registered again.
+   * Tells callers to stop sending new requests to the instance, and blocks until they have
+   * acknowledged that, for at most {@link Acknowledgements#TIME_LIMIT}. If all instances of the
+   * service are draining, this one still gets requests for 30 seconds. The instance stays
+   * registered, and keeps draining until it is registered again.
    *
    * @return which members have acknowledged the drain, or {@link Acknowledgements#NONE} if the
    *     instance is no longer registered

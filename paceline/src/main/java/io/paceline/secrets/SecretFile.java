@@ -27,7 +27,7 @@ public final class SecretFile {
     return read(what, file, BYTES_MAX, SecretFile::requireOwnerOnly);
   }
 
-  /** Returns a file of hashes, which other users may read but not write. */
+  /** Reads a file of hashes, which other users may read but not write. */
   public static String readHashes(String what, Path file) throws KeyFileException {
     return read(what, file, HASHES_BYTES_MAX, SecretFile::requireProtected);
   }
@@ -87,7 +87,7 @@ public final class SecretFile {
 
   /**
    * Returns whether root has granted the wider access. Root may let a group read a secret, as with
-   * PostgreSQL's keys. It may also let all users read a volume of Kubernetes, which only the
+   * PostgreSQL's keys. It may also let all users read a Kubernetes volume, which only the
    * containers that mount it can see. The kubelet's link {@code ..data} marks such a volume.
    */
   private static boolean isGrantedByRoot(Path file, Set<PosixFilePermission> permissions)

@@ -1,4 +1,4 @@
-/** Files with secrets, which the library and the agent read under the same rules. */
+/** Reads secret files, with the same rules for the library and the agent. */
 @NullMarked
 package io.paceline.secrets;
 

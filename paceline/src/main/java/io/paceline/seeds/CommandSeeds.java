@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
- * The addresses that a command prints, separated by white space. It runs without a shell, and is
- * killed when the node interrupts the call. Its arguments and its output may contain secrets, so no
- * message has them. Immutable.
+ * Gets seeds from the whitespace-separated output of a command. The command runs without a shell,
+ * and is killed when the node interrupts the call. Its arguments and its output may contain
+ * secrets, so they never appear in messages. Immutable.
  */
 final class CommandSeeds implements SeedProvider {
   static final String PREFIX = "exec:";
@@ -28,8 +28,7 @@ final class CommandSeeds implements SeedProvider {
   private final List<String> command;
 
   /**
-   * Creates a provider from a command line: the program and its arguments, separated by white
-   * space.
+   * Creates a provider from a command line: the program and its arguments, separated by whitespace.
    */
   CommandSeeds(String line) {
     command = words(line);
@@ -77,7 +76,7 @@ final class CommandSeeds implements SeedProvider {
     return output.toString(UTF_8);
   }
 
-  /** Kills the process before its children, so that it cannot react to their end. */
+  /** Kills the process before its children, so that it cannot react to their exit. */
   private static void kill(Process process) {
     if (process.isAlive()) {
       List<ProcessHandle> descendants = process.descendants().toList();

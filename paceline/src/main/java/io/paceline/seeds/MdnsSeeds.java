@@ -9,7 +9,10 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The members of all clusters on the link of the advertised address. It serves one node. */
+/**
+ * Discovers the members of any cluster on the local link of the advertised address. Each instance
+ * belongs to one node.
+ */
 final class MdnsSeeds implements SeedProvider {
   static final String NAME = "mdns";
 
@@ -26,7 +29,7 @@ final class MdnsSeeds implements SeedProvider {
 
   private synchronized LinkMembers publish(InetSocketAddress self)
       throws IOException, InterruptedException {
-    if (Thread.interrupted()) { // the node has stopped, and would not end the publication
+    if (Thread.interrupted()) { // The node has stopped, so it would never withdraw the mDNS record.
       throw new InterruptedException();
     }
     if (link == null || !link.self().equals(self)) {

@@ -19,7 +19,7 @@ import java.util.List;
  * commands.
  */
 public final class SeedSyntax {
-  /** A regular expression for the commas of a list. Those after {@code exec:} are the command's. */
+  /** Matches the commas between seeds. Commas after {@code exec:} are part of the command. */
   public static final String SEPARATOR = ",(?<!(?:^|,) {0,9}exec:.{1,9999})";
 
   private SeedSyntax() {}

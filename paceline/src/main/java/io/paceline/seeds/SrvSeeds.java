@@ -8,7 +8,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 
-/** The targets of a name's SRV records, with their ports. Immutable. */
+/** Gets seeds from the targets and ports of SRV records. Immutable. */
 final class SrvSeeds implements SeedProvider {
   static final String PREFIX = "srv:";
 

@@ -8,13 +8,13 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * How a member uses Consul's servers.
+ * How a member uses the Consul servers.
  *
  * @param shared the services that have instances in both catalogs
  * @param register whether the member registers its services, and reports dead peers
  * @param sessionTtl the TTL of the session that shows that the member is running
- * @param needsDatacenter whether the member's datacenter must be that of the servers. It need not
- *     if it is not configured, and neither gossip nor DNS uses it
+ * @param needsDatacenter whether the member's datacenter must match the servers. This is false if
+ *     the datacenter is not configured, and neither gossip nor DNS uses it
  */
 public record AgentlessConfig(
     ClientConfig servers,

@@ -15,9 +15,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The files of tokens and certificates that settings have named. Each follows its changes by
- * itself. This list lets the agent reload them at once, and watch the dates of certificates.
- * Thread-safe.
+ * Tracks the token and certificate files in the settings. Each file reloads itself when it changes.
+ * This list lets the agent force a reload and monitor certificate expiry. Thread-safe.
  */
 public final class LoadedFiles {
   private final Map<String, FollowedFile<?>> secrets = new ConcurrentSkipListMap<>();
@@ -26,10 +25,11 @@ public final class LoadedFiles {
   LoadedFiles() {}
 
   /**
-   * Reads the file of a setting, and follows it from now on.
+   * Reads the file of a setting, and reloads it whenever it changes.
    *
    * @param what describes the file in messages
-   * @param parser rejects a content by an {@link IllegalArgumentException} that does not show it
+   * @param parser rejects invalid content with an {@link IllegalArgumentException} that does not
+   *     quote it
    */
   public <C, T> Supplier<T> follow(
       Setting<?> setting, String what, FollowedFile.Source<C> source, Function<C, T> parser)
@@ -40,7 +40,7 @@ public final class LoadedFiles {
     return file;
   }
 
-  /** Like {@link #follow}, but a file that is unusable at first has the fallback as its value. */
+  /** Like {@link #follow}, but uses the fallback if the file is initially unusable. */
   public <C, T> Supplier<T> followOrElse(
       T fallback,
       Setting<?> setting,
@@ -63,7 +63,7 @@ public final class LoadedFiles {
     }
   }
 
-  /** Follows a file with an ACL token of Consul. */
+  /** Reads a Consul ACL token from a file, and reloads it when the file changes. */
   public ConsulToken followToken(Setting<?> setting, Path file) throws IOException {
     return ConsulToken.following(
         follow(setting, "token file " + file, () -> readToken(file), ConsulToken::of));

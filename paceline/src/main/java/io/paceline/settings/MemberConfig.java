@@ -8,7 +8,7 @@ import io.paceline.wan.config.WanConfig;
 import java.util.Optional;
 
 /**
- * The complete configurations of a member's parts.
+ * The resolved configuration of a member's components.
  *
  * @param gossip absent if Consul or an agent is the only source
  * @param wan present if gossip is

@@ -10,7 +10,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 
-/** The builders of a member's parts, while the settings are applied to them. Not thread-safe. */
+/** Holds the builders of a member's components while the settings are applied. Not thread-safe. */
 final class PartBuilders {
   final GossipConfig.Builder gossip;
   final WanConfig.Builder wan = WanConfig.builder();
@@ -21,7 +21,7 @@ final class PartBuilders {
     gossip = GossipConfig.lan(name);
   }
 
-  /** Resolves the names once, so that a mistyped one is found at the start. */
+  /** Resolves the names once, so that a mistyped one is found at startup. */
   void recursors(List<String> servers) throws BindException {
     for (String server : servers) {
       try {

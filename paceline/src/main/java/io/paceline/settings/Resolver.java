@@ -41,19 +41,19 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Derives the configurations of a member's parts from its settings. A setting that stands alone has
- * its effect in {@link Settings}. This class has the rules that involve several settings.
+ * Derives the configuration of a member's components from its settings. Independent settings are
+ * applied in {@link Settings}; this class has the rules that involve several settings.
  */
 public final class Resolver {
   private static final String DATACENTER_TAG = "dc";
 
   /**
-   * How much of the host's name a default name uses. With a suffix and Consul's prefix, it must
-   * still fit in a DNS label of 63 bytes.
+   * How much of the host name a default name uses. With a suffix and Consul's prefix, it must still
+   * fit in a DNS label of 63 bytes.
    */
   private static final int HOST_CHARS_MAX = 45;
 
-  /** The settings that a process has with and without gossip. */
+  /** The settings that apply with or without gossip. */
   private static final Set<Setting<?>> IDENTITY =
       Set.of(Settings.NODE, Settings.DC, Settings.ADVERTISE);
 
@@ -83,7 +83,7 @@ public final class Resolver {
     return resolve(values, custom, Settings.DEFAULT_DATACENTER);
   }
 
-  /** Resolves the settings with the datacenter to use if they name none. */
+  /** Resolves the settings, using the given datacenter if none is configured. */
   public static MemberConfig resolve(
       SettingValues values, Customizations custom, String defaultDatacenter) throws IOException {
     return new Resolver(values, custom, defaultDatacenter).member();
@@ -130,7 +130,7 @@ public final class Resolver {
     return values.get(setting).orElseThrow();
   }
 
-  /** Returns the host's name with a suffix, because one host may run several embedded members. */
+  /** Returns the host name with a suffix, because one host may run several embedded members. */
   private static String defaultName(UUID suffix) {
     String host = LocalAddress.hostName().orElse("member").replaceFirst("\\..*", "");
     return host.substring(0, Math.min(host.length(), HOST_CHARS_MAX))
@@ -151,7 +151,7 @@ public final class Resolver {
     return values.has(Settings.KEY) || values.has(Settings.KEY_FILE);
   }
 
-  @SuppressWarnings("ReferenceEquality") // an equal address that was configured is not the default
+  @SuppressWarnings("ReferenceEquality") // identity tells the default address from a configured one
   private MemberConfig withGossip(Optional<AgentlessConfig> consul) throws IOException {
     int port = GossipConfig.DEFAULT_PORT;
     InetSocketAddress byDefault =
@@ -165,7 +165,7 @@ public final class Resolver {
     // A customization may have set the tag.
     String dc =
         config.tags().getOrDefault(DATACENTER_TAG, config.consulLanPool().orElse(datacenter));
-    // An advertised port does not lead to another one.
+    // A fallback port would not be reachable at the advertised address.
     boolean anyPort =
         !values.has(Settings.BIND) && config.bind() == bind && config.advertise().isEmpty();
     GossipConfig announced = announcing(config, dc, consul);
@@ -211,7 +211,8 @@ public final class Resolver {
     if (values.has(Settings.CONSUL_LAN)) {
       gossip.consulLanPool(datacenter);
     }
-    // The node follows the interface or block of the bind address, else that of the advertised one.
+    // The node tracks the interface or CIDR block of the bind address, or else of the advertised
+    // address.
     for (Setting<String> address : List.of(Settings.ADVERTISE, Settings.BIND)) {
       if (values.has(address)) {
         LocalAddress.network(required(address)).ifPresent(gossip::network);
@@ -265,7 +266,7 @@ public final class Resolver {
     return config.toBuilder().node(defaultName(stable)).build();
   }
 
-  /** Adds what peers must know of the other parts. */
+  /** Adds the information about the other components that peers need. */
   private static GossipConfig announcing(
       GossipConfig gossip, String datacenter, Optional<AgentlessConfig> consul) {
     GossipConfig.Builder complete = gossip.toBuilder().tag(DATACENTER_TAG, datacenter);
@@ -291,7 +292,8 @@ public final class Resolver {
     WanConfig plain = builders.wan.build();
     InetAddress ip = plain.bind().map(InetSocketAddress::getAddress).orElse(gossip);
     if (ip.isLoopbackAddress()) {
-      // For trying it out: the datacenter that is joined needs no further setting.
+      // On loopback, the datacenter list is enough to become a candidate, which simplifies local
+      // testing.
       return builders.wan.candidate(!plain.datacenters().isEmpty()).build();
     }
     if (plain.isCandidate()) {
@@ -316,7 +318,10 @@ public final class Resolver {
     return wan.toBuilder().externalSource(wan.isCandidate() && showsConsul).build();
   }
 
-  /** Finds a certificate that other gateways would reject, before any port is bound. */
+  /**
+   * Reads the gateway certificate before any port is bound, and fails if other gateways would
+   * reject it.
+   */
   private void readGatewayCertificate() throws KeyFileException {
     PemTls tls =
         new TlsFiles(required(Settings.WAN_CERT_FILE), required(Settings.WAN_KEY_FILE))

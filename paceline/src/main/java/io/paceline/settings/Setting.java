@@ -9,11 +9,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The declaration of one setting, from which each of its spellings is derived. It is completed in
- * the initializer of its table, and does not change afterwards.
+ * Declares one setting, from which its flag, variable, property and method names are derived. It is
+ * not modified after the declaring class has been initialized.
  */
 public final class Setting<T> {
-  /** Passes the value of a setting to the builder of a part. */
+  /** Applies the value of a setting to a component's builder. */
   interface Effect<T> {
     void apply(PartBuilders to, T value) throws IOException;
   }
@@ -32,7 +32,7 @@ public final class Setting<T> {
    *
    * @param section the heading under which the help lists it
    * @param name lower-case words with hyphens, such as {@code wan-join}
-   * @param summary the first line of its help, without a capital letter or a full stop
+   * @param summary the first line of its help, without a capital letter or a period
    */
   public Setting(String section, String name, ValueType<T> type, String summary) {
     this.section = section;
@@ -59,7 +59,7 @@ public final class Setting<T> {
     return this;
   }
 
-  /** Declares what the value changes if it is given. */
+  /** Declares how a configured value is applied. */
   Setting<T> sets(Effect<T> change) {
     effect = change;
     return this;
@@ -106,7 +106,9 @@ public final class Setting<T> {
     return "PACELINE_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
   }
 
-  /** Returns spring's property, with a dot after the name of a part: {@code paceline.wan.join}. */
+  /**
+   * Returns the Spring property, with a dot after the component name: {@code paceline.wan.join}.
+   */
   public String property() {
     return "paceline." + name.replaceFirst("^(wan|dns|mdns|consul|agent)-", "$1.");
   }

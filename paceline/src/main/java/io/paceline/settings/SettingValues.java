@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * user does: as a flag, a variable, a property or a method. Not thread-safe.
  */
 public final class SettingValues {
-  /** Work with the value of a setting, such as resolving an address. */
+  /** An operation on a setting's value, such as resolving an address. */
   public interface Step<R> {
     R run() throws IOException;
   }
@@ -72,7 +72,7 @@ public final class SettingValues {
     return Optional.ofNullable((T) values.get(setting));
   }
 
-  /** Returns the elements of a list, which has none if it is not given. */
+  /** Returns the elements of a list setting, or an empty list if it is not set. */
   public <E> List<E> list(Setting<List<E>> setting) {
     return get(setting).orElse(List.of());
   }
@@ -113,10 +113,7 @@ public final class SettingValues {
     return count != 0;
   }
 
-  /**
-   * Resolves an address of this host, which is the text of this setting. A bare port is on
-   * loopback.
-   */
+  /** Resolves the text of a setting to a local address. A bare port means loopback. */
   public InetSocketAddress localAddress(Setting<?> setting, String text, int defaultPort)
       throws IOException {
     return naming(setting, () -> LocalAddress.parse(text, LocalAddress.loopback(defaultPort)));
@@ -127,7 +124,10 @@ public final class SettingValues {
     return !list(Settings.JOIN).stream().allMatch(LOOPBACK_SEED.asMatchPredicate());
   }
 
-  /** Lets the server of an address setting take the first free one of so many consecutive ports. */
+  /**
+   * Lets the server for an address setting use the first free one of {@code count} consecutive
+   * ports.
+   */
   public void setPortCount(Setting<String> address, int count) {
     portCounts.put(address, count);
   }
@@ -137,7 +137,7 @@ public final class SettingValues {
     return portCounts.getOrDefault(address, 1);
   }
 
-  /** Runs a step, and puts the name of the setting before the message of an invalid value. */
+  /** Runs a step, and prefixes any validation error with the name of the setting. */
   public <R> R naming(Setting<?> setting, Step<R> step) throws IOException {
     try {
       return step.run();

@@ -35,14 +35,15 @@ import java.util.stream.Stream;
  * The table of a member's settings. The agent's flags, variables and file, Spring's properties and
  * metadata, and the reference pages are all derived from it.
  *
- * <p>To add a setting, add a row here and a method of its name to {@code Paceline.Builder}. A row
- * without {@code sets} is read by {@link Resolver}, because its effect depends on other settings.
+ * <p>To add a setting, add a row here and a method of the same name to {@code Paceline.Builder}. A
+ * row without {@code sets} is read by {@link Resolver}, because its effect depends on other
+ * settings.
  */
 public final class Settings {
-  /** Consul's default name of a datacenter. */
+  /** Consul's default datacenter name. */
   public static final String DEFAULT_DATACENTER = "dc1";
 
-  /** Consul's port for DNS. */
+  /** Consul's default DNS port. */
   public static final int DNS_PORT = 8600;
 
   private static final List<Setting<?>> ALL = new ArrayList<>();
@@ -56,9 +57,9 @@ public final class Settings {
   public static final Setting<String> BIND =
       cluster("bind", ADDRESS, "address for gossip, over UDP and TCP")
           .details(
-              "If the address is an interface, a block or all addresses, the member follows the"
-                  + " address changes of its host. Any address other than loopback requires"
-                  + " --key-file or --allow-unencrypted.")
+              "If the address is an interface, a CIDR block or all addresses, the member"
+                  + " follows changes to the host's addresses. Any address other than loopback"
+                  + " requires --key-file or --allow-unencrypted.")
           .byDefault(
               "all addresses with a key, otherwise 127.0.0.1; port 7946, or a free port if that is"
                   + " in use");
@@ -66,9 +67,9 @@ public final class Settings {
   public static final Setting<String> ADVERTISE =
       cluster("advertise", ADDRESS, "address that peers and callers connect to")
           .details(
-              "If --bind names all addresses, the default is the private address of this host. The"
-                  + " member logs a peer whose packets come from another address than the"
-                  + " advertised one, and warns if peers cannot reach its own.")
+              "If --bind names all addresses, the default is the private address of this"
+                  + " host. The member logs any peer whose packets do not come from its advertised"
+                  + " address, and warns if peers cannot reach this address.")
           .byDefault("the address of --bind")
           // Port 0 stands for the bound port.
           .sets((to, address) -> to.gossip.advertise(LocalAddress.parse(address, 0)));
@@ -84,10 +85,10 @@ public final class Settings {
                   + " member.");
 
   public static final Setting<String> CLUSTER =
-      cluster("cluster", NAME, "label that keeps clusters on one network apart")
+      cluster("cluster", NAME, "label that separates clusters on the same network")
           .details(
-              "The member ignores peers that have another label or none. This is the label of"
-                  + " memberlist; the agents of Serf and Consul have none.")
+              "The member ignores peers with a different label or no label. This is the"
+                  + " memberlist label; Serf and Consul agents do not set one.")
           .sets((to, label) -> to.gossip.cluster(label));
 
   public static final Setting<GossipProfile> PROFILE =
@@ -101,12 +102,13 @@ public final class Settings {
               "tag",
               pairs("KEY=VALUE", "", value -> value),
               "tag of this member, which all members can read")
-          .details("All tags together may have 512 bytes.")
+          .details("Tags are limited to 512 bytes in total.")
           .sets((to, tags) -> tags.forEach(to.gossip::tag));
 
   public static final Setting<String> DC =
       cluster("dc", NAME, "name of this member's datacenter")
-          .details("It must be one DNS label. With --consul, it must be that of the servers.")
+          .details(
+              "It must be a single DNS label. With --consul, it must match the servers' datacenter.")
           .byDefault("that of the Consul servers, or " + DEFAULT_DATACENTER)
           .sets((to, name) -> to.gossip.tag("dc", requireLabel(name)));
 
@@ -125,9 +127,9 @@ public final class Settings {
               TIME,
               "how long the member remembers peers that have failed or left")
           .details(
-              "For a failed member of Consul's LAN pool, the default is three days. A member that"
-                  + " is cut off for longer forgets its peers, and then answers that their services"
-                  + " do not exist.")
+              "For a failed member of Consul's LAN pool, the default is three days. A"
+                  + " member that is partitioned for longer forgets its peers, and then reports"
+                  + " that their services do not exist.")
           .byDefault("24h")
           .sets((to, time) -> to.gossip.reconnectTimeout(time));
 
@@ -159,7 +161,7 @@ public final class Settings {
       security(
               "encryption",
               choice(Encryption.values()),
-              "how far a member with a key encrypts its gossip")
+              "how strictly a member with a key encrypts its gossip")
           .details(
               "With 'accept', it reads encrypted gossip but does not send it. With 'send', it sends"
                   + " encrypted gossip but still reads unencrypted gossip. Use these two only while"
@@ -197,7 +199,8 @@ public final class Settings {
 
   public static final Setting<List<String>> DNS_DOMAIN =
       dns("dns-domain", list("NAME"), "domains that the DNS server answers for")
-          .details("Further domains get the same answers as the first, like Consul's 'alt_domain'.")
+          .details(
+              "Additional domains get the same answers as the first, like Consul's 'alt_domain'.")
           .byDefault("consul")
           .sets((to, domains) -> to.dns.domains(domains));
 
@@ -228,10 +231,10 @@ public final class Settings {
   public static final Setting<Boolean> DNS_ALLOW_STALE =
       dns("dns-allow-stale", BOOLEAN, "whether DNS answers from a stale catalog")
           .details(
-              "A catalog is stale while the member is cut off from its peers, from Consul or from a"
-                  + " linked datacenter. With 'false', the response is then SERVFAIL. The default"
-                  + " is 'false' if --catalog-source is 'consul' and --consul-consistency is not"
-                  + " 'stale'.")
+              "A catalog is stale while the member is partitioned from its peers, from"
+                  + " Consul or from a linked datacenter. With 'false', the response is then"
+                  + " SERVFAIL. The default is 'false' if --catalog-source is 'consul' and"
+                  + " --consul-consistency is not 'stale'.")
           .byDefault("true")
           .sets((to, allowed) -> to.dns.allowStale(allowed));
 
@@ -241,7 +244,10 @@ public final class Settings {
           .sets((to, time) -> to.dns.maxStale(time));
 
   public static final Setting<List<String>> DNS_RECURSOR =
-      dns("dns-recursor", list("HOST[:PORT]"), "DNS servers that get the queries for other domains")
+      dns(
+              "dns-recursor",
+              list("HOST[:PORT]"),
+              "upstream DNS servers for queries outside the served domains")
           .details("Without a recursor, the member refuses such queries.")
           .sets(PartBuilders::recursors);
 
@@ -286,14 +292,14 @@ public final class Settings {
               "Multicast DNS",
               "mdns",
               list("ADDRESS"),
-              "turn on multicast DNS for the local network that has this address of the host")
+              "enable multicast DNS on the network of this local address")
           .details(
               "Give one address for each network. The member announces the host as"
                   + " 'paceline-NODE.local'.")
           .byDefault("off");
 
   public static final Setting<List<String>> MDNS_PUBLISH =
-      mdns("mdns-publish", list("SERVICE"), "services of this member to publish by multicast DNS");
+      mdns("mdns-publish", list("SERVICE"), "local services to publish over multicast DNS");
 
   public static final Setting<List<String>> MDNS_BROWSE =
       mdns(
@@ -305,7 +311,7 @@ public final class Settings {
   // ---- Consul ----
 
   public static final Setting<List<String>> CONSUL =
-      add("Consul", "consul", list("HOST[:PORT]"), "HTTP addresses of Consul's servers")
+      add("Consul", "consul", list("HOST[:PORT]"), "HTTP addresses of the Consul servers")
           .details(
               "The member calls the servers directly, so the host needs no Consul agent. An"
                   + " address may also be a URL, as in $CONSUL_HTTP_ADDR. The member uses"
@@ -313,7 +319,7 @@ public final class Settings {
                   + " given.");
 
   public static final Setting<Path> CONSUL_TOKEN_FILE =
-      consul("consul-token-file", FILE, "file with the member's ACL token for Consul")
+      consul("consul-token-file", FILE, "file with the member's Consul ACL token")
           .details("The member reloads the file when it changes.")
           .byDefault("$CONSUL_HTTP_TOKEN_FILE, then $CONSUL_HTTP_TOKEN");
 
@@ -323,16 +329,13 @@ public final class Settings {
               "Consul",
               "consul-token",
               single("TOKEN", ConsulToken::of),
-              "the member's ACL token for Consul, as an alternative to --consul-token-file")
+              "the member's Consul ACL token, as an alternative to --consul-token-file")
           .needs(CONSUL);
 
   public static final Setting<Path> CONSUL_CA_FILE =
-      consul(
-              "consul-ca-file",
-              FILE,
-              "CA certificates that the servers are verified with, in PEM format")
+      consul("consul-ca-file", FILE, "CA certificates for verifying the servers, in PEM format")
           .details("The member always verifies the host name.")
-          .byDefault("the trust store of the JVM");
+          .byDefault("the JVM trust store");
 
   public static final Setting<Path> CONSUL_CERT_FILE =
       consul(
@@ -345,7 +348,7 @@ public final class Settings {
       consul("consul-key-file", FILE, "private key of --consul-cert-file, in PEM format");
 
   public static final Setting<String> CONSUL_TLS_SERVER_NAME =
-      consul("consul-tls-server-name", NAME, "name that the servers' certificates must have")
+      consul("consul-tls-server-name", NAME, "name to verify in the server certificates")
           .details(
               "Use 'server.dc1.consul' for certificates from 'consul tls cert create -server',"
                   + " which do not contain the servers' addresses.")
@@ -372,7 +375,7 @@ public final class Settings {
       consul(
               "consul-consistency",
               choice(ReadConsistency.values()),
-              "consistency mode in which the member reads Consul's catalog")
+              "consistency mode for Consul catalog reads")
           .details(
               "'stale' is Consul's 'allow_stale'. It also works while the servers have no leader.")
           .byDefault("stale")
@@ -390,7 +393,7 @@ public final class Settings {
       consul(
               "consul-max-watches",
               COUNT,
-              "the maximum number of blocking queries on the catalog, up to 64")
+              "maximum number of blocking queries on the catalog, up to 64")
           .details(
               "Further services are polled. The default is 64, or 0 behind a proxy or"
                   + " a load balancer, whose clients share the connection limit of the servers.");
@@ -401,13 +404,10 @@ public final class Settings {
           .byDefault("true");
 
   public static final Setting<Duration> CONSUL_SESSION_TTL =
-      consul(
-              "consul-session-ttl",
-              TIME,
-              "TTL of the session that shows Consul that this member runs")
+      consul("consul-session-ttl", TIME, "TTL of this member's liveness session in Consul")
           .details(
-              "A killed member counts as failed after twice this time, unless gossip reports it"
-                  + " sooner. By default, Consul's servers accept no less than 10s.")
+              "A killed member counts as failed after twice this time, unless gossip"
+                  + " reports it sooner. By default, the Consul servers require at least 10s.")
           .byDefault("25s");
 
   public static final Setting<Boolean> CONSUL_LAN =
@@ -415,11 +415,12 @@ public final class Settings {
               "Consul",
               "consul-lan",
               SWITCH,
-              "join the LAN gossip pool of Consul's servers, as a Consul client does")
+              "join the LAN gossip pool of the Consul servers, as a Consul client does")
           .details(
-              "'consul members' then lists the member, and Consul's catalog has a node of its name"
-                  + " with the check 'serfHealth'. The 'id' tag sets the node ID. Put the servers'"
-                  + " 'encrypt' key into --key-file. A seed without a port means port 8301.");
+              "'consul members' then lists the member, and Consul's catalog has a node of"
+                  + " the same name with a 'serfHealth' check. The 'id' tag sets the node ID. Put"
+                  + " the servers' 'encrypt' key into --key-file. A seed without a port means port"
+                  + " 8301.");
 
   public static final Setting<Map<String, String>> CONSUL_NODE_META =
       consul(
@@ -434,7 +435,8 @@ public final class Settings {
               "consul-tagged-address",
               pairs("TAG=ADDRESS", "", value -> value),
               "tagged address of this member's node in Consul")
-          .details("As in Consul, 'lan_ipv4', 'wan_ipv6' and so on follow from 'lan' and 'wan'.")
+          .details(
+              "As in Consul, 'lan_ipv4', 'wan_ipv6' and so on are derived from 'lan' and 'wan'.")
           .byDefault("the advertised address as 'lan' and 'wan'");
 
   // ---- Other datacenters ----
@@ -465,8 +467,8 @@ public final class Settings {
       wan(
               "wan-import",
               list("SERVICE"),
-              "services to import at the start, before a client asks for them")
-          .details("'*' means all. The member imports any other service at its first query.")
+              "services to import at startup, before a client asks for them")
+          .details("'*' means all. The member imports any other service when it is first queried.")
           .sets((to, names) -> to.wan.imports(names).build());
 
   public static final Setting<String> WAN_BIND =
@@ -488,7 +490,7 @@ public final class Settings {
           .sets((to, file) -> to.wan.caFile(file));
 
   public static final Setting<Path> WAN_CERT_FILE =
-      wan("wan-cert-file", FILE, "certificate of this member as a gateway")
+      wan("wan-cert-file", FILE, "this member's gateway certificate")
           .sets((to, file) -> to.wan.certificateFile(file));
 
   public static final Setting<Path> WAN_KEY_FILE =
@@ -518,12 +520,12 @@ public final class Settings {
               "wan-stale-time",
               TIME,
               "how long the member keeps the instances of an unreachable datacenter")
-          .byDefault("the setting of the gateway, or 15m")
+          .byDefault("the gateway's setting, or 15m")
           .sets((to, time) -> to.wan.staleTime(time).build());
 
   public static final Setting<List<String>> WAN_FAILOVER =
       wan("wan-failover", list("DATACENTER"), "the only datacenters to fail over to, in this order")
-          .byDefault("the setting of the gateway, or all datacenters, the nearest first")
+          .byDefault("the gateway's setting, or all datacenters, the nearest first")
           .sets((to, names) -> to.wan.failoverOrder(names).build());
 
   // ---- Without membership ----
@@ -554,12 +556,9 @@ public final class Settings {
           "the token for the agents, as an alternative to --agent-token-file");
 
   public static final Setting<Path> AGENT_CA_FILE =
-      agent(
-              "agent-ca-file",
-              FILE,
-              "CA certificates that the agents are verified with, in PEM format")
+      agent("agent-ca-file", FILE, "CA certificates for verifying the agents, in PEM format")
           .details("Each address must then begin with 'https://'.")
-          .byDefault("the trust store of the JVM");
+          .byDefault("the JVM trust store");
 
   private Settings() {}
 

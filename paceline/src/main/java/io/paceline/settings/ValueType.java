@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * How the value of a setting is written as text.
+ * Describes the text format of a setting's value.
  *
- * @param label the form of one text in the help, such as {@code HOST[:PORT]}
+ * @param label the placeholder in the help, such as {@code HOST[:PORT]}
  * @param separator a regular expression that splits one text into several, or empty for none
  * @param parser throws an {@link IllegalArgumentException} whose message continues the name of the
  *     setting, as in "must be true or false"
@@ -21,15 +21,15 @@ import java.util.function.Function;
 public record ValueType<T>(
     Shape shape, String label, String separator, Function<List<String>, T> parser) {
 
-  /** How many texts a value has. */
+  /** The number and form of the strings that make up a value. */
   public enum Shape {
-    /** One text, "true" or "false". Its flag takes no value, and false is the same as absent. */
+    /** A single "true" or "false". The flag takes no value, and false is the same as unset. */
     SWITCH,
     /** One text. */
     SINGLE,
-    /** Any number of texts. */
+    /** Any number of strings. */
     LIST,
-    /** Any number of texts of the form {@code KEY=VALUE}. */
+    /** Any number of strings of the form {@code KEY=VALUE}. */
     PAIRS
   }
 
@@ -40,10 +40,10 @@ public record ValueType<T>(
   public static final ValueType<Path> DIRECTORY = single("DIR", ValueType::path);
   public static final ValueType<String> NAME = text("NAME");
 
-  /** An address of this host. It is resolved at the start, and may name an interface or a block. */
+  /** A local address, interface or CIDR block, which is resolved at startup. */
   public static final ValueType<String> ADDRESS = text("ADDRESS[:PORT]");
 
-  /** A duration as Go writes it: {@code 500ms}, {@code 30s}, {@code 1h30m}. */
+  /** A duration in Go syntax: {@code 500ms}, {@code 30s}, {@code 1h30m}. */
   public static final ValueType<Duration> TIME = single("TIME", ValueType::time);
 
   static final ValueType<Integer> COUNT = single("COUNT", ValueType::count);
@@ -56,7 +56,7 @@ public record ValueType<T>(
     return new ValueType<>(Shape.SINGLE, label, "", texts -> parser.apply(texts.get(0)));
   }
 
-  /** One of these constants, by its name in lower case. */
+  /** Returns a type that accepts the lowercase name of one of these constants. */
   public static <E extends Enum<E>> ValueType<E> choice(E[] constants) {
     List<String> names =
         Arrays.stream(constants).map(one -> one.name().toLowerCase(Locale.ROOT)).toList();
@@ -82,18 +82,18 @@ public record ValueType<T>(
         Shape.LIST, label, separator, texts -> texts.stream().map(parser).toList());
   }
 
-  /** A map in the order of its texts. A key must not be repeated. */
+  /** Returns a type for key-value pairs that keeps their order and rejects duplicate keys. */
   public static <V> ValueType<Map<String, V>> pairs(
       String label, String separator, Function<String, V> parser) {
     return new ValueType<>(Shape.PAIRS, label, separator, texts -> map(texts, parser));
   }
 
-  /** Returns whether a value may have several texts. */
+  /** Returns whether the option can be repeated. */
   public boolean isRepeatable() {
     return shape == Shape.LIST || shape == Shape.PAIRS;
   }
 
-  /** Returns the value of these texts. An empty element of a list is kept, and rejected later. */
+  /** Parses the strings into a value. Empty list elements are kept here and rejected later. */
   public T parse(List<String> texts) {
     return parser.apply(
         separator.isEmpty()
@@ -156,7 +156,7 @@ public record ValueType<T>(
     return Integer.parseInt(text);
   }
 
-  /** Returns the error of a parser that expected another form. */
+  /** Returns a parse error that names the expected format. */
   public static IllegalArgumentException mustBe(String form, String text) {
     return new IllegalArgumentException("must be " + form + ", not \"" + text + "\"");
   }

@@ -45,7 +45,7 @@ public final class Variables {
   private Variables() {}
 
   /**
-   * Reads the variables of a Java program.
+   * Reads the environment variables of an embedded member.
    *
    * @throws IllegalArgumentException naming a variable that is invalid or is not a setting
    */
@@ -65,7 +65,7 @@ public final class Variables {
   }
 
   /**
-   * Returns the sorted names of the {@code PACELINE_*} variables that are none of these settings.
+   * Returns the sorted names of the {@code PACELINE_*} variables that match none of these settings.
    */
   public static List<String> unknown(Map<String, String> environment, List<Setting<?>> settings) {
     SortedMap<String, String> unknown = new TreeMap<>(environment);
@@ -76,7 +76,10 @@ public final class Variables {
     return List.copyOf(unknown.keySet());
   }
 
-  /** Takes the token and the TLS settings that are not given from Consul's own variables. */
+  /**
+   * Fills in the token and TLS settings from the {@code CONSUL_*} variables, unless they are
+   * already set.
+   */
   public static void readConsul(
       Function<String, @Nullable String> environment, SettingValues values) {
     if (!values.has(Settings.CONSUL)) {
@@ -89,7 +92,7 @@ public final class Variables {
                     withConsulAuth(withConsulScheme(server, environment), environment, values))
             .toList();
     values.parse(Settings.CONSUL, servers, values.name(Settings.CONSUL));
-    // As for Consul's commands, these variables do not turn TLS on.
+    // As in the Consul CLI, these variables do not enable TLS.
     if (servers.stream().anyMatch(server -> server.startsWith("https://"))) {
       CONSUL_TLS.forEach(
           (variable, setting) ->

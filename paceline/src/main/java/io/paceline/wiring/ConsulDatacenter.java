@@ -33,7 +33,7 @@ public final class ConsulDatacenter {
 
   static final Duration WAIT_PER_SERVER = Duration.ofSeconds(2);
 
-  /** The longest delay of a start. It allows failover past two servers that hang. */
+  /** The maximum startup delay. It leaves time to fail over past two hung servers. */
   private static final Duration WAIT_MAX = Duration.ofSeconds(5);
 
   private ConsulDatacenter() {}

@@ -40,8 +40,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The parts of a {@link PacelineRuntime} that use Consul's servers: they read the catalog, register
- * the local services and report dead peers. They are closed together with it. Thread-safe.
+ * The parts of a {@link PacelineRuntime} that use the Consul servers: they read the catalog,
+ * register the local services and report dead peers. They are closed together with it. Thread-safe.
  */
 public final class ConsulIntegration {
   private static final Logger log = LoggerFactory.getLogger(ConsulIntegration.class);
@@ -155,7 +155,7 @@ public final class ConsulIntegration {
   }
 
   /**
-   * Takes over the statuses of the checks and the maintenance that a Consul agent has left on this
+   * Takes over the check statuses and maintenance mode that a Consul agent has left on this
    * member's node in the LAN pool. Each service would otherwise be critical until its first check.
    * Call it before the member is activated. The future fails if no server responds.
    */
@@ -172,7 +172,10 @@ public final class ConsulIntegration {
                     : members.registry().inherit(stillValid(found)));
   }
 
-  /** Returns the results by service ID. Of a failed node, only the maintenance is still valid. */
+  /**
+   * Returns the check results by service ID. For a failed node, only maintenance mode is still
+   * valid.
+   */
   private Map<String, List<CheckReport>> stillValid(List<CheckJson> found) {
     boolean alive =
         found.stream()
@@ -199,7 +202,7 @@ public final class ConsulIntegration {
     NodeRegistration own = NodeRegistration.start(servers, ownNode);
     parts.<AutoCloseable>add(own::abort); // only leave() deregisters
     registration = Optional.of(own);
-    // The catalog has the local node, so a change of its address shows there.
+    // The catalog includes the local node, so this watch fires when its address changes.
     parts.add(members.catalog().watchAll(changed -> own.moveTo(address.get())));
     nodeWanted
         .thenCompose(wanted -> own.registerNode())
@@ -274,7 +277,7 @@ public final class ConsulIntegration {
     return config;
   }
 
-  /** Returns the client for Consul's servers. */
+  /** Returns the client for the Consul servers. */
   public ConsulConnection servers() {
     return servers;
   }

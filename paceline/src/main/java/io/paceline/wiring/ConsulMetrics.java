@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A member's use of Consul's servers as metrics. */
+/** Exposes metrics about a member's use of the Consul servers. */
 final class ConsulMetrics {
   private static final MetricFamily REGISTERED =
       gauge(

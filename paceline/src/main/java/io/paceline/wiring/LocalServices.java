@@ -36,7 +36,7 @@ final class LocalServices implements Cluster, AutoCloseable {
    * Creates an empty registry.
    *
    * @param aliased the catalog in which alias checks find their instances
-   * @param validator rejects an instance that the servers or agents would not take
+   * @param validator rejects an instance that the servers or agents would not accept
    */
   LocalServices(
       NodeEntry node, Supplier<ServiceCatalog> aliased, Consumer<ServiceInstance> validator) {

@@ -31,10 +31,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gossip catalog with the service {@code consul} added. In Consul its instances are the
- * servers, and clients rely on it. Here they are the alive Paceline members, at their gossip
- * address. They are derived from the membership, not registered or replicated. A change of the
- * gossip catalog is visible here at once. Thread-safe.
+ * Adds the {@code consul} service to the gossip catalog. In Consul its instances are the servers,
+ * and clients rely on it. Here they are the alive Paceline members, at their gossip address. They
+ * are derived from the membership, not registered or replicated. A change of the gossip catalog is
+ * visible here at once. Thread-safe.
  */
 final class MemberServiceSource implements CatalogSource {
   private static final String SERVICE = MemberNode.SERVICE;
@@ -102,7 +102,7 @@ final class MemberServiceSource implements CatalogSource {
   @Override
   public void close() {}
 
-  /** Derives the service when it is first read: most snapshots are never asked for it. */
+  /** A snapshot that derives the {@code consul} service lazily, because it is rarely read. */
   private final class Snapshot implements CatalogSnapshot {
     private final long version;
     private final CatalogSnapshot registered = gossip.snapshot();
@@ -170,7 +170,7 @@ final class MemberServiceSource implements CatalogSource {
     }
   }
 
-  /** Updates the service from the differences to the state of the previous call. Thread-safe. */
+  /** Updates the service incrementally, from the changes since the previous call. Thread-safe. */
   static final class Instances {
     private final SnapshotBuilder builder = new SnapshotBuilder();
     private List<Member> lastMembers = List.of();

@@ -12,9 +12,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the agent, the framework adapters and the test kit the private fields of {@link Paceline}
- * and its builder, so that those need no public method with an internal type (the JDK: {@code
- * SharedSecrets}).
+ * Gives the agent, the framework adapters and the test kit access to the private fields of {@link
+ * Paceline} and its builder, so that those need no public method with an internal type (like the
+ * JDK's {@code SharedSecrets}).
  */
 public final class PacelineInternals {
   private record Accessors(
@@ -46,12 +46,14 @@ public final class PacelineInternals {
     return builder;
   }
 
-  /** Returns the changes that a builder makes to its parts, after it has applied the settings. */
+  /** Returns the customizations that a builder applies after the settings. */
   public static Customizations customizations(Paceline.Builder builder) {
     return requireNonNull(accessors).customizations.apply(builder);
   }
 
-  /** Adds a change of gossip to the builder's {@link #customizations}, and returns the builder. */
+  /**
+   * Adds a gossip customization to the builder's {@link #customizations}, and returns the builder.
+   */
   public static Paceline.Builder customizeGossip(
       Paceline.Builder builder, UnaryOperator<GossipConfig.Builder> change) {
     customizations(builder).gossip.add(change);

@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The running parts behind a {@code Paceline}, which it connects, starts and closes in order. The
- * agent uses it directly. A method that {@code Paceline} has too is documented there. Thread-safe.
+ * Wires, starts and closes the components behind a {@code Paceline}. The agent uses it directly.
+ * Methods that also exist on {@code Paceline} are documented there. Thread-safe.
  */
 public final class PacelineRuntime implements AutoCloseable {
 
@@ -44,7 +44,7 @@ public final class PacelineRuntime implements AutoCloseable {
   /** DNS and multicast DNS. They read the node, so they are closed before it. */
   private final Parts servers = new Parts();
 
-  /** The catalogs and the parts for Consul. Callers need them until the node has drained. */
+  /** The catalogs and the Consul components. Callers need them until the node has drained. */
   private final Parts parts = new Parts();
 
   private final String datacenter;
@@ -152,7 +152,7 @@ public final class PacelineRuntime implements AutoCloseable {
     return shown;
   }
 
-  /** Starts a DNS server on the first free one of so many ports. It is closed with this runtime. */
+  /** Starts a DNS server on the first free port in a range. It is closed with this runtime. */
   public UnicastServer startDns(DnsConfig config, int ports) throws IOException {
     DnsConfig.Builder own = config.toBuilder().dc(datacenter).node(name());
     node.ifPresent(member -> own.roundTrips(member::roundTrips));
@@ -174,7 +174,7 @@ public final class PacelineRuntime implements AutoCloseable {
       shutdownHook.ifPresent(Runtime.getRuntime()::addShutdownHook);
       mdns = mdnsConfig.map(this::startMdns);
       if (mdns.isEmpty()) {
-        MdnsDriver.deregisterImports(registry()); // those of an earlier run
+        MdnsDriver.deregisterImports(registry()); // left over from an earlier run
       }
       consul.ifPresent(ConsulIntegration::register);
       agents.ifPresent(RemoteAgents::register);
@@ -249,7 +249,7 @@ public final class PacelineRuntime implements AutoCloseable {
     return mdns;
   }
 
-  /** Returns the parts that use Consul's servers, if those are configured. */
+  /** Returns the parts that use the Consul servers, if those are configured. */
   public Optional<ConsulIntegration> consul() {
     return consul;
   }
@@ -326,7 +326,7 @@ public final class PacelineRuntime implements AutoCloseable {
     try {
       shutdownHook.ifPresent(Runtime.getRuntime()::removeShutdownHook);
     } catch (IllegalStateException exiting) {
-      // The JVM has taken its hooks already.
+      // The JVM is already shutting down.
     }
   }
 }

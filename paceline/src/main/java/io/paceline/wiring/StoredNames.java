@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A list of names in a file of the data directory, replaced as a whole. Only its owner may read it.
- * Not thread-safe.
+ * Stores a list of names in a file in the data directory. Each write replaces the whole file, which
+ * only its owner can read. Not thread-safe.
  */
 public final class StoredNames implements ServiceNameStore {
   private static final Logger log = LoggerFactory.getLogger(StoredNames.class);

@@ -1,5 +1,6 @@
 /**
- * What connects the libraries: the order of closing, stored names, and the members as a service.
+ * Wires the libraries together, and handles shutdown order, persisted names and the {@code consul}
+ * service.
  */
 @NullMarked
 package io.paceline.wiring;

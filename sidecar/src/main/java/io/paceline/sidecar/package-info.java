@@ -1,4 +1,7 @@
-/** The one process: command line, configuration, HTTP API, wiring. No protocol logic. */
+/**
+ * The agent process: its command line, configuration, HTTP API and wiring. It contains no protocol
+ * logic.
+ */
 @NullMarked
 package io.paceline.sidecar;
 

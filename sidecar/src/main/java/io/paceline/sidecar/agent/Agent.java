@@ -70,7 +70,7 @@ public final class Agent implements AutoCloseable {
   /** The longest wait for the leave broadcast, which normally takes one or two seconds. */
   private static final Duration LEAVE_MAX = Duration.ofSeconds(8);
 
-  /** A thread that runs no task for this long is stuck. Most pauses of the JVM are shorter. */
+  /** A thread that runs no task for this long is stuck. Most JVM pauses are shorter. */
   private static final Duration STUCK_AFTER = Duration.ofSeconds(5);
 
   /** The longest wait at startup for the service files, and for their checks in Consul. */
@@ -167,7 +167,7 @@ public final class Agent implements AutoCloseable {
                           .thenComposeAsync(problem -> leave(), SharedThreads.EXECUTOR)));
     } catch (IOException | RuntimeException e) {
       parts.close();
-      pods.close(); // it is a part only once there is a registry
+      pods.close(); // it may not have been added to the parts yet
       throw e;
     }
   }
@@ -186,8 +186,9 @@ public final class Agent implements AutoCloseable {
   }
 
   /**
-   * Validates the options without binding any port. Fails as {@link #start} does, and also for what
-   * a start only reports: an invalid file of services or tokens, and the dates of a certificate.
+   * Validates the options without binding any port. Fails as {@link #start} does, and also on
+   * problems that startup only logs: an invalid service or token file, or a certificate outside its
+   * validity period.
    */
   public static void check(AgentOptions options) throws IOException {
     CheckedOptions checked = CheckedOptions.of(options);
@@ -202,7 +203,10 @@ public final class Agent implements AutoCloseable {
     }
   }
 
-  /** Continues where a Consul agent has stopped, before peers or the servers see this agent. */
+  /**
+   * Takes over the state that a Consul agent left behind, before peers or the servers see this
+   * agent.
+   */
   private static void takeOver(ConsulIntegration consul, Optional<DefinedServices> defined) {
     CompletableFuture<?> registered = defined.isPresent() ? defined.get().reload() : Futures.DONE;
     try {
@@ -218,7 +222,7 @@ public final class Agent implements AutoCloseable {
   private LivenessApi liveness() {
     DefaultGossipNode node = paceline.gossipNode();
     ManagedRegistry registry = node.registry();
-    // The engine's thread answers every read of a suspicion history.
+    // Reading a suspicion history runs on the gossip thread, so it serves as a ping.
     return new LivenessApi(
         Map.of("gossip", () -> node.suspicionHistory(node.name()), "checks", registry::ping),
         STUCK_AFTER);
@@ -318,7 +322,10 @@ public final class Agent implements AutoCloseable {
             consul.servers(), checked.defaultToken(), enabled, config.showsConsul(), node));
   }
 
-  /** Catalog writes go to Consul only if this agent shows their result. */
+  /**
+   * Creates the proxy to Consul. Catalog writes are forwarded only if this agent serves Consul's
+   * catalog.
+   */
   private PassThrough passThrough(ConsulIntegration consul, CheckedOptions checked) {
     AgentlessConfig config = checked.member().consul().orElseThrow();
     Optional<SessionNode> sessionNode = consul.ownNode().map(SessionNode::new);
@@ -350,7 +357,7 @@ public final class Agent implements AutoCloseable {
     return files.hasStarted() ? Optional.empty() : Optional.of("the services of --service-dir");
   }
 
-  /** Returns what an operator has to correct at this agent. */
+  /** Returns the problems with this agent that need an operator's attention. */
   private List<String> problems() {
     List<String> problems = new ArrayList<>(files.problems());
     files.diskProblem().ifPresent(problems::add);
@@ -431,17 +438,20 @@ public final class Agent implements AutoCloseable {
     }
   }
 
-  /** Absent unless the agent can be a gateway. */
+  /** Returns the WAN address, or empty if the agent is not a gateway candidate. */
   public Optional<InetSocketAddress> wanAddress() {
     return paceline.wan().address();
   }
 
-  /** The error, if the agent has left because the Consul servers are in another datacenter. */
+  /**
+   * Returns the error message if the agent has left because the Consul servers are in another
+   * datacenter.
+   */
   public Optional<String> wrongDatacenter() {
     return paceline.consul().map(consul -> consul.wrongDatacenter().getNow(null));
   }
 
-  /** The process that keeps the agent's name, if the agent ended for that reason. */
+  /** Returns the address of the winning process if the agent stopped because of a name conflict. */
   public Optional<InetSocketAddress> nameConflictWinner() {
     return paceline.gossipNode().nameConflictWinner();
   }
@@ -505,7 +515,7 @@ public final class Agent implements AutoCloseable {
     left.await();
   }
 
-  /** Stops at once; peers see a failure unless {@link #leave} came first. Idempotent. */
+  /** Stops at once; peers see a failure unless {@link #leave} was called first. Idempotent. */
   @Override
   public void close() {
     parts.close();

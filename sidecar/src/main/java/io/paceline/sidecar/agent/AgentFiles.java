@@ -28,7 +28,10 @@ import org.slf4j.LoggerFactory;
 final class AgentFiles implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AgentFiles.class);
 
-  /** A file of secrets is otherwise read only when it is used, which may be rare. */
+  /**
+   * How often secret files are checked. Otherwise they would be read only on use, which may be
+   * rare.
+   */
   private static final long CHECK_SECONDS = 10;
 
   private static final long FREE_BYTES_MIN = 1 << 20;
@@ -95,7 +98,7 @@ final class AgentFiles implements AutoCloseable {
     // The services come last, because the configuration may have a new token for them.
     services.ifPresent(defined -> defined.reload().join());
     if (outcome.isEmpty() && configErrors.isEmpty()) {
-      outcome.add("nothing to reload: there is no --config, --service-dir or file of tokens");
+      outcome.add("nothing to reload: there is no --config, --service-dir or token file");
     }
     List<String> errors = problems();
     if (errors.isEmpty()) {

@@ -22,7 +22,7 @@ final class AgentPods implements AutoCloseable {
   }
 
   /**
-   * Begins to register the pods. Without {@code --kubernetes-node}, it removes those of an earlier
+   * Starts registering the pods. Without {@code --kubernetes-node}, it removes those of an earlier
    * run instead, because nothing would keep them current.
    */
   void registerIn(PacelineRuntime paceline) {

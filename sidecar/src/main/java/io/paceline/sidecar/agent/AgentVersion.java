@@ -4,7 +4,9 @@ package io.paceline.sidecar.agent;
 public final class AgentVersion {
   private AgentVersion() {}
 
-  /** For instance {@code 0.1.0}; "dev" where the classes do not come from a jar. */
+  /**
+   * Returns a version such as {@code 0.1.0}, or "dev" if the classes were not loaded from a jar.
+   */
   public static String text() {
     String version = AgentVersion.class.getPackage().getImplementationVersion();
     return version == null ? "dev" : version;

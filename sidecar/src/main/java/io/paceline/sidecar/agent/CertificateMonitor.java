@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Warns before a certificate of HTTP, DNS or Consul expires, also while no connection uses it. The
- * node watches its WAN certificate itself. Thread-safe.
+ * Warns before an HTTP or Consul certificate expires, even if no connection uses it. The node
+ * watches its WAN certificate itself. Thread-safe.
  */
 final class CertificateMonitor implements AutoCloseable {
   private final Map<String, PemTls> byUse;

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the options say, with their addresses resolved and their files read. A start, a reload and
- * {@code validate} all create it, so they reject the same options.
+ * The options after their addresses have been resolved and their files read. Startup, reload and
+ * {@code validate} all create this record, so they reject the same options.
  */
 record CheckedOptions(
     MemberConfig member,

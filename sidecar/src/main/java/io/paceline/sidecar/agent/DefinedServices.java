@@ -56,8 +56,8 @@ final class DefinedServices implements AutoCloseable {
       new LoggingScheduler(new OwnedThreads("paceline-service-files"));
 
   // Confined to that thread once it has started.
-  private Set<String> checkIds = Set.of(); // of the registered checks that came from files
-  private Set<String> serviceIds = Set.of(); // that the files defined when they were last read
+  private Set<String> checkIds = Set.of(); // registered checks that came from files
+  private Set<String> serviceIds = Set.of(); // as of the last read of the files
   private @Nullable String seen;
   private final List<String> failures = new ArrayList<>();
   private final List<Change> submitted = new ArrayList<>();
@@ -71,8 +71,8 @@ final class DefinedServices implements AutoCloseable {
   }
 
   /**
-   * Registers the defined services in the background. An invalid file is one of the {@link
-   * #problems}, as it would be later.
+   * Registers the defined services in the background. An invalid file is reported in {@link
+   * #problems}, just as on a reload.
    *
    * @param dataDirectory stores the IDs of the checks, so that a check is deregistered if its
    *     definition is deleted while the agent is stopped
@@ -91,7 +91,7 @@ final class DefinedServices implements AutoCloseable {
     return started;
   }
 
-  /** Returns one message for each error that the last reading of the files found. */
+  /** Returns one message for each error found when the files were last read. */
   List<String> problems() {
     return problems;
   }
@@ -133,7 +133,7 @@ final class DefinedServices implements AutoCloseable {
 
   /**
    * Makes the registry match the definitions. A service that was restored from the data directory
-   * may belong to a file that has been invalid since the start, so it stays until all are valid.
+   * may belong to a file that has been invalid since startup, so it stays until all are valid.
    */
   private void apply(Definitions all, boolean allFilesValid) {
     Map<String, Registration> defined = all.services();
@@ -192,7 +192,7 @@ final class DefinedServices implements AutoCloseable {
     track("register", "check " + check.id(), change);
   }
 
-  /** Removes those checks of the node that came from files, except for the wanted ones. */
+  /** Removes the node checks that came from files and are no longer defined. */
   private static CompletableFuture<Void> removeNodeChecks(
       ManagedRegistry registry, Set<String> fromFiles, List<HealthCheck> wanted) {
     List<String> ids =
@@ -212,7 +212,10 @@ final class DefinedServices implements AutoCloseable {
             });
   }
 
-  /** Removes what the files of an earlier run have defined, for an agent that now has no files. */
+  /**
+   * Removes the services and checks that files defined in an earlier run. It is used when the agent
+   * no longer has service files.
+   */
   static void removeRestored(ManagedRegistry registry, Optional<Path> dataDirectory) {
     Futures.logFailure(new OriginRegistry(registry, Origin.Kind.FILE).deregisterRestored());
     storedCheckIds(dataDirectory)

@@ -49,13 +49,13 @@ import org.yaml.snakeyaml.nodes.Tag;
 final class DefinitionFile {
   private static final Logger log = LoggerFactory.getLogger(DefinitionFile.class);
 
-  /** The fields whose values are lists, and {@code header}, whose entries are. */
+  /** Matches the fields whose values are lists, including the entries of {@code header}. */
   private static final Pattern LISTS = Pattern.compile("(?i)tags|ports|header\\..*");
 
   /**
-   * What a file defines.
+   * The definitions in one file.
    *
-   * @param checks those outside of a service's definition
+   * @param checks the standalone checks
    * @param settings the other keys, which configure a Consul agent
    */
   record Content(List<Registration> services, List<RegisteredCheck> checks, List<String> settings) {
@@ -102,8 +102,8 @@ final class DefinitionFile {
   }
 
   /**
-   * Returns the blocks under a key's plural and then its singular, which is Consul's order in a
-   * file.
+   * Returns the blocks under the plural key and then those under the singular key, in the same
+   * order as Consul.
    */
   private List<MappingNode> blocks(MappingNode parent, String singular) {
     List<MappingNode> blocks = new ArrayList<>();
@@ -192,7 +192,7 @@ final class DefinitionFile {
     return located(node, () -> convert.apply(ConsulJson.readRequest(fields, type)));
   }
 
-  /** Adds the location to an error of the step. */
+  /** Runs a step, and adds the file location to any error. */
   private <T> T located(MappingNode node, Supplier<T> step) {
     try {
       return step.get();
@@ -208,7 +208,7 @@ final class DefinitionFile {
     }
   }
 
-  /** The field named in an error message, or else the whole service. */
+  /** Returns the field named in an error message, or else the whole service. */
   private Node offendingNode(MappingNode service, String sentence) {
     for (NodeTuple entry : service.getValue()) {
       String name = file.key(entry);

@@ -7,7 +7,7 @@ import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.metrics.MetricFamily;
 import java.util.List;
 
-/** The counters of the DNS server as metrics. */
+/** Exposes the DNS server's counters as metrics. */
 final class DnsMetrics {
   private static final MetricFamily QUERIES =
       counter("paceline.dns.queries", "DNS messages that were received.")

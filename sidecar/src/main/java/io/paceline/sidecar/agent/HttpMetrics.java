@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** The responses and the faults of the HTTP server as metrics. Thread-safe. */
+/** Exposes the HTTP server's responses and faults as metrics. Thread-safe. */
 final class HttpMetrics {
   private static final MetricFamily FAULTS =
       counter(
@@ -27,7 +27,7 @@ final class HttpMetrics {
 
   private final AtomicLongArray byStatusClass = new AtomicLongArray(6);
 
-  /** Returns a handler that counts the responses of this one. */
+  /** Wraps a handler to count its responses. */
   HttpHandler counting(HttpHandler handler) {
     return call -> handler.handle(call).thenApply(this::count);
   }

@@ -8,7 +8,7 @@ import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.metrics.MetricFamily;
 import java.util.List;
 
-/** The state of multicast DNS as metrics. */
+/** Exposes the multicast DNS state as metrics. */
 final class MdnsMetrics {
   private static final MetricFamily IMPORTS_DROPPED =
       counter(

@@ -8,7 +8,7 @@ import io.paceline.gossip.metrics.MetricFamily;
 import io.paceline.kubernetes.KubernetesPods;
 import java.util.List;
 
-/** The state of the annotated pods of a Kubernetes node as metrics. */
+/** Exposes metrics about the annotated pods on a Kubernetes node. */
 final class PodMetrics {
   private static final MetricFamily PODS =
       gauge(

@@ -7,9 +7,9 @@ import java.lang.reflect.Proxy;
 import org.slf4j.LoggerFactory;
 
 /**
- * A signal whose default, to end the JVM, the agent replaces. The JDK has no public API for
- * signals. {@code sun.misc.Signal} is used by reflection, because javac warns of it and warnings
- * are errors. Where it is missing, the default stays.
+ * A signal that the agent handles instead of letting it terminate the JVM. The JDK has no public
+ * API for signals. {@code sun.misc.Signal} is used by reflection, because javac warns of it and
+ * warnings are errors. Where it is missing, the default behavior applies.
  */
 public enum ProcessSignal {
   HUP(1),
@@ -51,8 +51,9 @@ public enum ProcessSignal {
   }
 
   /**
-   * A shell script that starts a program with an ampersand makes it ignore SIGINT, and nohup does
-   * the same for SIGHUP. The JVM then installs no handler, unlike Go, so the default is restored.
+   * Restores the default disposition of an ignored signal. A shell script that starts a program
+   * with an ampersand makes it ignore SIGINT, and nohup does the same for SIGHUP. The JVM then
+   * installs no handler, unlike Go.
    */
   private void stopIgnoring() {
     try {

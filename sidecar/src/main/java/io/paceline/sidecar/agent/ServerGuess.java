@@ -45,7 +45,10 @@ final class ServerGuess {
     log.error("{}; the agent keeps trying, because those hosts may be down", problem);
   }
 
-  /** Returns the failure of one request, unless it shows that the address is right. */
+  /**
+   * Sends one request and returns its failure, or empty if the response shows that the address is
+   * correct.
+   */
   private static Optional<ConsulException> probe(MemberConfig member) {
     try (ServerGroup servers = ServerGroup.of(member.consul().orElseThrow().servers())) {
       servers.call(ConsulRequest.get(servers.requestDeadline(), "catalog", "datacenters"));

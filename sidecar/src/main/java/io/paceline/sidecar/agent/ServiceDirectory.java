@@ -129,8 +129,8 @@ final class ServiceDirectory {
   }
 
   /**
-   * Gives each check to its owner. As in Consul, standalone checks come last, and the last check
-   * with an ID wins.
+   * Attaches each check to its service or to the node. As in Consul, standalone checks come last,
+   * and the last check with an ID wins.
    */
   private Definitions withChecks(Map<String, Registration> services, List<String> mistakes) {
     List<RegisteredCheck> all = new ArrayList<>();
@@ -167,7 +167,7 @@ final class ServiceDirectory {
     return new Definitions(services, checksOf.apply(RegisteredService.NODE));
   }
 
-  /** Changes when a file is added, removed or modified. */
+  /** Returns a fingerprint that changes when a file is added, removed or modified. */
   String fingerprint() {
     StringBuilder text = new StringBuilder();
     for (Path file : files()) {

@@ -1,4 +1,7 @@
-/** The running agent: what it adds to {@link io.paceline.Paceline} is HTTP, files and signals. */
+/**
+ * The running agent, which adds an HTTP server, service files and signal handling to {@link
+ * io.paceline.Paceline}.
+ */
 @NullMarked
 package io.paceline.sidecar.agent;
 

@@ -13,13 +13,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** The endpoints of {@code /v1/agent/} that describe, reload and end the agent's process. */
+/** The {@code /v1/agent/} endpoints that describe, reload and stop the agent process. */
 public final class AgentProcessApi {
   private final Supplier<CompletableFuture<ReloadReport>> onReload;
   private final Supplier<CompletableFuture<Void>> onLeave;
 
   /**
-   * The endpoints of one agent.
+   * Creates the endpoints.
    *
    * @param onReload reloads the agent's files
    * @param onLeave leaves the cluster and stops the agent; completes after the leave broadcast
@@ -52,7 +52,7 @@ public final class AgentProcessApi {
       @SerializedName("CPU") List<Map<String, Integer>> cpu,
       long collectionTime) {}
 
-  /** The part of Consul's host information that a JVM knows. */
+  /** Returns the subset of Consul's host information that is available to a JVM. */
   private static HostInfo host() {
     Map<String, String> host = new LinkedHashMap<>();
     host.put("os", System.getProperty("os.name").toLowerCase(Locale.ROOT));

@@ -42,7 +42,7 @@ public final class DiagnosticsApi {
         .get("/debug/jfr", Right.OPERATE, this::record);
   }
 
-  /** What {@code jcmd} would print. */
+  /** Runs a diagnostic command, and returns the same output as {@code jcmd}. */
   private static CompletionStage<HttpReply> command(String operation) {
     return CompletableFuture.supplyAsync(
         () -> HttpReply.text(200, printed(operation)), SharedThreads.EXECUTOR);
@@ -89,7 +89,10 @@ public final class DiagnosticsApi {
   private static final class FlightRecording {
     private static final long BYTES_MAX = 8 << 20; // the response is built in memory
 
-    /** The environment may hold Consul's token, and any command line may hold a password. */
+    /**
+     * The events to exclude. The environment may hold Consul's token, and any command line may hold
+     * a password.
+     */
     private static final List<String> EVENTS_WITH_SECRETS =
         List.of(
             "jdk.InitialEnvironmentVariable",
@@ -115,7 +118,7 @@ public final class DiagnosticsApi {
       }
     }
 
-    /** The recording after that duration, as a file for JDK Mission Control. */
+    /** Returns the recording after the given time, as a file for JDK Mission Control. */
     CompletionStage<HttpReply> after(int seconds) {
       return CompletableFuture.supplyAsync(
           this::end,

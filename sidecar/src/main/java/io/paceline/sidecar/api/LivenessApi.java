@@ -21,7 +21,8 @@ public final class LivenessApi {
   private final Map<String, Supplier<CompletableFuture<?>>> threads;
   private final Duration timeout;
 
-  // Guarded by this. Requests share a round, so that a stuck thread collects only one task.
+  // Guarded by this. Concurrent requests share one round, so tasks do not pile up on a stuck
+  // thread.
   private CompletableFuture<Void> round = Futures.DONE;
   private CompletableFuture<HttpReply> verdict = new CompletableFuture<>();
 

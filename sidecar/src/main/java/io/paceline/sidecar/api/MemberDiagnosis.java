@@ -4,15 +4,13 @@ import io.paceline.gossip.swim.SuspicionEvent;
 import io.paceline.gossip.swim.SuspicionEvent.Kind;
 import java.util.List;
 
-/**
- * Draws the conclusion from a member's suspicion history, for the log, the page and {@code why}.
- */
+/** Explains a member's suspicion history for the log, the status page and {@code paceline why}. */
 public final class MemberDiagnosis {
   private MemberDiagnosis() {}
 
   /**
-   * Returns what has last happened to the member and the likely cause, as a sentence without its
-   * full stop.
+   * Returns what last happened to the member and the likely cause, as a sentence without a final
+   * period.
    *
    * @param history oldest first
    */
@@ -31,7 +29,7 @@ public final class MemberDiagnosis {
               has(episode, Kind.DECLARED_DEAD) && !has(episode, Kind.LEFT)
                   ? "was declared dead, but is back: it was restarted or paused, or lost its"
                       + " network for a while"
-                  : "is back after it had left";
+                  : "has rejoined after leaving";
           case REFUTED ->
               "was suspected, but is alive: it responded late, because of load or packet loss";
           case SUSPECTED, CONFIRMED -> "is suspected, and is declared dead unless it responds soon";
@@ -53,24 +51,29 @@ public final class MemberDiagnosis {
             .toList();
     if (witnesses.size() > 1) {
       return witnesses.size()
-          + " members could not reach it, so its agent or host has stopped, or its network is cut";
+          + " members could not reach it, so its agent or host has stopped, or its network is down";
     }
     if (episode.stream().anyMatch(MemberDiagnosis::helpersWereSilent)) {
-      return "other members did not respond either, so this agent's own network is probably cut";
+      return "other members did not respond either, so this agent's own network is probably down";
     }
     return witnesses.isEmpty()
         ? "this agent has no record of the reason; ask another one"
         : witnesses.get(0)
-            + " could not reach it, so its agent or host has stopped, or the network between the"
-            + " two is cut";
+            + " could not reach it, so its agent or host has stopped, or the network between the two is down";
   }
 
-  /** A helper of an indirect probe responds with a nack if it cannot reach the member either. */
+  /**
+   * Returns whether an indirect probe got no nacks. A reachable helper sends a nack if it cannot
+   * reach the member either.
+   */
   private static boolean helpersWereSilent(SuspicionEvent event) {
     return event.detail().orElse("").matches(".*nacks 0 of [1-9].*");
   }
 
-  /** The events since the member was last known to be alive. The latest event may end them. */
+  /**
+   * Returns the events since the member was last known to be alive. The latest event may be its
+   * recovery.
+   */
   private static List<SuspicionEvent> lastEpisode(List<SuspicionEvent> history) {
     int start = Math.max(0, history.size() - 1);
     while (start > 0 && !showsItAlive(history.get(start - 1))) {
@@ -83,7 +86,9 @@ public final class MemberDiagnosis {
     return event.kind() == Kind.BACK || event.kind() == Kind.REFUTED;
   }
 
-  /** A probe that was under way may fail after the member was declared dead. */
+  /**
+   * Returns how an episode ended. An in-flight probe may fail after the member was declared dead.
+   */
   private static Kind outcome(List<SuspicionEvent> episode) {
     return episode.stream()
         .map(SuspicionEvent::kind)

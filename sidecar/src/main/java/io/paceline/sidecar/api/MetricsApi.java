@@ -19,14 +19,12 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * How the agent is doing: {@code /metrics} in Prometheus' text format, and {@code /readyz} for
- * supervisors.
- */
+/** Serves {@code /metrics} in Prometheus' text format, and {@code /readyz} for supervisors. */
 public final class MetricsApi {
   /**
-   * Any version counts: Prometheus asks for 0.0.4 or 1.0.0, and Consul expects 0.4.0. A bare {@code
-   * text/plain} gets JSON, as from Consul: some JSON clients accept that type by default.
+   * Matches the media types that select the Prometheus format, in any version: Prometheus asks for
+   * 0.0.4 or 1.0.0, and Consul expects 0.4.0. A bare {@code text/plain} gets JSON, as from Consul:
+   * some JSON clients accept that type by default.
    */
   private static final Pattern PROMETHEUS_TYPES =
       Pattern.compile("(?i)application/openmetrics-text|text/plain *; *version=");
@@ -76,7 +74,10 @@ public final class MetricsApi {
     return readiness().status() == 200;
   }
 
-  /** A stale agent stays ready: a partition must not take every agent out of service. */
+  /**
+   * Reports readiness. A stale agent stays ready, so that a partition does not take every agent out
+   * of service.
+   */
   private HttpReply readiness() {
     Optional<String> awaited = startupWait.get();
     if (awaited.isPresent()) {
@@ -117,7 +118,10 @@ public final class MetricsApi {
 
   private record Value(String name, long value, Map<String, String> labels) {}
 
-  /** Consul's counters cover the last 10 s; a total since the start is a gauge in its terms. */
+  /**
+   * Converts the metrics to Consul's format. Our cumulative counters become gauges, because
+   * Consul's counters cover only the last 10 s.
+   */
   private static Summary summary(List<Metric> all) {
     List<Value> gauges =
         all.stream().map(one -> new Value(one.name(), one.value(), one.tags())).toList();

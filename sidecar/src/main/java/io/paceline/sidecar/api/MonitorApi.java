@@ -42,7 +42,7 @@ public final class MonitorApi {
         .orElseThrow(() -> new HttpProblem(400, "Unknown log level: " + name));
   }
 
-  /** Writes to one client, until that disconnects. */
+  /** Streams log lines to one client until it disconnects. */
   private static final class StreamAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private final HttpStream stream = new HttpStream(closed -> AgentLog.unfollow(this));
     private final AtomicInteger dropped = new AtomicInteger();

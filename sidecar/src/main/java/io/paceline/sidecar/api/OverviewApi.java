@@ -18,13 +18,14 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * {@code /v1/paceline/overview}: what is wrong, and since when. The page and the commands {@code
- * status} and {@code why} combine it with the members and the instances.
+ * Serves {@code /v1/paceline/overview}, which lists current problems and when they began. The
+ * status page and the {@code status} and {@code why} commands combine it with the member and
+ * instance lists.
  */
 public final class OverviewApi {
   /**
-   * The limit on explained failures. Each costs a task on the gossip thread, and the page asks
-   * after every change.
+   * The maximum number of failures to explain. Each costs a task on the gossip thread, and the page
+   * asks after every change.
    */
   private static final int CAUSES_MAX = 32;
 

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Tells any client where the file of the {@link OwnerToken} is. Only its owner can read it. */
+/** Tells any client the path of the {@link OwnerToken} file, which only its owner can read. */
 public final class OwnerTokenApi {
   public static final String PATH = "/v1/paceline/owner-token";
 
@@ -30,7 +30,9 @@ public final class OwnerTokenApi {
     routes.get(PATH, Right.NONE, call -> locate().thenApply(found -> HttpReply.json(call, found)));
   }
 
-  /** Concurrent requests share one task, because they come from clients without a token. */
+  /**
+   * Locates the token file. Concurrent requests share one task, because they are unauthenticated.
+   */
   private synchronized CompletableFuture<Location> locate() {
     if (last == null || last.isDone()) {
       last = server.thenApplyAsync(this::publish, SharedThreads.EXECUTOR);
@@ -38,7 +40,10 @@ public final class OwnerTokenApi {
     return last;
   }
 
-  /** A failure is not logged, because any client can repeat it. */
+  /**
+   * Writes the token file. Failures are not logged, because any client could use them to flood the
+   * log.
+   */
   private Location publish(HttpServer http) {
     try {
       return new Location(token.publish(http.address()).toString());

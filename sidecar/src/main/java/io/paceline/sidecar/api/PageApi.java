@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 public final class PageApi {
   private static final String FILES = "/io/paceline/sidecar/ui/";
 
-  /** No slash and exactly one dot, which prevents path traversal. */
+  /** Matches file names with no slash and exactly one dot, which prevents path traversal. */
   private static final Pattern NAME = Pattern.compile("[a-z]+\\.(html|css|js|svg)");
 
   private static final Map<String, String> TYPES =
@@ -67,7 +67,7 @@ public final class PageApi {
       throw new HttpProblem(404, "the web page has no such file");
     }
     return HttpReply.of(200, Map.of("Content-Type", TYPES.get(known.group(1))), contents(name))
-        .withHeader("Cache-Control", "no-cache") // the next version may look different
+        .withHeader("Cache-Control", "no-cache") // an upgrade may change the files
         .withHeader("Content-Security-Policy", POLICY)
         .withHeader("Cross-Origin-Opener-Policy", "same-origin")
         .withHeader("Cross-Origin-Resource-Policy", "same-origin")

@@ -24,8 +24,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Hands one reading of the metrics to Prometheus' client, which writes its text format (ADR 66).
- * Only this class uses that library, so the first scrape loads it.
+ * Formats a snapshot of the metrics with the Prometheus client library (ADR 66). Only this class
+ * uses that library, so the first scrape loads it.
  */
 final class PrometheusScrape {
   private static final double NANOS_PER_SECOND = 1e9;
@@ -36,7 +36,7 @@ final class PrometheusScrape {
     this.node = node;
   }
 
-  /** The response to a scrape. Each series has the label {@code node}. */
+  /** Returns the response to a scrape. Each series has the label {@code node}. */
   static HttpReply reply(String node, List<Metric> metrics) {
     PrometheusScrape scrape = new PrometheusScrape(node);
     List<MetricSnapshot> families =
@@ -54,7 +54,7 @@ final class PrometheusScrape {
         200, Map.of("Content-Type", writer.getContentType()), Bytes.wrap(text.toByteArray()));
   }
 
-  /** The metrics of one name, under the name that Micrometer would give them. */
+  /** Builds the family for metrics that share a name, using Micrometer's naming convention. */
   private MetricSnapshot family(List<Metric> same) {
     Metric first = same.get(0);
     String name = first.name().replace('.', '_');
@@ -103,7 +103,8 @@ final class PrometheusScrape {
   }
 
   /**
-   * Our buckets are cumulative and in ascending order; each of the client's counts only its own.
+   * Converts a histogram. Our buckets are cumulative and ascending, but the Prometheus client
+   * expects per-bucket counts.
    */
   private MetricSnapshot histogram(HistogramSnapshot.Builder family, List<Metric> same) {
     HistogramDataPointSnapshot.Builder point = HistogramDataPointSnapshot.builder();

@@ -23,9 +23,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * What has happened to the instances in the gossip catalog since this agent started. The catalog
- * itself omits the instances of a failed member, so it cannot say what is missing. This class
- * compares consecutive snapshots: an instance that vanishes together with its member is
+ * Records what has happened to the instances in the gossip catalog since this agent started. The
+ * catalog itself omits the instances of a failed member, so it cannot say what is missing. This
+ * class compares consecutive snapshots: an instance that vanishes together with its member is
  * <em>lost</em>, and one that vanishes while its member stays was deregistered. Thread-safe.
  */
 public final class ServiceHistory {
@@ -72,8 +72,8 @@ public final class ServiceHistory {
   }
 
   /**
-   * Follows the catalog of a node for as long as that lives. Consul's catalog would not do: there a
-   * failed node stays, and a node that vanishes was deregistered.
+   * Tracks a node's gossip catalog until the node is closed. Consul's catalog is unsuitable,
+   * because failed nodes stay in it and only deregistered nodes disappear.
    */
   public static ServiceHistory follow(GossipNode node, ServiceCatalog gossip) {
     Predicate<String> hasLeft =
@@ -93,7 +93,10 @@ public final class ServiceHistory {
     return previous;
   }
 
-  /** Returns the services whose last instance vanished with its member, even by a leave. */
+  /**
+   * Returns the services whose last instance vanished with its member, including by a graceful
+   * leave.
+   */
   synchronized List<Down> down() {
     update();
     return List.copyOf(down);
@@ -121,7 +124,7 @@ public final class ServiceHistory {
     return List.copyOf(events);
   }
 
-  /** To be called when the catalog has changed. */
+  /** Updates the history. Call it whenever the catalog changes. */
   synchronized void update() {
     CatalogSnapshot current = catalog.get();
     Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
@@ -173,13 +176,17 @@ public final class ServiceHistory {
     } else {
       unhealthy.put(key, change.apply(health.text()));
     }
-    // What arrives with the first catalog, or with its member, was registered earlier.
+    // An instance that arrives with the initial catalog or with its member is not a new
+    // registration.
     if (!previous.freshness().isUnknown() && isPresent(key.node(), previous)) {
       add(events, EVENTS_MAX, change.apply(before == null ? "registered" : health.text()));
     }
   }
 
-  /** An external node also vanishes when its last instance is deregistered. */
+  /**
+   * Returns whether an instance vanished with its member. An external node also vanishes when its
+   * last instance is deregistered.
+   */
   private static boolean lostItsMember(ServiceEntry entry, CatalogSnapshot current) {
     return entry.instance().externalNode().isEmpty() && !isPresent(entry.node().name(), current);
   }

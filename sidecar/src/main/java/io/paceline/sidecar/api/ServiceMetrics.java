@@ -26,7 +26,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The health of the cluster's services as metrics (ADR 130).
+ * Exposes the health of the cluster's services as metrics (ADR 130).
  *
  * <p>If each agent reported every service, the number of series would be the product of agents and
  * services. If each reported only its own instances, a service would vanish from the metrics with
@@ -101,8 +101,8 @@ public final class ServiceMetrics {
   }
 
   /**
-   * A service without a healthy instance in gossip may have one that only Consul knows. Loading it
-   * makes it known by the next scrape.
+   * Falls back to Consul's instances if gossip has no healthy one. The service is loaded in time
+   * for the next scrape.
    */
   private static List<ServiceEntry> orElsewhere(
       String service, List<ServiceEntry> inGossip, CatalogFront catalog) {

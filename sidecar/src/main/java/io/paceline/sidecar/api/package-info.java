@@ -1,6 +1,6 @@
 /**
- * The endpoints that the agent adds to Consul's API: its process, its log, its metrics and the
- * page.
+ * The endpoints that the agent adds to Consul's API for process control, logs, metrics and the
+ * status page.
  */
 @NullMarked
 package io.paceline.sidecar.api;

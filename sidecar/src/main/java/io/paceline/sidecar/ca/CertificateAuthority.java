@@ -53,7 +53,7 @@ import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 public final class CertificateAuthority {
   private static final Duration LIFETIME = Duration.ofDays(3_650);
 
-  /** A host whose clock is behind must accept a new certificate. */
+  /** Certificates are backdated, so that a host with a slow clock accepts them. */
   private static final Duration BACKDATED = Duration.ofHours(1);
 
   private static final int SERIAL_BITS = 128;
@@ -65,7 +65,7 @@ public final class CertificateAuthority {
     this.own = own;
   }
 
-  /** A new CA. Its name is unique, so that a file can hold the old and the new one. */
+  /** Creates a new CA. Its name is unique, so that a file can hold the old and the new one. */
   public static CertificateAuthority create(Instant now)
       throws IOException, GeneralSecurityException {
     KeyPair keys = newKeys();
@@ -80,7 +80,7 @@ public final class CertificateAuthority {
   }
 
   /**
-   * An existing CA.
+   * Loads an existing CA.
    *
    * @throws GeneralSecurityException if it cannot issue certificates now
    */
@@ -104,7 +104,10 @@ public final class CertificateAuthority {
     return own;
   }
 
-  /** A new key, certified for a DNS name as server and client. It does not outlive the CA. */
+  /**
+   * Issues a key and a server and client certificate for a DNS name. The certificate does not
+   * outlive the CA.
+   */
   public PrivateKeyEntry issue(String dnsName, Instant now, Duration lifetime)
       throws IOException, GeneralSecurityException {
     X509Certificate issuer = (X509Certificate) own.getCertificate();
@@ -152,7 +155,7 @@ public final class CertificateAuthority {
     return fields;
   }
 
-  /** RFC 5280, section 4.1. */
+  /** Builds and signs a certificate (RFC 5280, section 4.1). */
   private static Certificate sign(
       V3TBSCertificateGenerator fields, X500Principal issuer, PrivateKey key)
       throws IOException, GeneralSecurityException {

@@ -1,4 +1,4 @@
-/** Issues the certificates of gateways, for {@code paceline tls}. An agent never loads it. */
+/** Issues gateway certificates for {@code paceline tls}. An agent never loads it. */
 @NullMarked
 package io.paceline.sidecar.ca;
 

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class AgentClient {
   private static final Duration CONNECT_MAX = Duration.ofSeconds(5);
 
-  /** Longer than an agent takes to leave. */
+  /** The response timeout, which is longer than an agent takes to leave. */
   private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
 
   private final ConsulAddress agent;
@@ -41,7 +41,7 @@ final class AgentClient {
   private final Optional<AgentTrust> trusted;
 
   /**
-   * Talks to one agent.
+   * Creates a client for one agent.
    *
    * @param token its HTTP token; empty for none
    * @param trusted verifies its certificate; if absent, the JVM's trust store is used
@@ -56,7 +56,10 @@ final class AgentClient {
     return new AgentClient(agent, secret, trusted);
   }
 
-  /** A client with the agent's {@link OwnerToken} if this user can read it, or else this client. */
+  /**
+   * Returns a client with the agent's {@link OwnerToken} if this user can read it, or else this
+   * client.
+   */
   AgentClient asOwner() throws CommandFailure {
     Optional<Path> file;
     try {
@@ -83,7 +86,7 @@ final class AgentClient {
     }
   }
 
-  /** The body of a successful response. */
+  /** Sends a GET request, and returns the body of a successful response. */
   String get(String path) throws CommandFailure {
     return request("GET", path, "");
   }
@@ -105,10 +108,10 @@ final class AgentClient {
   }
 
   /**
-   * A PUT that the agent answers when other members have acknowledged it.
+   * Sends a PUT request that completes when other members have acknowledged it.
    *
    * @param delay how much longer than usual the agent is asked to take
-   * @return the body, also of the 504 that names the missing members
+   * @return the body, even for a 504 response that names the missing members
    */
   String putAndAwait(String path, Duration delay) throws CommandFailure {
     try {

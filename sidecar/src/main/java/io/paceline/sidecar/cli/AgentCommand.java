@@ -15,8 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /**
- * Runs an agent in the foreground until it has left: by {@code paceline leave}, or by SIGTERM or
- * SIGINT, which leave gracefully too.
+ * Runs an agent in the foreground until {@code paceline leave}, SIGTERM or SIGINT shuts it down.
  */
 @Command(
     name = "agent",
@@ -84,7 +83,10 @@ final class AgentCommand implements Callable<Integer> {
     }
   }
 
-  /** Fails with a status on which a supervisor restarts the agent, which then asks the servers. */
+  /**
+   * Fails on a datacenter mismatch, with an exit code that makes a supervisor restart the agent.
+   * The new process gets the datacenter from the servers.
+   */
   private static void requireDatacenter(Agent agent) throws CommandFailure {
     Optional<String> problem = agent.wrongDatacenter();
     if (problem.isPresent()) {

@@ -35,7 +35,7 @@ final class AgentConnection {
       names = "--http-token-file",
       paramLabel = "FILE",
       description =
-          "file with the secret of a token; not needed by the user that runs the agent"
+          "file with an HTTP token; not needed by the user that runs the agent"
               + " (default: $PACELINE_HTTP_TOKEN_FILE)",
       defaultValue = "${env:PACELINE_HTTP_TOKEN_FILE}")
   private @Nullable Path tokenFile;
@@ -45,7 +45,7 @@ final class AgentConnection {
       paramLabel = "FILE",
       description =
           "CA certificate of an 'https://' address, in PEM format (default:"
-              + " $PACELINE_HTTP_CA_FILE, or the trust store of the JVM)",
+              + " $PACELINE_HTTP_CA_FILE, or the JVM trust store)",
       defaultValue = "${env:PACELINE_HTTP_CA_FILE}")
   private @Nullable Path caFile;
 
@@ -66,7 +66,8 @@ final class AgentConnection {
         address == null ? HostAgent.consulAddress(environment) : Optional.empty();
     if (ofConsul.isPresent()) {
       AgentClient client = anonymous(ofConsul.get(), Optional.empty());
-      // The variable may name a Consul server, which must get neither our token nor a leave.
+      // The variable may point to a Consul server, so do not send a token or a command until we
+      // know that it is a Paceline agent.
       if (client.find("/healthz").equals(Optional.of("ok\n"))) {
         return authenticate(client);
       }

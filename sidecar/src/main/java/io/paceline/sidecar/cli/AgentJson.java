@@ -35,12 +35,12 @@ final class AgentJson {
     return object.has(field) ? object.get(field).getAsString() : "";
   }
 
-  /** Returns a field that is an array of texts. */
+  /** Returns a field that is an array of strings. */
   static List<String> texts(JsonObject object, String field) {
     return object.getAsJsonArray(field).asList().stream().map(JsonElement::getAsString).toList();
   }
 
-  /** Returns an array without the objects that fail a test. */
+  /** Returns a JSON array with only the objects that match the predicate. */
   static String filter(String json, Predicate<JsonObject> test) {
     JsonArray all = JsonParser.parseString(json).getAsJsonArray();
     return all.asList().removeIf(one -> !test.test(one.getAsJsonObject())) ? all.toString() : json;

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /** How a command verifies the certificate of an agent that speaks HTTPS. */
 record AgentTrust(SSLSocketFactory sockets, HostnameVerifier names) {
   /**
-   * Trusts a certificate that this authority, or else one of the JVM's, has issued for the agent's
-   * address.
+   * Trusts certificates for the agent's address that this CA has issued. Without a file, it uses
+   * the JVM trust store.
    */
   static AgentTrust ofAuthority(@Nullable Path file) throws IOException {
     return new AgentTrust(sockets(file), HttpsURLConnection.getDefaultHostnameVerifier());
@@ -39,7 +39,10 @@ record AgentTrust(SSLSocketFactory sockets, HostnameVerifier names) {
     }
   }
 
-  /** An agent with Consul's {@code verify_incoming} needs the same certificate as Consul's did. */
+  /**
+   * Creates the socket factory. With {@code verify_incoming}, the agent requires the same client
+   * certificate as the Consul agent did.
+   */
   private static SSLSocketFactory sockets(@Nullable Path trusted) throws IOException {
     String certificate = System.getenv().getOrDefault("CONSUL_CLIENT_CERT", "");
     String key = System.getenv().getOrDefault("CONSUL_CLIENT_KEY", "");

@@ -8,10 +8,11 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "bootstrap",
     description = {
-      "Declare that the members that the agent reaches are the whole cluster.",
-      "The agent stops waiting for seeds and peers that do not respond, becomes ready, and"
-          + " denies their services. Use it only if they are gone, not during a network fault."
-          + " If they return, the agent merges with them."
+      "Treat the currently reachable members as the whole cluster.",
+      "The agent stops waiting for seeds and peers that do not respond, becomes"
+          + " ready, and reports that their services do not exist. Use it only if they are"
+          + " gone, not during a network partition. If they return, the agent merges with"
+          + " them."
     },
     mixinStandardHelpOptions = true)
 final class BootstrapCommand implements Callable<Integer> {

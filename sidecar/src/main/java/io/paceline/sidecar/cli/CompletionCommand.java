@@ -17,8 +17,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 final class CompletionCommand implements Runnable {
   /**
-   * picocli's script knows only fixed words. Peers choose their own names, so this addition offers
-   * only those in which the shell finds nothing to expand.
+   * Adds member names to picocli's script, which completes only fixed words. Peers choose their own
+   * names, so names with shell metacharacters are skipped.
    */
   private static final String MEMBERS =
       """

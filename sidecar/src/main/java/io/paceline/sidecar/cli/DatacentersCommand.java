@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "datacenters",
     description = {
-      "List the linked datacenters and the links of the agent.",
+      "List the linked datacenters and the agent's links.",
       "The datacenters are in failover order."
     },
     mixinStandardHelpOptions = true)

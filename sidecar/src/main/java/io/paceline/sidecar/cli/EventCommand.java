@@ -21,7 +21,7 @@ final class EventCommand implements Callable<Integer> {
       index = "1",
       arity = "0..1",
       paramLabel = "PAYLOAD",
-      description = "data of the event; at most 512 bytes together with the name")
+      description = "event payload; at most 512 bytes including the name")
   private String payload = "";
 
   @Override

@@ -7,8 +7,8 @@ enum ExitCode {
   USAGE(2, "An option or a value is invalid."),
   UNAVAILABLE(
       3,
-      "Something is not available now, and a later attempt may succeed: a port or the"
-          + " data directory is in use, a port is privileged, this host does not have the"
+      "A resource is unavailable, and a retry may succeed: a port or the data"
+          + " directory is in use, a port is privileged, this host does not have the"
           + " address, the agent ran out of memory, or it had assumed the wrong datacenter"
           + " while the Consul servers were down."),
   BAD_KEY(4, "A key, token or TLS file is missing, invalid, or readable by other users."),
@@ -22,7 +22,7 @@ enum ExitCode {
       8, "The data directory cannot be used: it belongs to another user, or is read-only."),
   NAME_TAKEN(9, "Another member has the agent's name. Choose another name with --node."),
   UNACKNOWLEDGED(10, "The drain is in effect, but some members have not acknowledged it in time."),
-  UNWELL(11, "The agent runs, but has a problem. 'paceline status' has listed it.");
+  UNWELL(11, "The agent is running but unhealthy. 'paceline status' lists the problems.");
 
   private final int status;
   private final String meaning;

@@ -34,7 +34,7 @@ final class JoinCommand implements Callable<Integer> {
       try {
         agent.client().put("/v1/agent/join/" + AgentClient.encode(member), "");
       } catch (CommandFailure e) {
-        // As with "consul join", one member is enough.
+        // As with "consul join", reaching one member counts as success.
         if (e.exitCode() != ExitCode.REFUSED || (joined.isEmpty() && !rest.hasNext())) {
           throw e;
         }

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "keygen",
     description = {
-      "Generate a key that encrypts gossip.",
+      "Generate a gossip encryption key.",
       "All agents of a cluster need the same key."
     },
     footerHeading = PacelineCommand.EXAMPLE,
@@ -60,7 +60,9 @@ final class KeygenCommand implements Callable<Integer> {
         ExitCode.BAD_KEY, "could not create key file " + file + ": " + reason);
   }
 
-  /** An existing file is kept: it may be the only copy of the cluster's key. */
+  /**
+   * Creates the key file. It never overwrites one, which may be the only copy of the cluster's key.
+   */
   private static void write(Path file, String keyring) throws CommandFailure {
     boolean posix = file.getFileSystem().supportedFileAttributeViews().contains("posix");
     FileAttribute<?>[] ownerOnly =

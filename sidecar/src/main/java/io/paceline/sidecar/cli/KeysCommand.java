@@ -22,8 +22,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Keys are read from a file or from standard input, because every user of the host can read a
- * command line.
+ * Manages the gossip keyring. Keys are read from a file or from standard input, because every user
+ * of the host can read a command line.
  */
 @Command(
     name = "keys",
@@ -46,9 +46,9 @@ final class KeysCommand implements Callable<Integer> {
       index = "0",
       paramLabel = "list|install|use|remove",
       description =
-          "'list' shows the keys in use. 'install' adds all keys of FILE. 'use' makes"
-              + " members encrypt with the first key of FILE. 'remove' deletes the key of FILE,"
-              + " which must have exactly one")
+          "'list' shows the keys in use. 'install' adds all keys in FILE. 'use' makes"
+              + " members encrypt with the first key in FILE. 'remove' deletes the key in"
+              + " FILE, which must contain exactly one")
   private String action = "";
 
   @Parameters(
@@ -92,7 +92,7 @@ final class KeysCommand implements Callable<Integer> {
     return ExitCode.OK.status();
   }
 
-  /** A member that was declared dead is not asked, so the operation succeeds without it. */
+  /** Warns about failed members, because a key operation skips them and still succeeds. */
   private void warnOfFailedMembers() throws CommandFailure {
     String failed =
         AgentJson.objects(agent.client().get("/v1/paceline/members")).stream()

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "maint",
     description = {
-      "Show, start or end maintenance of the agent's instances.",
+      "Show, enable or disable maintenance mode for the agent's instances.",
       "An instance in maintenance is critical, so clients do not choose it. Without options, the"
           + " command only lists what is in maintenance."
     },
@@ -32,10 +32,7 @@ final class MaintCommand implements Callable<Integer> {
   @Option(names = "--all", description = "all instances of the agent, instead of one ID")
   private boolean all;
 
-  @Option(
-      names = "--reason",
-      paramLabel = "TEXT",
-      description = "text that is shown as the output of the check")
+  @Option(names = "--reason", paramLabel = "TEXT", description = "text to show as the check output")
   private String reason = "";
 
   @Option(names = "--off", description = "end the maintenance")
@@ -68,7 +65,7 @@ final class MaintCommand implements Callable<Integer> {
     return ExitCode.OK.status();
   }
 
-  /** Returns the checks that stand for a maintenance, as a JSON array. */
+  /** Returns the maintenance checks as a JSON array. */
   private static String inMaintenance(AgentClient client) throws CommandFailure {
     JsonArray checks = new JsonArray();
     AgentJson.objects(client.get("/v1/agent/checks")).stream()

@@ -71,7 +71,7 @@ final class MembersCommand implements Callable<Integer> {
     return member.has("Suspect") ? status + " (suspect)" : status;
   }
 
-  /** Paceline's own tags are of no interest to people. */
+  /** Returns a member's tags, without Paceline's internal ones. */
   private static List<String> tags(JsonObject member) {
     return member.getAsJsonObject("Tags").entrySet().stream()
         .filter(tag -> !tag.getKey().equals("pl") && !tag.getKey().startsWith("pl_"))

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "monitor",
-    description = "Show the log of the agent as it is written.",
+    description = "Stream the agent's log.",
     footerHeading = PacelineCommand.EXAMPLE,
     footer = {"paceline monitor --log-level debug"},
     mixinStandardHelpOptions = true)
@@ -21,7 +21,7 @@ final class MonitorCommand implements Callable<Integer> {
       names = "--log-level",
       paramLabel = "trace|debug|info|warn|error",
       description =
-          "lowest level to show, whatever the agent's own level is (default:"
+          "lowest level to show, regardless of the agent's log level (default:"
               + " ${DEFAULT-VALUE})",
       defaultValue = "info")
   private String level = "info";

@@ -13,8 +13,8 @@ import java.lang.ref.ReferenceQueue;
 import java.lang.ref.SoftReference;
 
 /**
- * Ends an agent that has run out of memory, so that its supervisor restarts it. Otherwise it would
- * stay a member, and answer from state that an error has left half changed.
+ * Terminates an agent that has run out of memory, so that its supervisor restarts it. Otherwise it
+ * would stay a member, and serve state that the error may have left inconsistent.
  */
 final class OutOfMemoryExit extends AppenderBase<ILoggingEvent> {
   /*
@@ -39,7 +39,7 @@ final class OutOfMemoryExit extends AppenderBase<ILoggingEvent> {
   static synchronized void install() {
     if (!installed) {
       installed = true;
-      // Initializes the classes of halt(), which needs memory.
+      // Initialize the classes that halt() needs now, while memory is still available.
       Runtime.getRuntime().removeShutdownHook(new Thread());
       AgentLog.follow(new OutOfMemoryExit(), Level.WARN);
       Thread watcher = new Thread(OutOfMemoryExit::watch, "paceline-memory");
@@ -78,7 +78,10 @@ final class OutOfMemoryExit extends AppenderBase<ILoggingEvent> {
     }
   }
 
-  /** The JVM also clears soft references for their age, so only a failed allocation is proof. */
+  /**
+   * Tests whether the heap is full by allocating. A cleared soft reference is no proof, because the
+   * JVM also clears old ones.
+   */
   private static void probe() {
     Runtime runtime = Runtime.getRuntime();
     if (runtime.totalMemory() - runtime.freeMemory() > runtime.maxMemory() / 4 * 3) {

@@ -37,7 +37,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     commandListHeading = "",
     footer = {"", "Run 'paceline COMMAND --help' for the options of a command."})
 public final class PacelineCommand implements Runnable {
-  /** The heading of a footer whose lines are examples of the command. */
+  /** The heading of the examples in a command's help. */
   static final String EXAMPLE = "%nExample:%n";
 
   private record Group(String heading, List<Class<?>> commands) {}
@@ -94,9 +94,9 @@ public final class PacelineCommand implements Runnable {
 
   private PacelineCommand() {}
 
-  /** Runs a command line to its end and returns the exit status. */
+  /** Runs a command line to completion and returns the exit status. */
   public static int run(List<String> words) {
-    // The JVM has put U+FFFD in place of each byte that the locale's encoding does not have.
+    // The JVM replaces each byte that the locale cannot decode with U+FFFD.
     if (words.stream().anyMatch(word -> word.indexOf(0xFFFD) >= 0)) {
       return report(
           commandLine(List.of()),
@@ -107,7 +107,7 @@ public final class PacelineCommand implements Runnable {
     if (words.indexOf("agent") == 0) {
       Preloading.begin();
     }
-    // Building picocli's models of all subcommands would take longer than most of them run.
+    // Building picocli's model of every subcommand would take longer than running most commands.
     List<Class<?>> named =
         COMMANDS.stream()
             .filter(command -> !describesOthers(command))
@@ -194,8 +194,9 @@ public final class PacelineCommand implements Runnable {
   }
 
   /**
-   * picocli compares only the first letters, so it would suggest --join for Consul's --join-wan.
-   * The ending -file is ignored, so that Consul's --config-file leads to --config.
+   * Suggests an option for a mistyped one. picocli compares only the first letters, so it would
+   * suggest --join for Consul's --join-wan. The -file suffix is ignored, so that Consul's
+   * --config-file leads to --config.
    */
   private static Optional<String> similarOption(String typed, CommandLine command) {
     if (!typed.matches("--\\w.*")) {

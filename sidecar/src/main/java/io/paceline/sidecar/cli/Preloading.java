@@ -33,8 +33,8 @@ final class Preloading {
   }
 
   /**
-   * Loads the 140 classes of dnsjava's record types. Only the first DNS query needs them, so the
-   * start does not wait.
+   * Loads the 140 classes of dnsjava's record types. Only the first DNS query needs them, so
+   * startup does not wait for them.
    */
   private static void loadRecordTypes() {
     Record.newRecord(Name.root, Type.SRV, DClass.IN);

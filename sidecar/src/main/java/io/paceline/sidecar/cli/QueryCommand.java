@@ -26,11 +26,7 @@ final class QueryCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "NAME", description = "name of the query")
   private String name = "";
 
-  @Parameters(
-      index = "1",
-      arity = "0..1",
-      paramLabel = "PAYLOAD",
-      description = "data for the members that handle the query")
+  @Parameters(index = "1", arity = "0..1", paramLabel = "PAYLOAD", description = "query payload")
   private String payload = "";
 
   @Option(

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     mixinStandardHelpOptions = true)
 final class RegisterCommand implements Callable<Integer> {
-  /** What every resolver accepts (RFC 1123 section 2.1). */
+  /** Matches the labels that every resolver accepts (RFC 1123 section 2.1). */
   private static final Pattern DNS_LABEL =
       Pattern.compile("[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?");
 

@@ -10,10 +10,9 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "reload",
     description = {
-      "Make the agent read its files again.",
-      "The agent reads its configuration, its service files and its tokens. The command says what"
-          + " was applied and which options need a restart. If a file is invalid, it names the"
-          + " error and exits with code 6."
+      "Reload the agent's configuration, service and token files.",
+      "The command reports what was applied and which options need a restart. If a"
+          + " file is invalid, it prints the error and exits with code 6."
     },
     mixinStandardHelpOptions = true)
 final class ReloadCommand implements Callable<Integer> {

@@ -11,7 +11,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Which instances of a service are out, since when, and why. */
+/** Explains which instances of a service are unavailable, since when, and why. */
 record ServiceDiagnosis(List<Instance> instances, String conclusion) {
   /** Fetches the instances that the catalog shows, in the format of Consul's health endpoint. */
   interface Health {
@@ -45,7 +45,7 @@ record ServiceDiagnosis(List<Instance> instances, String conclusion) {
         instances.add(shown(entry, entriesOf(service, overview, "Unhealthy")));
       }
     } catch (CommandFailure e) {
-      // Lost instances can make the lookup fail. They are then the explanation that is wanted.
+      // Lost instances can make the lookup fail. In that case, report them instead of the error.
       if (lost.isEmpty()) {
         throw e;
       }
@@ -100,7 +100,7 @@ record ServiceDiagnosis(List<Instance> instances, String conclusion) {
     return new Instance(id, node, "passing", "", "");
   }
 
-  /** The reason of a maintenance is in its notes. */
+  /** Returns why a check is failing. A maintenance check keeps the reason in its notes. */
   private static String reason(JsonObject check) {
     String output = text(check, text(check, "Output").isEmpty() ? "Notes" : "Output").strip();
     return text(check, "Name") + ": " + (output.isEmpty() ? "no output" : output);
@@ -121,7 +121,7 @@ record ServiceDiagnosis(List<Instance> instances, String conclusion) {
   private static String conclusion(String service, List<Instance> instances) {
     List<Instance> out = instances.stream().filter(Instance::isOut).toList();
     if (out.isEmpty()) {
-      return service + " is well: no instance is out";
+      return service + " is healthy: all instances are available";
     }
     int healthy = instances.size() - out.size();
     Instance first = out.get(0);

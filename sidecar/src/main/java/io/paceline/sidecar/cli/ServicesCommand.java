@@ -30,7 +30,7 @@ final class ServicesCommand implements Callable<Integer> {
   @Option(
       names = "--dc",
       paramLabel = "NAME",
-      description = "datacenter to list (default: that of the agent)")
+      description = "datacenter to list (default: the agent's datacenter)")
   private String datacenter = "";
 
   @Option(
@@ -112,7 +112,7 @@ final class ServicesCommand implements Callable<Integer> {
         .toString();
   }
 
-  /** As in the TXT record: an attribute without a value has no equals sign. */
+  /** Formats attributes as in a TXT record, where one without a value has no equals sign. */
   private static String attributes(JsonObject attributes) {
     List<String> texts = new ArrayList<>();
     for (Map.Entry<String, JsonElement> attribute : attributes.entrySet()) {

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * know a starting agent and should see it leave, not fail.
  */
 final class ShutdownSignal {
-  /** A little more than the agent itself allows for leaving. */
+  /** The shutdown timeout, slightly longer than the agent's own leave timeout. */
   private static final long SECONDS_MAX = 10;
 
   private volatile boolean leave;
@@ -25,8 +25,8 @@ final class ShutdownSignal {
   ShutdownSignal(boolean leaveOnInterrupt, boolean leaveOnTerminate) {
     this.leave = leaveOnInterrupt;
     Runtime.getRuntime().addShutdownHook(hook);
-    // A shutdown hook does not learn which signal came. And the JVM's own exit status would be 128
-    // plus the signal's number, which supervisors show as an error.
+    // A shutdown hook cannot tell which signal arrived. Also, the JVM would exit with 128 plus the
+    // signal number, which supervisors report as an error.
     ProcessSignal.INT.handle(() -> terminate(leaveOnInterrupt));
     ProcessSignal.TERM.handle(() -> terminate(leaveOnTerminate));
   }
@@ -36,7 +36,7 @@ final class ShutdownSignal {
     Runtime.getRuntime().exit(ExitCode.OK.status());
   }
 
-  /** Reports the end of the start. The agent is null if the start failed. */
+  /** Reports that startup has finished. The agent is null if it failed. */
   void onStarted(@Nullable Agent agent) {
     started.complete(Optional.ofNullable(agent));
   }

@@ -14,12 +14,13 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "status",
     description = {
-      "Say whether the agent is well.",
-      "An agent is well if its catalog is current, no firewall blocks its gossip, its files and certificates are valid, its disk is not full, and"
-          + " Consul, if it is used, has its services. Otherwise the command lists the problems"
-          + " and exits with code 11. Failed members, the services that are down with them,"
-          + " unhealthy instances and senders with another gossip key"
-          + " are shown, but are not problems of the agent."
+      "Check whether the agent is healthy.",
+      "An agent is healthy if its catalog is current, no firewall blocks its"
+          + " gossip, its files and certificates are valid, its disk is not full, and"
+          + " Consul, if it is used, has its services. Otherwise the command lists the"
+          + " problems and exits with code 11. Failed members, the services that are down"
+          + " with them, unhealthy instances and senders with another gossip key are"
+          + " shown, but do not make the agent unhealthy."
     },
     mixinStandardHelpOptions = true)
 final class StatusCommand implements Callable<Integer> {
@@ -101,7 +102,7 @@ final class StatusCommand implements Callable<Integer> {
       lines.add("Instances:  " + instances + " here" + andAlso(unhealthyInstances, "not passing"));
       warnings.forEach(warning -> lines.add("Warning:    " + warning));
       lines.add("");
-      lines.add(node + (problems.isEmpty() ? " is well." : " is not well:"));
+      lines.add(node + (problems.isEmpty() ? " is healthy." : " is not healthy:"));
       problems.forEach(problem -> lines.add("- " + problem));
       return lines.stream().map(DisplayText::line).collect(Collectors.joining("\n"));
     }

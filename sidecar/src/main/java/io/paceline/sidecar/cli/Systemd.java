@@ -20,14 +20,16 @@ import org.slf4j.LoggerFactory;
 
 /** Tells systemd that the agent has started, as a unit with {@code Type=notify} expects. */
 final class Systemd {
-  /** An agent that cannot reach its cluster must not hold up the boot of its host. */
+  /**
+   * Limits the wait for readiness, so that an unreachable cluster does not hold up the host's boot.
+   */
   private static final Duration READY_WAIT_MAX = Duration.ofSeconds(5);
 
   private Systemd() {}
 
   /**
-   * Waits until the agent is ready, and sends the datagram of sd_notify(3). It does nothing unless
-   * systemd has named a socket for that.
+   * Waits until the agent is ready, and sends the sd_notify(3) datagram. It does nothing unless
+   * systemd has provided a notification socket.
    */
   static void notifyWhenReady(Agent agent) throws InterruptedException {
     String socket = System.getenv("NOTIFY_SOCKET");

@@ -9,7 +9,7 @@ import picocli.CommandLine.Help.Ansi.Style;
 
 /**
  * A text table. Each column is as wide as its widest cell, with two spaces between columns. On a
- * terminal, statuses that need attention are coloured.
+ * terminal, statuses that need attention are colored.
  */
 final class Table {
   private static final String STATUS = "STATUS";
@@ -34,7 +34,7 @@ final class Table {
 
   @Override
   public String toString() {
-    return text(Ansi.AUTO); // no colours in a pipe, nor where NO_COLOR is set
+    return text(Ansi.AUTO); // no colors in a pipe or if NO_COLOR is set
   }
 
   String text(Ansi ansi) {

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "tags",
-    description = {"Change the tags of the agent.", "The change lasts until the agent restarts."},
+    description = {"Change the agent's tags.", "The change lasts until the agent restarts."},
     footerHeading = PacelineCommand.EXAMPLE,
     footer = {"paceline tags --set role=db --delete old"},
     mixinStandardHelpOptions = true)

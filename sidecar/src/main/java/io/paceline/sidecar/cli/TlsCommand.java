@@ -86,7 +86,10 @@ final class TlsCommand implements Callable<Integer> {
     return ExitCode.OK.status();
   }
 
-  /** Neither file of a CA is ever replaced: running gateways depend on it. */
+  /**
+   * Loads or creates the CA. Its files are never overwritten, because running gateways depend on
+   * them.
+   */
   private CertificateAuthority authority(Instant now) throws IOException, GeneralSecurityException {
     Path certificate = directory.resolve("ca.pem");
     Path key = directory.resolve("ca.key");
@@ -112,7 +115,7 @@ final class TlsCommand implements Callable<Integer> {
             .formatted(file, key, certificate.getNotAfter().toInstant()));
   }
 
-  /** RFC 7468, section 2. */
+  /** Encodes DER data as PEM (RFC 7468, section 2). */
   private static byte[] pem(String label, byte[] der) {
     String text = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
     return ("-----BEGIN " + label + "-----\n" + text + "\n-----END " + label + "-----\n")

@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
     name = "tokengen",
     description = {
       "Generate a token for the HTTP API.",
-      "The command prints the secret of the token once, and stores only its hash."
+      "The command prints the token's secret once, and stores only its hash."
     },
     footerHeading = PacelineCommand.EXAMPLE,
     footer = {"paceline tokengen --file tokens web read,register:web"},

@@ -25,14 +25,14 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "watch",
     description = {
-      "Show members, services or events, and then each change.",
+      "Show members, services or events, and then stream changes.",
       "With --json, each line is one object with the fields 'Event' and 'Data'."
     },
     footerHeading = PacelineCommand.EXAMPLE,
     footer = {"paceline watch services web"},
     mixinStandardHelpOptions = true)
 final class WatchCommand implements Callable<Integer> {
-  /** The agent sends a keep-alive every 10 s. */
+  /** The read timeout. The agent sends a keep-alive every 10 s. */
   private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
 
   private static final String EVENT = "event: ";

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "why",
     description = {
-      "Explain why a member has failed, or why instances of a service are out.",
+      "Explain why a member has failed or why service instances are unavailable.",
       "The command begins with what 'paceline status' reports, such as a firewall or a wrong key."
           + " It then prints the evidence, and ends with a conclusion."
     },
@@ -35,7 +35,9 @@ final class WhyCommand implements Callable<Integer> {
   @Parameters(paramLabel = "NAME", description = "name of a member or a service")
   private String name = "";
 
-  @Option(names = "--service", description = "explain the service, even if a member has its name")
+  @Option(
+      names = "--service",
+      description = "explain the service, even if a member has the same name")
   private boolean service;
 
   @Override

@@ -40,7 +40,7 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
 
   private static final long FLUSH_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
-  // The log belongs to the process, and so does its state.
+  // This state is static, because the process has only one log.
   private static final Map<Appender<ILoggingEvent>, Level> followers = new HashMap<>();
   private static volatile LogFormat stderrFormat = LogFormat.TEXT;
   private static volatile Level stderrLevel = Level.INFO;
@@ -50,8 +50,8 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
   public ExecutionStatus configure(LoggerContext context) {
     context.getStatusManager().add(new NopStatusListener()); // standard output is for results
 
-    // No level changes those of the libraries. Their details can be triggered remotely or reveal
-    // secrets: at debug, dnsjava logs the data that it signs.
+    // The log level does not apply to libraries, whose debug output can be triggered remotely or
+    // reveal secrets. For example, dnsjava logs the data that it signs.
     Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
     root.setLevel(Level.WARN);
     context.getLogger("javax.jmdns").setLevel(Level.ERROR);
@@ -126,14 +126,14 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
     return stderrFormat == LogFormat.JSON || Journal.isStderr();
   }
 
-  /** The level of this name, in any case. */
+  /** Parses a level name, ignoring case. */
   public static Optional<Level> level(String name) {
     return Stream.of(Level.TRACE, Level.DEBUG, Level.INFO, Level.WARN, Level.ERROR)
         .filter(level -> level.toString().equalsIgnoreCase(name))
         .findFirst();
   }
 
-  /** Sets what standard error shows of Paceline's own events, and how. */
+  /** Sets the level and format of Paceline's own log events on standard error. */
   public static synchronized void setStderr(Level level, LogFormat format) {
     stderrLevel = level;
     stderrFormat = format;
@@ -156,7 +156,7 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
     enableLowestLevel();
   }
 
-  /** Removes an appender of {@link #follow}. */
+  /** Removes an appender that was added with {@link #follow}. */
   public static synchronized void unfollow(Appender<ILoggingEvent> appender) {
     logger(Logger.ROOT_LOGGER_NAME).detachAppender(appender);
     followers.remove(appender);
@@ -182,7 +182,7 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
     }
   }
 
-  /** Drops the events that are enabled only for a follower. */
+  /** Drops events that are enabled only because another appender has a lower level. */
   private static final class StderrFilter extends Filter<ILoggingEvent> {
     @Override
     public FilterReply decide(ILoggingEvent event) {

@@ -17,7 +17,7 @@ final class BackgroundOutput extends OutputStream {
   private final LongConsumer onRecovered;
   private final byte[] ring;
 
-  // Guarded by this. The bytes that wait begin at the index "start", and may wrap around.
+  // Guarded by this. Pending bytes begin at the index "start", and may wrap around.
   private int start;
   private int waiting;
   private long dropped;
@@ -59,12 +59,12 @@ final class BackgroundOutput extends OutputStream {
     notifyAll();
   }
 
-  /** Returns the number of writes that were dropped since the start. */
+  /** Returns the number of writes that were dropped since startup. */
   synchronized long dropped() {
     return dropped;
   }
 
-  /** Waits until the target has all bytes, but no longer than the timeout. */
+  /** Waits until all bytes have been written to the target, or the timeout expires. */
   synchronized void awaitWritten(long timeoutNanos) throws InterruptedException {
     long deadline = System.nanoTime() + timeoutNanos;
     while (waiting > 0 && deadline - System.nanoTime() > 0) {

@@ -8,8 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The journal of systemd as the reader of standard error. It takes the priority of a line from a
- * prefix such as {@code <4>}, and removes that prefix (see sd-daemon(3)).
+ * Supports logging to the systemd journal through standard error. The journal takes the priority of
+ * a line from a prefix such as {@code <4>}, and removes that prefix (see sd-daemon(3)).
  */
 public final class Journal {
   private static final boolean IS_STDERR = isStderr(System.getenv("JOURNAL_STREAM"));
@@ -37,7 +37,7 @@ public final class Journal {
     }
   }
 
-  /** Returns a text for standard error, with the priority of an error if that is the journal. */
+  /** Prefixes the lines with the error priority if standard error goes to the journal. */
   public static String asError(String lines) {
     return withPriority(Level.ERROR, lines);
   }

@@ -12,9 +12,9 @@ import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Limits the lines of each logger, so that a remote party cannot fill a disk by repeating an event
- * that is worth a line: a join, a registration, a change of keys. Debug output and the audit log of
- * authorized changes are not limited. Thread-safe.
+ * Rate-limits each logger, so that a remote party cannot fill a disk by repeating a logged event,
+ * such as a join, a registration or a key change. Debug output and the audit log of authorized
+ * changes are not limited. Thread-safe.
  */
 final class LogFloodFilter extends Filter<ILoggingEvent> {
   /** Enough for the joins of a large cluster. */

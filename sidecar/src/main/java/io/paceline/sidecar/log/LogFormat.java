@@ -12,24 +12,24 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.util.Locale;
 
 /**
- * The forms of a log line. A message may contain text from a peer, so control characters are
- * replaced. Logback's patterns do not do that, and their dates would load the JDK's locale support:
- * a sixth of the time from the start of the process to the first response.
+ * The log line formats. A message may contain text from a peer, so control characters are replaced.
+ * Logback's patterns do not do that, and their dates would load the JDK's locale support, which
+ * costs a sixth of the time from process start to the first response.
  */
 public enum LogFormat {
   /**
-   * {@code 2026-01-31T12:00:00.000Z [INFO] Class message}. The lines of a trace begin with a tab,
-   * so that the message of an exception cannot forge a line of the log.
+   * {@code 2026-01-31T12:00:00.000Z [INFO] Class message}. Stack trace lines begin with a tab, so
+   * that an exception message cannot forge a log line.
    */
   TEXT,
-  /** One object with the fields of Consul's own lines. */
+  /** One JSON object per line, with the same fields as Consul's log. */
   JSON;
 
   /** Unlike {@link Instant#toString}, it prints the milliseconds even if they are zero. */
   private static final DateTimeFormatter TIME =
       new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
-  /** The event, ended by a line feed. */
+  /** Formats an event, including the trailing newline. */
   public String line(ILoggingEvent event) {
     return this == TEXT ? text(event) : json(event);
   }
@@ -60,7 +60,7 @@ public enum LogFormat {
     return TIME.format(Instant.ofEpochMilli(event.getTimeStamp()));
   }
 
-  /** The last part of a logger's name is enough to find the class. */
+  /** Returns the last part of the logger name, which is enough to find the class. */
   private static String module(ILoggingEvent event) {
     String name = event.getLoggerName();
     return name.substring(name.lastIndexOf('.') + 1);

@@ -1,4 +1,4 @@
-/** Where the agent's log lines go. */
+/** Formats, rate-limits and writes the agent's log. */
 @NullMarked
 package io.paceline.sidecar.log;
 

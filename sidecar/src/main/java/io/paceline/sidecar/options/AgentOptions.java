@@ -85,7 +85,7 @@ public final class AgentOptions {
           AgentSettings.DNS_TOKEN,
           AgentSettings.SERVICE_TOKEN);
 
-  /** Variables of Consul's commands and of its container image that the agent does not read. */
+  /** The Consul CLI and container image variables that the agent does not read. */
   private static final Pattern UNREAD_VARIABLES =
       Pattern.compile(
           "CONSUL_(HTTP_SSL_VERIFY|NAMESPACE|PARTITION|LOCAL_CONFIG|(BIND|CLIENT)_(INTERFACE|ADDRESS))");
@@ -137,7 +137,7 @@ public final class AgentOptions {
     return sources;
   }
 
-  /** Returns a token from Consul's keys, which follows reloads. It is thread-safe. */
+  /** Returns a thread-safe token from the Consul configuration that picks up reloads. */
   private ConsulToken reloaded(Setting<ConsulToken> setting) {
     ConsulToken otherwise =
         get(setting).filter(token -> !inEffect.containsKey(setting)).orElse(ConsulToken.NONE);
@@ -149,7 +149,7 @@ public final class AgentOptions {
                 .orElse(otherwise));
   }
 
-  /** Returns the token of those services in files that have none of their own. */
+  /** Returns the token for file-defined services that do not have their own. */
   public ConsulToken serviceToken() {
     return reloaded(AgentSettings.SERVICE_TOKEN);
   }
@@ -161,15 +161,15 @@ public final class AgentOptions {
     return consul.orElseThrow().texts().containsKey(Settings.CONSUL);
   }
 
-  /** Returns a warning for each of Consul's settings that the agent runs without. */
+  /** Returns a warning for each unsupported Consul setting that the agent ignores. */
   public List<String> consulWarnings() {
     return consul.orElseThrow().messages(ConsulKeys.Use.UNSUPPORTED);
   }
 
   /**
-   * Returns whether the seeds say that the cluster is on this machine, where its agents have to
-   * share the default ports. Any other agent fails if one of these is in use, because its clients
-   * would talk to the wrong process.
+   * Returns whether all seeds are on loopback, so that several agents compete for the default
+   * ports. Any other agent fails if a default port is in use, because its clients would talk to the
+   * wrong process.
    */
   private boolean joinsOnlyLoopback() {
     return values.has(Settings.JOIN) && !values.hasRemoteSeed();
@@ -185,10 +185,10 @@ public final class AgentOptions {
     return values.portCount(AgentSettings.HTTP);
   }
 
-  /** The names of the options that the configuration file has changed since the start. */
+  /** The names of the options that the configuration file has changed since startup. */
   public record Changes(List<String> applied, List<String> needRestart) {}
 
-  /** Reads the configuration file again, and returns the options of the next start. */
+  /** Reads the configuration file again, and returns the options that a restart would use. */
   public AgentOptions reread() {
     AgentOptions next = new AgentOptions();
     next.command = command;
@@ -197,8 +197,8 @@ public final class AgentOptions {
   }
 
   /**
-   * Takes the log settings and Consul's tokens from the options of the next start. The caller
-   * applies the node's metadata.
+   * Applies the log settings and Consul tokens from the reloaded options. The caller applies the
+   * node metadata.
    */
   public Changes apply(AgentOptions next) {
     List<String> applied = new ArrayList<>();
@@ -247,7 +247,7 @@ public final class AgentOptions {
     return values.get(setting).orElseThrow();
   }
 
-  /** The files of tokens and certificates that have been read so far. */
+  /** The token and certificate files that have been read so far. */
   public LoadedFiles files() {
     return values.files();
   }
@@ -265,9 +265,9 @@ public final class AgentOptions {
     return gossip.agent(true).checkTargets(checkTargets()::admits);
   }
 
-  /** Gossip, DNS and Consul, ready to be started. */
+  /** Returns a builder that is configured for gossip, DNS and Consul. */
   public Paceline.Builder paceline(ConsulToken defaultToken) {
-    // Whether a signal makes the agent leave is an option.
+    // The agent handles signals itself, because leaving on a signal is configurable.
     Paceline.Builder builder = PacelineInternals.builder(values).shutdownHook(false);
     PacelineInternals.customizations(builder).dns.add(dns -> dns.eventLoops(1));
     if (values.has(Settings.CONSUL_LAN)) {
@@ -281,7 +281,7 @@ public final class AgentOptions {
     return PacelineInternals.customizeGossip(builder, this::asAgent);
   }
 
-  /** Sets the level and the format of the process's log, and warns of mistyped variables there. */
+  /** Sets the log level and format, and logs a warning for each unknown environment variable. */
   public void configureLog() {
     setStderr(values);
     sourceWarnings.forEach(LoggerFactory.getLogger(AgentOptions.class)::warn);
@@ -307,7 +307,7 @@ public final class AgentOptions {
 
   /** Returns how long the agent asks its peers to wait when it stops without leaving. */
   public Optional<Duration> restartGrace() {
-    // If the two signals differ in this way, the supervisor sends SIGINT only for a restart.
+    // If only SIGTERM makes the agent leave, assume that SIGINT means a restart.
     boolean stopsOnlyToRestart = !leavesOnInterrupt() && leavesOnTerminate();
     Duration grace =
         get(AgentSettings.RESTART_GRACE).orElse(Duration.ofSeconds(stopsOnlyToRestart ? 30 : 0));
@@ -328,7 +328,7 @@ public final class AgentOptions {
     return CheckTargets.of(values.list(AgentSettings.CHECK_ALLOW));
   }
 
-  /** Consul's token for HTTP requests that have none. */
+  /** Returns the Consul token for HTTP requests that carry none. */
   public ConsulToken defaultToken() throws IOException {
     Setting<Path> file = AgentSettings.CONSUL_DEFAULT_TOKEN_FILE;
     return values.has(file)
@@ -341,7 +341,7 @@ public final class AgentOptions {
         AgentSettings.HTTP, required(AgentSettings.HTTP), AgentSettings.HTTP_PORT);
   }
 
-  /** Returns the further addresses for DNS that Consul's keys ask for. */
+  /** Returns the additional DNS addresses from the Consul configuration. */
   public List<InetSocketAddress> moreDnsAddresses() throws IOException {
     List<InetSocketAddress> addresses = new ArrayList<>();
     for (String text : values.list(AgentSettings.MORE_DNS)) {
@@ -351,7 +351,8 @@ public final class AgentOptions {
   }
 
   /**
-   * Returns the further HTTP listeners that Consul's keys ask for, with the tokens of the first.
+   * Returns the additional HTTP listeners from the Consul configuration. They share the first
+   * listener's tokens.
    */
   public Map<InetSocketAddress, HttpSecurity> moreHttpListeners(HttpSecurity first)
       throws IOException {
@@ -375,8 +376,8 @@ public final class AgentOptions {
   }
 
   /**
-   * Returns the tokens and the certificate of the HTTP server on this address. While the file of
-   * tokens is unusable from the start, no token is valid.
+   * Returns the tokens and the certificate of the HTTP server on this address. If the token file is
+   * unusable at startup, no token is valid until it is fixed.
    */
   public HttpSecurity httpSecurity(InetAddress ip) throws IOException {
     Optional<PemTls> tls = httpCertificate(required(AgentSettings.HTTP));
@@ -397,8 +398,8 @@ public final class AgentOptions {
   }
 
   /**
-   * Returns the ways in which a client could get around the tokens of the HTTP server on this
-   * address, each as a warning.
+   * Returns a warning for each way in which a client could bypass token authentication on this
+   * address.
    */
   public List<String> tokenWarnings(InetAddress ip) {
     List<String> warnings = new ArrayList<>();
@@ -433,7 +434,10 @@ public final class AgentOptions {
     return Optional.of(tls);
   }
 
-  /** The key's mode is not checked, because Consul does not check it either. */
+  /**
+   * Reads the HTTPS certificate from the Consul configuration. The key's file mode is not checked,
+   * because Consul does not check it either.
+   */
   private PemTls consulsCertificate() throws KeyFileException {
     List<Path> pem = values.list(AgentSettings.HTTPS_FILES);
     try {
@@ -464,7 +468,7 @@ public final class AgentOptions {
             + " or give --http-anonymous read, or a loopback address");
   }
 
-  /** The pods to register; absent without {@code --kubernetes-node}. */
+  /** Returns the pod registration settings, or empty without {@code --kubernetes-node}. */
   public Optional<PodsConfig> pods() {
     Optional<String> node = get(AgentSettings.KUBERNETES_NODE);
     if (node.isEmpty()) {

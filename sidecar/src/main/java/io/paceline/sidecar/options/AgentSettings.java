@@ -88,8 +88,8 @@ public final class AgentSettings {
   static final Setting<Path> HTTP_CERT_FILE =
       add("HTTP", "http-cert-file", FILE, "certificate chain for HTTPS, in PEM format")
           .details(
-              "The address of --http then speaks TLS 1.2 and 1.3 only. The agent reloads the file"
-                  + " when it changes.");
+              "The --http address then accepts only TLS 1.2 and 1.3. The agent reloads the"
+                  + " file when it changes.");
 
   static final Setting<Path> HTTP_KEY_FILE =
       add("HTTP", "http-key-file", FILE, "private key of --http-cert-file, in PEM format")
@@ -108,15 +108,15 @@ public final class AgentSettings {
               "HTTP",
               "diagnostics",
               SWITCH,
-              "serve thread dumps, heap histograms and flight recordings below '/debug/'")
-          .details("This is for images that lack the tools of the JDK.");
+              "serve thread dumps, heap histograms and flight recordings under '/debug/'")
+          .details("Use it with container images that lack the JDK tools.");
 
   public static final Setting<Path> CONSUL_CONFIG_DIR =
       add(
               "Consul",
               "consul-config-dir",
               DIRECTORY,
-              "replace the Consul client agent that has this configuration directory")
+              "replace the Consul client agent that uses this configuration directory")
           .details(
               "The agent takes its settings, services and checks from the JSON and HCL files there, and joins the servers as with --consul-lan. Other options override the files. 'paceline validate' shows what happens to each key.");
 
@@ -196,7 +196,7 @@ public final class AgentSettings {
       add("Files and logging", "config", FILE, "YAML file with any of these options");
 
   public static final Setting<Path> SERVICE_DIR =
-      add("Files and logging", "service-dir", DIRECTORY, "directory of files that define services")
+      add("Files and logging", "service-dir", DIRECTORY, "directory of service definition files")
           .details("The agent reloads the files when they change.");
 
   static final Setting<Level> LOG_LEVEL =
@@ -221,7 +221,7 @@ public final class AgentSettings {
   static final Setting<List<String>> MORE_DNS = ofConsul("addresses.dns", list("ADDRESS"));
   static final Setting<List<String>> MORE_HTTP = ofConsul("addresses.http", list("ADDRESS"));
 
-  /** Those addresses of {@link #HTTP} and {@link #MORE_HTTP} that use {@link #HTTPS_FILES}. */
+  /** The addresses in {@link #HTTP} and {@link #MORE_HTTP} that use {@link #HTTPS_FILES}. */
   static final Setting<List<String>> HTTPS = ofConsul("addresses.https", list("ADDRESS"));
 
   /** The certificate, its key and, if clients need a certificate, the CA. */
@@ -235,7 +235,7 @@ public final class AgentSettings {
   static final Setting<ConsulToken> SERVICE_TOKEN =
       ofConsul("token of services", Settings.CONSUL_TOKEN.type());
 
-  /** The values of options that are not given. An agent always serves DNS. */
+  /** The default option values. An agent always serves DNS. */
   static final Map<Setting<?>, String> DEFAULTS =
       Map.of(
           Settings.DNS,

@@ -36,9 +36,9 @@ final class ConfigFile {
   }
 
   /**
-   * Returns the values in the file by their settings. A key without a value is left out.
+   * Returns the values in the file by setting. A key without a value is left out.
    *
-   * @param consul receives those of Consul's keys that are more than another name of a setting
+   * @param consul receives the Consul keys that are not simple aliases of a setting
    * @throws IllegalArgumentException naming the file, line and column of an error
    */
   static Map<Setting<?>, List<String>> read(Path file, ConsulValues consul) {

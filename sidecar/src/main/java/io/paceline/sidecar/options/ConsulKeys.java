@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConsulKeys {
   /** What happens to a key. */
   enum Use {
-    /** The value is that of a setting. */
+    /** The value is copied to a setting unchanged. */
     COPIED("applied"),
     /** {@link ConsulSettings} converts the value, or combines it with others. */
     DERIVED("applied"),
@@ -80,11 +80,11 @@ public final class ConsulKeys {
           derived(
               "data_dir",
               null,
-              "the node ID, the keyring and persisted tokens are read there, and nothing is written; give --data-dir to keep API registrations across restarts"),
+              "the node ID, the keyring and persisted tokens are read from it, and nothing is written; give --data-dir to keep API registrations across restarts"),
           derived(
               "retry_join start_join",
               Settings.JOIN,
-              "these hosts are also the default of --consul"),
+              "these hosts are also the default for --consul"),
           derived("bind_addr serf_lan ports.serf_lan", Settings.BIND, ""),
           derived("advertise_addr", Settings.ADVERTISE, ""),
           copied("tagged_addresses", Settings.CONSUL_TAGGED_ADDRESS),
@@ -125,7 +125,7 @@ public final class ConsulKeys {
           derived(
               "acl.tokens.config_file_service_registration",
               null,
-              "the token of services that have none"),
+              "the token for services that do not have their own"),
           derived(
               "acl.enable_token_persistence",
               null,
@@ -199,7 +199,7 @@ public final class ConsulKeys {
           unsupported(
               "ui ui_{config,dir,content_path}",
               OFF,
-              "the agent serves its own status page; use Consul's UI at a server"),
+              "the agent serves its own status page; use Consul's UI on a server"),
           unsupported(
               "log_file log_rotate_{bytes,duration,max_files} enable_syslog pid_file",
               OFF,

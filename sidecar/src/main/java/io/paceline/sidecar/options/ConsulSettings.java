@@ -30,11 +30,11 @@ import java.util.stream.Stream;
 /**
  * Derives the agent's settings from the values of Consul's keys. With {@code --consul-config-dir},
  * it also supplies the defaults of a Consul client. A setting that is given in Paceline's own
- * spelling is never derived, so a flag gets around any value that is unusable.
+ * spelling is never derived, so a flag can override an unusable value.
  */
 final class ConsulSettings {
 
-  /** Stands for a listener that is turned off, because the agent always has one of each kind. */
+  /** Replaces a disabled listener, because the agent always has one of each kind. */
   private static final String UNUSED_PORT = "127.0.0.1:0";
 
   private final ConsulValues consul;
@@ -74,7 +74,7 @@ final class ConsulSettings {
     tokens();
   }
 
-  /** Returns the texts of the derived settings, including secrets. */
+  /** Returns the raw values of the derived settings, including secrets. */
   Map<Setting<?>, List<String>> texts() {
     return derived;
   }
@@ -99,13 +99,12 @@ final class ConsulSettings {
         .toList();
   }
 
-  /** Throws the first reason why the agent cannot run with these values. */
+  /** Throws the first error that prevents the agent from running with these values. */
   void requireUsable() throws IOException {
     List<String> refused = messages(Use.REFUSED);
     if (!refused.isEmpty()) {
       throw new IllegalArgumentException(
-          refused.get(0)
-              + "; to start without it, turn the key off there or in the file of --config");
+          refused.get(0) + "; to start without it, turn the key off there or in the --config file");
     }
     if (!failures.isEmpty()) {
       if (failures.get(0) instanceof IOException unavailable) {
@@ -187,7 +186,7 @@ final class ConsulSettings {
     List<String> seeds = new ArrayList<>();
     for (String seed : concat(consul.list("retry_join"), consul.list("start_join"))) {
       if (!seed.contains("provider=")) {
-        // In memberlist, the default port of a seed is the local one.
+        // As in memberlist, a seed without a port uses the local gossip port.
         expand(seed).forEach(host -> seeds.add(HostAndPort.parse(host, gossipPort()).toString()));
       } else if (replacesAgent) {
         warn(
@@ -236,7 +235,7 @@ final class ConsulSettings {
     if (all.isEmpty()) {
       put(AgentSettings.HTTP_ANONYMOUS, "none");
     } else if (replacesAgent && !has(AgentSettings.HTTP_TOKENS)) {
-      put(AgentSettings.HTTP_ANONYMOUS, "operate"); // As before, Consul's ACLs protect the API.
+      put(AgentSettings.HTTP_ANONYMOUS, "operate"); // As in Consul, ACLs protect the API.
     }
     return first(all, AgentSettings.MORE_HTTP);
   }
@@ -292,8 +291,8 @@ final class ConsulSettings {
   }
 
   /**
-   * Returns the HTTP API at the hosts of the seeds. HTTPS has no default port in Consul, so a
-   * client that sets one probably shares it with the servers.
+   * Returns the HTTP API URLs of the seed hosts. HTTPS has no default port in Consul, so a client
+   * that sets one probably shares it with the servers.
    */
   private List<String> servers() {
     int https = port("https", -1) > 0 ? port("https", -1) : ConsulAddress.HTTPS_PORT;
@@ -315,7 +314,10 @@ final class ConsulSettings {
     return servers;
   }
 
-  /** Many clusters list all of their hosts as seeds, and the agent must not call itself. */
+  /**
+   * Returns whether a seed is this agent. Many clusters list all of their hosts as seeds, and the
+   * agent must not call itself.
+   */
   private boolean isOwnGossip(HostAndPort seed) {
     return effective(Settings.BIND).stream()
         .anyMatch(bind -> HostAgent.reaches(seed, bind, SERF_PORT));
@@ -385,7 +387,7 @@ final class ConsulSettings {
           .isPresent()) {
         warn(
             "data_dir/" + kind,
-            "registrations from Consul's HTTP API are not taken over, nor is maintenance if Consul has left the cluster; repeat them");
+            "registrations from Consul's HTTP API are not taken over, nor is maintenance if Consul has left the cluster; apply them again");
       }
     }
     for (String own : effective(Settings.DATA_DIR)) {
@@ -399,7 +401,7 @@ final class ConsulSettings {
     }
   }
 
-  /** Resolves the symbolic links in that part of a path which exists. */
+  /** Resolves symbolic links in the existing part of a path. */
   private static Path real(Path path) {
     try {
       return path.toFile().getCanonicalFile().toPath();
@@ -408,7 +410,9 @@ final class ConsulSettings {
     }
   }
 
-  /** Returns a file of the data directory, if it exists. One that is unreadable stops the start. */
+  /**
+   * Returns a file in Consul's data directory, if it exists. An unreadable file prevents startup.
+   */
   private Optional<Path> stored(String name) {
     Optional<Path> file = consul.text("data_dir").map(data -> Path.of(data, name));
     if (file.isPresent() && !Files.notExists(file.get()) && !Files.isReadable(file.get())) {
@@ -474,7 +478,9 @@ final class ConsulSettings {
 
   // Results.
 
-  /** Computes a setting unless it is given. A failure waits until all keys have been reported. */
+  /**
+   * Computes a setting unless it is given. Errors are deferred until all keys have been reported.
+   */
   private void derive(Setting<?> setting, SettingValues.Step<List<String>> step) {
     if (given.containsKey(setting)) {
       return;

@@ -19,18 +19,18 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /**
- * The values of Consul's keys, merged from several files as Consul merges them: lists add up, and
- * otherwise the last file wins, key by key. Not thread-safe.
+ * The values of Consul's keys, merged from several files as Consul merges them: lists are
+ * concatenated, and otherwise the last file wins, key by key. Not thread-safe.
  */
 final class ConsulValues {
-  /** What happens to a key that a file sets. It never has the value, which may be a secret. */
+  /** Describes how a configured key is handled. It omits the value, which may be a secret. */
   record Finding(String key, Use use, String note) {}
 
-  /** By dotted key. Each entry of a map has a key of its own. */
+  /** The values by dotted key. Each map entry has its own key. */
   private final Map<String, List<String>> values = new TreeMap<>();
 
   /**
-   * Reads a configuration directory of Consul.
+   * Reads a Consul configuration directory.
    *
    * @throws IllegalArgumentException naming the file, line and column of an error
    */
@@ -88,7 +88,7 @@ final class ConsulValues {
     }
   }
 
-  /** Takes the values of those keys that have none here. */
+  /** Copies the defaults for all keys that are not set here. */
   void inherit(ConsulValues defaults) {
     defaults.values.forEach(values::putIfAbsent);
   }
@@ -143,7 +143,7 @@ final class ConsulValues {
     }
     boolean isUnsupported = row.use() == Use.UNSUPPORTED || row.use() == Use.REFUSED;
     return isUnsupported && list(key).stream().allMatch(text -> text.matches(row.harmless()))
-        ? new Finding(key, Use.IRRELEVANT, "this value asks for nothing that Paceline lacks")
+        ? new Finding(key, Use.IRRELEVANT, "this value does not enable an unsupported feature")
         : new Finding(key, row.use(), row.description());
   }
 }

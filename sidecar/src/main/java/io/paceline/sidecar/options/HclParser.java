@@ -73,7 +73,10 @@ final class HclParser {
     return mapping(start, List.copyOf(members.values()));
   }
 
-  /** Repeated blocks and lists add up. Otherwise, and always in JSON, the last value wins. */
+  /**
+   * Merges a repeated key. Blocks and lists are concatenated. Otherwise, and always in JSON, the
+   * last value wins.
+   */
   private NodeTuple repeated(NodeTuple first, NodeTuple second) {
     if (isJson || second.getValueNode() instanceof ScalarNode) {
       return second;
@@ -181,10 +184,10 @@ final class HclParser {
         : Integer.parseInt(code.substring(1), 16);
   }
 
-  /** Skips white space and comments, and returns the next character, or -1 at the end. */
+  /** Skips whitespace and comments, and returns the next character, or -1 at the end. */
   private int peek() {
     while (accept(SPACE)) {
-      // Each match is one comment or one run of white space.
+      // Each match is one comment or one run of whitespace.
     }
     return position < text.length() ? text.charAt(position) : -1;
   }

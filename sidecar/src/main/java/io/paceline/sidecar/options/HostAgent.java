@@ -18,9 +18,8 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * How a command reaches the agent of this host, according to the agent's configuration file. So the
- * commands, and the systemd unit that runs one for a reload, go on working when an operator moves
- * the HTTP port or enables HTTPS.
+ * The local agent's HTTP endpoint, read from its configuration file. This keeps the CLI and the
+ * systemd reload command working when an operator moves the HTTP port or enables HTTPS.
  *
  * @param address the agent's HTTP address; loopback if it listens on all addresses
  * @param certificate the file of the certificate that the agent presents, if it speaks HTTPS
@@ -29,7 +28,7 @@ public record HostAgent(InetSocketAddress address, Optional<Path> certificate) {
   private static final String CONFIG = "/etc/paceline/paceline.yaml";
 
   /**
-   * Reads the file of {@code $PACELINE_CONFIG}, or else that of the systemd unit.
+   * Reads the file named by {@code $PACELINE_CONFIG}, or else the one that the systemd unit uses.
    *
    * @return absent if that file is missing, unreadable or invalid
    */

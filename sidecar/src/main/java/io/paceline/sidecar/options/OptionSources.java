@@ -20,8 +20,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * The options that are given, and where. Flags override the environment, which overrides the file,
- * which overrides Consul's directory. Each option comes from one source; lists are not merged.
+ * The configured options and their sources. Flags override the environment, which overrides the
+ * file, which overrides Consul's directory. Each option comes from one source; lists are not
+ * merged.
  */
 public final class OptionSources {
   private enum Source {
@@ -90,7 +91,8 @@ public final class OptionSources {
   }
 
   /**
-   * On a host with an agent, {@code CONSUL_HTTP_ADDR} usually names that agent, and not a server.
+   * Returns whether a URL points to the local agent instead of a server, as {@code
+   * CONSUL_HTTP_ADDR} usually does.
    */
   private boolean namesLocalAgent(String url, ConsulValues keys) {
     ConsulAddress address = ConsulAddress.parse(url);
@@ -115,7 +117,7 @@ public final class OptionSources {
   }
 
   /**
-   * Returns the flag of a setting. It only collects texts, so that all sources are parsed alike.
+   * Returns the flag of a setting. It only collects strings, so that all sources are parsed alike.
    */
   static OptionSpec flag(Setting<?> setting) {
     OptionSpec.Builder flag = OptionSpec.builder(setting.flag());
@@ -149,7 +151,7 @@ public final class OptionSources {
         : Optional.of(new Given(setting, List.of(variable), Source.ENVIRONMENT));
   }
 
-  /** Returns the texts of the given options. */
+  /** Returns the raw values of the configured options. */
   Map<Setting<?>, List<String>> texts() {
     return given.values().stream().collect(Collectors.toMap(Given::setting, Given::texts));
   }
@@ -164,7 +166,7 @@ public final class OptionSources {
     }
   }
 
-  /** The options as a configuration file, each with its source in a comment. */
+  /** Formats the options as a configuration file, each with its source in a comment. */
   public String yaml(String node) {
     StringBuilder text = new StringBuilder("# node: ").append(quoted(node)).append('\n');
     for (Given one : given.values()) {

@@ -32,14 +32,20 @@ public final class SimilarName {
     return "unknown key \"" + key + '"' + hint;
   }
 
-  /** Consul's {@code dns_config.max_stale} has the same words as {@code dns-max-stale}. */
+  /**
+   * Splits a name into words, so that Consul's {@code dns_config.max_stale} matches {@code
+   * dns-max-stale}.
+   */
   private static List<String> words(String name) {
     return Stream.of(name.toLowerCase(Locale.ROOT).split("_config\\.|[-_.]"))
         .filter(word -> !word.isEmpty())
         .toList();
   }
 
-  /** Whether at most one letter is added, missing or wrong, or two neighbors are swapped. */
+  /**
+   * Returns whether at most one letter is added, missing or wrong, or two adjacent letters are
+   * swapped.
+   */
   private static boolean isTypo(String a, String b) {
     int start = 0;
     int endA = a.length();

@@ -53,9 +53,7 @@ record SockaddrTemplate(List<Address> all) {
       return Stream.of(blocks.split("\\|")).anyMatch(this::isInBlock);
     }
 
-    /**
-     * Like go-sockaddr, this accepts a block such as 10.0.0.1/8, which has bits after its prefix.
-     */
+    /** Like go-sockaddr, this accepts a block such as 10.0.0.1/8, which has host bits set. */
     private boolean isInBlock(String block) {
       String[] parts = block.split("/", 2);
       Cidr host = Cidr.parse(parts[0]);

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The token of the agent's own user, who proves that by reading a file with mode 0600 (ADR 85). The
- * token has every right and ends with the process. Thread-safe.
+ * Authenticates the user who runs the agent, through a token in a file with mode 0600 (ADR 85). The
+ * token has all rights and is valid until the process exits. Thread-safe.
  */
 public final class OwnerToken implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OwnerToken.class);
@@ -41,7 +41,7 @@ public final class OwnerToken implements AutoCloseable {
   private @Nullable Path directory;
   private boolean closed;
 
-  /** Without a data directory, the file is in a temporary one. */
+  /** Creates the token. Without a data directory, its file is written to a temporary directory. */
   public OwnerToken(Optional<Path> dataDirectory) {
     this.dataDirectory = dataDirectory;
   }
@@ -93,8 +93,8 @@ public final class OwnerToken implements AutoCloseable {
   }
 
   /**
-   * The token in a file that a server has named; absent if this user cannot read it. It is also
-   * absent if the file is that of another agent: a server could name any file to get its content.
+   * Reads the token from the file that a server has named. Returns empty if this user cannot read
+   * it, or if it belongs to another agent, because a malicious server could name any file.
    */
   public static Optional<String> read(Path file, InetSocketAddress server) {
     if (!file.endsWith(FILE_NAME) || !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
@@ -116,7 +116,8 @@ public final class OwnerToken implements AutoCloseable {
     }
     InetAddress bound = InetAddress.getByName(agent.address());
     InetAddress called = server.getAddress();
-    // Beside the wildcard of IPv4, another user can listen on the same port with IPv6.
+    // If the agent is bound to the IPv4 wildcard, another user can still listen on the same port
+    // over IPv6.
     boolean hasFamily = bound instanceof Inet6Address || called instanceof Inet4Address;
     return bound.equals(called)
         || (bound.isAnyLocalAddress()

@@ -25,8 +25,8 @@ async function ask(path, signal) {
 export const get = async (path) => (await ask(path)).json();
 
 /**
- * Server-sent events, in batches as they arrive. EventSource is not used, because it could send the
- * token only in the URL, which gets logged. Ends or fails with the connection.
+ * Yields server-sent events in batches as they arrive. EventSource is not used, because it could send
+ * the token only in the URL, which gets logged. Ends or fails with the connection.
  */
 export async function* follow(path) {
   const silence = new AbortController();
@@ -49,7 +49,7 @@ export async function* follow(path) {
   }
 }
 
-/** Two lines, as the agent writes them; none for a comment. */
+/** Parses the two lines of an event, and skips comments. */
 function event(block) {
   const [, name, data] = /^event: (.*)\ndata: (.*)$/.exec(block) ?? [];
   return name ? [{ name, data: JSON.parse(data) }] : [];
@@ -67,7 +67,7 @@ export class Answers {
     this.#onChange = onChange;
   }
 
-  /** The cached response, initially undefined. It is fetched again when `age` changes. */
+  /** Returns the cached response, initially undefined. It is fetched again when `age` changes. */
   read(path, age) {
     const known = this.#known.get(path) ?? {};
     if (!known.asking && known.age !== age) {

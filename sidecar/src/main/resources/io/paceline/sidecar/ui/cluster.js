@@ -1,8 +1,9 @@
-// The cluster as the agent sees it, built from its stream of changes. No page, no network.
+// The cluster as the agent sees it, built from its stream of changes. This module uses neither the
+// DOM nor the network.
 
 const HISTORY_MAX = 500;
 
-/** Worst first. Each has a shape of its own, see status.js. */
+/** The statuses, worst first. Each has its own shape; see status.js. */
 export const ORDER = ['down', 'critical', 'lost', 'failed', 'suspect', 'warning', 'leaving', 'draining', 'passing', 'alive', 'left'];
 
 const CALM = ['passing', 'draining', 'alive', 'leaving', 'left'];
@@ -44,7 +45,7 @@ export class Cluster {
         this.history.sort(newestFirst); // member events and user events arrive as separate lists
         this.history.length = Math.min(this.history.length, HISTORY_MAX);
         break;
-      default: // 'datacenters', which only outdates responses, or an event of a newer agent
+      default: // either 'datacenters', which only invalidates cached responses, or an unknown event
     }
   }
 
@@ -77,7 +78,7 @@ export class Cluster {
     for (const one of Lost.filter((data) => !this.services.get(data.Service)?.has(id(data)))) {
       lost.set(one.Service, [...(lost.get(one.Service) ?? []), lostInstance(one)]);
     }
-    // While a member has crashed, the agent does not say yet that its services are down.
+    // Right after a member crashes, the agent does not yet report its services as down.
     const down = new Map([
       ...Lost.map(({ Service, Node, Time }) => [Service, { Service, Node, Since: Time }]),
       ...Down.map((one) => [one.Service, one]),
@@ -132,7 +133,7 @@ const restraint = (data) => (data.Suspect ? 'suspect' : data.DrainingUntil ? 'dr
 
 const address = (host, port) => (host.includes(':') ? `[${host}]` : host) + (port ? `:${port}` : '');
 
-/** Critical if all instances are, warning if some are. */
+/** Summarizes a service: critical if all of its instances are, and warning if some are. */
 function service(name, instances) {
   instances.sort(worstFirst);
   const others = instances.filter(({ status }) => status !== 'draining');

@@ -34,7 +34,7 @@ const row = (name, purpose) =>
     el('button', { class: 'copy', 'aria-label': `Copy ${name}` }, 'Copy'),
   );
 
-/** Copies by selection: navigator.clipboard does not exist on plain HTTP beyond localhost. */
+/** Copies a name by selecting it, because navigator.clipboard does not exist on plain HTTP beyond localhost. */
 export function copyName(button) {
   getSelection().selectAllChildren(button.parentElement.querySelector('code'));
   if (document.execCommand('copy')) {

@@ -5,7 +5,10 @@ const SVG = 'http://www.w3.org/2000/svg';
 // The characters that io.paceline.common.validation.DisplayText replaces; only a page shows line breaks and tabs as spaces.
 const UNSAFE = /(?![\t\n\r])[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu;
 
-/** Text without control, format and bidirectional characters. All that `el` and `show` put on the page passes through here. */
+/**
+ * Replaces control, format and bidirectional characters. Everything that `el` and `show` put on the
+ * page passes through here.
+ */
 export const plain = (text) => String(text).replace(UNSAFE, '?');
 
 /**

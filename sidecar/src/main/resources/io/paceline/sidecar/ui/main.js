@@ -19,14 +19,14 @@ const [nav, main, search, connection, announcements, dialog] = [
   (id) => document.getElementById(id),
 );
 
-let cluster; // undefined until the first state is whole
+let cluster; // undefined until the initial state is complete
 let lost = 'Connecting…';
 let answering = ''; // the agent and its datacenter
 let drawing = false;
 
 const answers = new Answers(draw);
 
-/** Schedules one render for all changes until then. */
+/** Schedules a render, coalescing all changes until it runs. */
 function draw() {
   if (!drawing) {
     drawing = true;
@@ -46,7 +46,7 @@ function drawNow() {
   }
   const seen = new views.Seen(cluster, (path, age) => answers.read(path, age));
   if (!seen.overview) {
-    return; // without the services that are down, the page would say that all is well
+    return; // without the services that are down, the page would say that everything is healthy
   }
   if (!answering && seen.self.NodeName) {
     answering = ` · ${seen.self.NodeName} in ${seen.self.Datacenter}`;

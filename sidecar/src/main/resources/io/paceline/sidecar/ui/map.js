@@ -1,4 +1,4 @@
-// The map of round trips from one member. The distance from the centre is the round-trip time. The
+// The map of round trips from one member. The distance from the center is the round-trip time. The
 // direction comes from the coordinates, so nearby members appear together. These are Serf's Vivaldi
 // coordinates: a point in eight dimensions, and a height for the access link.
 
@@ -54,7 +54,7 @@ export function roundTripMap(members, coordinates, center) {
         'aria-label': described(points, center),
       },
       rings(reach, scale),
-      points.toReversed().map((point) => spot(point, isTrouble(point) ? LARGE : size)), // the worst on top
+      points.toReversed().map((point) => spot(point, isTrouble(point) ? LARGE : size)), // the least healthy are drawn on top
       spot({ ...self, x: 0, y: 0, seconds: 0 }, LARGE),
       labels([{ ...self, x: 0, y: 0 }, ...points]),
     ),
@@ -101,7 +101,7 @@ function unit(axis) {
   return length > 0 ? axis.map((part) => part / length) : axis;
 }
 
-/** Two round figures between the middle and the farthest member. */
+/** Returns two rings at round distances between the center and the farthest member. */
 function rings(reach, scale) {
   const steps = [];
   for (let power = 10 ** Math.floor(Math.log10(reach)); steps.length < 3; power /= 10) {
@@ -165,6 +165,6 @@ const places = ({ x, y }, width) =>
 const overlaps = (box, others) =>
   others.some(({ start, end, y }) => Math.abs(box.y - y) < LABEL_HEIGHT && start < box.end && end > box.start);
 
-/** Keeps both ends, because generated names differ in their suffix. */
+/** Shortens a name but keeps both ends, because generated names differ in their suffix. */
 const shortened = (name) =>
   name.length <= LABEL_LENGTH_MAX ? name : `${name.slice(0, LABEL_LENGTH_MAX - 9)}…${name.slice(-8)}`;

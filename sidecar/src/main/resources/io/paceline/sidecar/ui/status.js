@@ -1,4 +1,4 @@
-// A status is a shape, a word and a colour, in this order of importance.
+// Shows a status as a shape, a word and a color, in that order of importance.
 
 import { el, svg } from './dom.js';
 
@@ -22,7 +22,7 @@ const SHAPES = {
   left: RING,
 };
 
-/** The shape alone, around 8, 8 in a square of 16. */
+/** Returns just the shape, centered in a 16 by 16 square. */
 export const mark = (status) => svg('path', { d: SHAPES[status] ?? RING, 'fill-rule': 'evenodd' });
 
 export const shape = (status) =>

@@ -81,7 +81,7 @@ export const memberTable = (members, distance, all) =>
 
 const roundTrip = (seconds) => (seconds === undefined ? '–' : milliseconds(seconds));
 
-/** `pl` and the tags that begin with `pl_` are Paceline's own, and of no interest to people. */
+/** Returns a member's tags without Paceline's internal ones, `pl` and `pl_*`. */
 export const memberTags = ({ tags: all }) =>
   Object.entries(all)
     .filter(([key]) => key !== 'pl' && !key.startsWith('pl_'))
@@ -118,7 +118,7 @@ export const instanceTable = (instances) =>
 export const remoteTable = (instances) =>
   table('Remote instances', [INSTANCE, STATUS, { title: 'Node', cell: ({ node }) => node }, ADDRESS, TAGS], instances);
 
-/** What one member serves. */
+/** Renders the instances on one member. */
 export const servedTable = (instances) =>
   table('Instances on this member', [INSTANCE, SERVICE, STATUS, ADDRESS, TAGS], instances);
 

@@ -19,7 +19,7 @@ const LATEST_MAX = 8;
 const FOUND_MAX = 100;
 const REFRESH = 15_000;
 
-/** Changes every 15 s: the age of responses that can change without an event. */
+/** Returns a cache key that changes every 15 s, for responses that can change without an event. */
 const period = () => Math.floor(Date.now() / REFRESH);
 
 /**
@@ -95,7 +95,10 @@ export function overview(seen) {
   ];
 }
 
-/** The overall health and the list of problems. A failed member stands for the services that it took with it. */
+/**
+ * Renders the overall health and the list of problems. Services that went down with a member are
+ * listed under that member.
+ */
 function verdict(seen) {
   const { agent, members, services, datacenters } = seen.troubles();
   const failed = members.filter(({ status }) => status === 'failed').length;
@@ -105,7 +108,7 @@ function verdict(seen) {
     instances.length === 0 || instances.some((one) => isTrouble(one) && !(one.status === 'lost' && troubled.has(one.node)));
   const others = services.filter(hasOwnCause);
   const troubles = [
-    // These come first, because they may be why this agent sees the others.
+    // The agent's own problems come first, because they may be the cause of the others.
     ...agent.map((text) => el('li', { key: text }, shape('warning'), `${seen.self.NodeName ?? 'This agent'}: ${text}`)),
     ...members.map((member) => memberTrouble(member, seen)),
     ...others.filter(({ serving }) => serving === 0).map(serviceTrouble),

@@ -26,7 +26,7 @@ class MemberDiagnosisTest {
           SUSPECTED/a/, REFUTED/c/                                      | c was suspected, but is alive
           SUSPECTED/a/, REFUTED/c/, SUSPECTED/b/                        | c is suspected
           DECLARED_DEAD/a/, LEFT/c/                                     | c left
-          LEFT/c/, BACK/c/                                              | c is back after it had left
+          LEFT/c/, BACK/c/                                              | c has rejoined after leaving
           """)
   void the_last_episode_of_a_history_decides_the_conclusion(String events, String conclusion) {
     List<SuspicionEvent> history =

@@ -3,6 +3,7 @@ package io.paceline.sidecar.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,8 @@ class AgentConnectionTest {
   void the_probe_of_consul_http_addr_carries_no_token(@TempDir Path files) throws Exception {
     Path token = Files.writeString(Files.createTempFile(files, "token", ""), "secret");
     List<String> headers = new CopyOnWriteArrayList<>();
-    HttpServer other = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    HttpServer other =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     other.createContext(
         "/",
         exchange -> {

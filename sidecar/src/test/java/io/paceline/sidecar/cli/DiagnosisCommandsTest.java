@@ -53,7 +53,8 @@ class DiagnosisCommandsTest {
         await().until(() -> run(a, "status").out().contains("1 service down (mail)"));
         await().until(() -> run(a, "status").status() == 0);
         assertThat(run(a, "status").out())
-            .contains("1 failed (d)", "1 here, 1 not passing (b-1)", "not encrypted", "a is well.");
+            .contains(
+                "1 failed (d)", "1 here, 1 not passing (b-1)", "not encrypted", "a is healthy.");
       }
     }
   }
@@ -65,7 +66,7 @@ class DiagnosisCommandsTest {
       assertThat(run(agent, "reload")).isEqualTo(new Result(6, "read the service files\n"));
       Result status = run(agent, "status");
       assertThat(status.status()).isEqualTo(11);
-      assertThat(status.out()).contains("a is not well:", "web.yaml:1:");
+      assertThat(status.out()).contains("a is not healthy:", "web.yaml:1:");
       await().until(() -> run(agent, "status").out().contains("- could not join 127.0.0.1:1: "));
       assertThat(run(agent, "why a").out()).startsWith("This agent reports:").contains("web.yaml");
     }

@@ -24,7 +24,7 @@ class FullDiskIT {
       awaitStatus(host, "- the disk that holds /run/disk/data is full");
 
       host.check("rm", "/run/disk/filler");
-      awaitStatus(host, "a is well.");
+      awaitStatus(host, "a is healthy.");
     }
   }
 

@@ -39,9 +39,9 @@ import java.util.concurrent.CompletionStage;
  *
  * <p><em>Catalog</em> routes act with a token that the agent holds, either its own or a service's,
  * and callers must not gain that token's privileges. A caller that presents the same token gains
- * nothing, so the servers are not consulted unless {@code acl.enabled} is set. <em>Agent</em> routes, such as leave, use no token, so
- * the servers authorize every caller. The exception is a caller with a Paceline token, which the
- * router has already authorized.
+ * nothing, so the servers are not consulted unless {@code acl.enabled} is set. <em>Agent</em>
+ * routes, such as leave, use no token, so the servers authorize every caller. The exception is a
+ * caller with a Paceline token, which the router has already authorized.
  */
 public final class ConsulAcls implements AutoCloseable {
   private static final String FILTERED = "X-Consul-Results-Filtered-By-Acls";
