@@ -214,6 +214,12 @@ final class Replicas {
     return wasDown;
   }
 
+  /** Hides a shown log until it is confirmed. */
+  void onDoubted(OwnerLog log) {
+    view.hideServices(log.owner(), log.instances());
+    hide(log);
+  }
+
   /** Shows the log of an owner that has returned. */
   void onConfirmed(OwnerLog log) {
     show(log);

@@ -94,17 +94,15 @@ final class ReturnedOwners {
 
   /**
    * Handles a complete summary while this member catches up. A log that the peer does not show may
-   * belong to an owner whose death this member has missed. It stays visible, but needs a
-   * confirmation too.
+   * belong to an owner whose death this member has missed. It is hidden like a kept log, so that
+   * this member never confirms to others what it doubts itself.
    */
   void onCatchUp(long nowNanos, Summary complete) {
     Set<String> listed = complete.logs().stream().map(LogState::owner).collect(Collectors.toSet());
     for (HashRange range : complete.ranges()) {
       for (OwnerLog log : replicas.shownIn(range)) {
-        String owner = log.owner();
-        if (!listed.contains(owner)
-            && !byOwner.containsKey(owner)
-            && peers.capable(owner) != null) {
+        if (!listed.contains(log.owner()) && peers.capable(log.owner()) != null) {
+          replicas.onDoubted(log);
           onReturned(nowNanos, log);
         }
       }
@@ -144,22 +142,8 @@ final class ReturnedOwners {
         showIfCurrent(nowNanos, pending);
       }
     }
-    if (complete && !isWaitingForOwners(nowNanos)) {
-      confirmEqualLogs(summary);
-    }
     if (hasChanges && requested && summary.completeness() != Completeness.UNSTATED) {
       retryAfter(nowNanos, RETRY.toNanos()); // an earlier request would transfer many logs twice
-    }
-  }
-
-  /** A summary omits the ranges in which the peer shows the same logs as this member. */
-  private void confirmEqualLogs(Summary summary) {
-    for (Unconfirmed pending : List.copyOf(byOwner.values())) {
-      OwnerLog log = pending.log;
-      if (replicas.isShown(log)
-          && summary.ranges().stream().noneMatch(range -> range.contains(log.hash()))) {
-        forget(log.owner());
-      }
     }
   }
 

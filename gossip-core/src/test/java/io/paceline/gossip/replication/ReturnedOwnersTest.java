@@ -167,6 +167,28 @@ class ReturnedOwnersTest {
   }
 
   @Test
+  @Promise("F5")
+  void members_that_have_missed_the_same_death_do_not_confirm_the_log_to_each_other() {
+    Node third = cluster.node("n3");
+    Node witness = cluster.start("n4", 0);
+    cluster.announce(witness);
+    cluster.runFor(SETTLED);
+    cluster.kill(owner);
+    witness.catalog.onMemberDown(cluster.now(), "n1");
+    reader.catalog.onMemberDown(cluster.now(), "n3");
+    third.catalog.onMemberDown(cluster.now(), "n2");
+    reader.catalog.catchUp(cluster.now());
+    third.catalog.catchUp(cluster.now());
+    cluster.runFor(Duration.ofSeconds(1));
+
+    cluster.notifyUp(reader, third, false);
+    cluster.notifyUp(third, reader, false);
+    cluster.runFor(SETTLED);
+    assertThat(view("web").isUnknown()).isTrue();
+    assertThat(view("other").isAbsent()).isTrue();
+  }
+
+  @Test
   void a_broadcast_that_arrived_long_before_its_owner_is_not_applied() {
     Node late = cluster.start("n4", 0);
     cluster.notifyUp(owner, late, false);
