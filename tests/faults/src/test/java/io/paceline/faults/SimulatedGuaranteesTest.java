@@ -9,7 +9,6 @@ import io.paceline.testing.Randomized;
 import io.paceline.testing.Suite;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,10 +18,13 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Checks all six guarantees in the simulator, with the checker of the real runs. A seed selects the
  * size of the cluster, its round trips and its faults. {@code -Dpaceline.seed=N} sets the first
  * seed, and {@code -Dpaceline.rounds=N} the number of seeds. Every build runs one seed of each
- * size, and the extended suite fresh ones.
+ * size, and the extended suite a thousand. They are fixed, so only a change of the code can fail a
+ * build.
  */
 @Randomized
 class SimulatedGuaranteesTest {
+  private static final long FIRST_SEED = 100_000;
+
   /** The sizes of consecutive seeds. Large clusters are rarer, because they cost far more. */
   private static final List<Integer> SIZES =
       List.of(
@@ -30,8 +32,7 @@ class SimulatedGuaranteesTest {
 
   @Test
   void the_guarantees_hold_for_2_to_100_members() {
-    long fresh = ThreadLocalRandom.current().nextLong(1L << 40);
-    long first = Long.getLong("paceline.seed", Suite.EXTENDED.isRunning() ? fresh : 0);
+    long first = Long.getLong("paceline.seed", FIRST_SEED);
     System.out.println("checking the guarantees from the seed " + first);
     List<Long> failed = new ArrayList<>();
     for (long seed = first; seed < first + Suite.rounds(5, 1_000); seed++) {
@@ -64,10 +65,7 @@ class SimulatedGuaranteesTest {
     int members = SIZES.get(Math.floorMod(seed, SIZES.size()));
     Distances distances = Distances.values()[Math.floorMod(seed, Distances.values().length)];
     List<Fact> history = new SimulatedHistory(seed, members, distances).facts();
-    Verdict answers =
-        distances == Distances.WORLD
-            ? Verdict.ofDistantAnswers(history)
-            : Verdict.ofAnswers(history);
+    Verdict answers = Verdict.ofAnswers(history);
     // A seed may restart every member, so that it cannot show a leak. That is not a failure.
     List<String> ofProcesses = Verdict.ofProcesses(history).timelines();
     if (answers.passed() && ofProcesses.isEmpty()) {

@@ -8,6 +8,7 @@ import io.paceline.faults.history.Fact;
 import io.paceline.faults.history.Fact.Addressed;
 import io.paceline.faults.history.Fact.Answered;
 import io.paceline.faults.history.Fact.Changed;
+import io.paceline.faults.history.Fact.Delayed;
 import io.paceline.faults.history.Fact.Failed;
 import io.paceline.faults.history.Fact.Injected;
 import io.paceline.faults.history.Fact.Measured;
@@ -116,9 +117,12 @@ final class SimulatedHistory {
                 .withChecks(SimulationOptions.Checks.NONE)
                 .withDataDirectories(true));
     recorder = new Recorder(() -> simulation.now().toMillis());
+    List<Integer> millis = Stream.generate(() -> sample(distances.millis)).limit(members).toList();
+    int longestRoundTrip = millis.stream().sorted().skip(members - 2L).reduce(0, Integer::sum);
+    recorder.add(new Delayed(0, longestRoundTrip));
     for (int i = 1; i <= members; i++) {
       VirtualNode node = simulation.addNode("n" + i);
-      node.distance(Duration.ofMillis(sample(distances.millis)));
+      node.distance(Duration.ofMillis(millis.get(i - 1)));
       nodes.add(node);
       services.add("db-n" + i);
     }

@@ -14,6 +14,12 @@ public final class Bounds {
   /** Until the peers of an embedded member have hidden its instances, on a busy machine. */
   static final long CRASH_MILLIS = 1_000;
 
+  /**
+   * The same between distant members. The news takes up to four hops, and each costs half a round
+   * trip on the way and three for the receiver's own check.
+   */
+  static final long CRASH_ROUND_TRIPS = 14;
+
   /** Until a member and its peers see each other as alive again after an outage. */
   static final long REJOIN_MILLIS = 10_000;
 

@@ -50,6 +50,10 @@ final class CrashIsHidden implements Guarantee {
         checked, violations, wasMissed ? List.of("it applied to no injected crash") : List.of());
   }
 
+  private static long boundMillis(GroundTruth truth) {
+    return Math.max(Bounds.CRASH_MILLIS, Bounds.CRASH_ROUND_TRIPS * truth.roundTripMillis());
+  }
+
   private static boolean isWatchedEnd(GroundTruth truth, Outage outage) {
     return outage.kind() == Outage.Kind.DOWN
         && isEmbedded(truth, outage.host())
@@ -72,7 +76,7 @@ final class CrashIsHidden implements Guarantee {
         .filter(
             other ->
                 other.atMillis()
-                    < Math.min(down.untilMillis(), down.atMillis() + Bounds.CRASH_MILLIS))
+                    < Math.min(down.untilMillis(), down.atMillis() + boundMillis(truth)))
         .allMatch(other -> other.untilMillis() + Bounds.RECOVERY_MILLIS < down.atMillis());
   }
 
@@ -87,7 +91,7 @@ final class CrashIsHidden implements Guarantee {
       GroundTruth truth, Answered answer, Outage down, List<String> peers) {
     return answer.observer().isMember()
         && peers.contains(answer.observer().host())
-        && answer.atMillis() >= down.atMillis() + Bounds.CRASH_MILLIS
+        && answer.atMillis() >= down.atMillis() + boundMillis(truth)
         && answer.untilMillis()
             < Math.min(down.untilMillis(), down.atMillis() + Bounds.DETECTION_MILLIS)
         && truth.outages(answer.observer().host()).stream()

@@ -7,6 +7,7 @@ import io.paceline.faults.history.Fact;
 import io.paceline.faults.history.Fact.Addressed;
 import io.paceline.faults.history.Fact.Changed;
 import io.paceline.faults.history.Fact.Configured;
+import io.paceline.faults.history.Fact.Delayed;
 import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Fact.Phase;
 import io.paceline.faults.history.Fact.Watching;
@@ -33,6 +34,7 @@ public final class GroundTruth {
   private final List<Phase> phases;
   private final Map<String, String> datacenters; // of each member
   private final List<Configured> configured;
+  private final long roundTripMillis;
   private final List<Outage> outages;
   private final Map<Instance, List<Changed>> changes;
   private final Map<String, List<Instance>> instances;
@@ -50,6 +52,7 @@ public final class GroundTruth {
         .filter(Observer::isMember)
         .forEach(observer -> datacenters.put(observer.host(), observer.datacenter()));
     configured = facts(Configured.class).toList();
+    roundTripMillis = facts(Delayed.class).mapToLong(Delayed::roundTripMillis).max().orElse(0);
     addresses = index(facts(Addressed.class), Addressed::host);
     List<Outage> ofFaults =
         ImpliedOutages.addTo(facts(Outage.class).toList(), datacenters, gateways());
@@ -91,6 +94,11 @@ public final class GroundTruth {
         .mapToLong(Phase::atMillis)
         .findFirst()
         .orElse(NEVER);
+  }
+
+  /** The longest round trip within a cluster, or 0 on a local network. */
+  long roundTripMillis() {
+    return roundTripMillis;
   }
 
   Set<Instance> instances() {

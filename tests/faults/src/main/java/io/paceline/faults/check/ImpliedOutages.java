@@ -57,7 +57,9 @@ final class ImpliedOutages {
     List<Outage> silent = ofPeers.stream().filter(one -> SILENT.contains(one.kind())).toList();
     int lostMin = Math.max(2, (peers.size() + 1) / 2); // the loss of one peer is always a crash
     LongPredicate mostAreLost =
-        millis -> peers.stream().filter(peer -> isOut(peer, millis, ofPeers)).count() >= lostMin;
+        millis ->
+            ofPeers.stream().filter(one -> lasts(one, millis)).map(Outage::host).distinct().count()
+                >= lostMin;
     LongPredicate oneIsSilent = millis -> silent.stream().anyMatch(one -> lasts(one, millis));
     List<Outage> outages = new ArrayList<>();
     for (Interval lost : intervals(ofPeers, mostAreLost)) {

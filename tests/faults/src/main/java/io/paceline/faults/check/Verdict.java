@@ -44,11 +44,6 @@ public final class Verdict {
     return new Verdict(history, OF_ANSWERS.stream());
   }
 
-  /** Like {@link #ofAnswers}, for round trips so long that a crash check takes over a second. */
-  public static Verdict ofDistantAnswers(List<Fact> history) {
-    return new Verdict(history, OF_ANSWERS.stream().filter(one -> !(one instanceof CrashIsHidden)));
-  }
-
   /** Judges only whether the members survive, and their resources return. */
   public static Verdict ofProcesses(List<Fact> history) {
     return new Verdict(history, OF_PROCESSES.stream());

@@ -37,6 +37,14 @@ public sealed interface Fact {
     }
   }
 
+  /** The network delays packets throughout the run, by up to this round trip within a cluster. */
+  record Delayed(long atMillis, long roundTripMillis) implements Fact {
+    @Override
+    public String describe() {
+      return "round trips take up to " + roundTripMillis + " ms";
+    }
+  }
+
   /** The run entered a phase. */
   record Phase(long atMillis, Phase.Kind kind) implements Fact {
     public enum Kind {

@@ -14,6 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * between the datacenters. Thread-safe.
  */
 final class Lan {
+  static final int DELAYED_ROUND_TRIP_MILLIS = 100;
+
   private final IsolatedHost router; // shared by all datacenters
   private final String datacenter;
   private final int number;
@@ -94,7 +96,11 @@ final class Lan {
         RealProgram.VDE_SWITCH.path().toString(), "--hub", "--tap", "far-" + link, "--sock", hub);
     Retry.until("vde_switch starts", () -> router.run("ls", hub).contains("ctl"));
     startWithOpenInput(
-        RealProgram.WIREFILTER.path().toString(), "-d", "50+5", "-v", hub + ":tap://near-" + link);
+        RealProgram.WIREFILTER.path().toString(),
+        "-d",
+        DELAYED_ROUND_TRIP_MILLIS / 2 + "+5",
+        "-v",
+        hub + ":tap://near-" + link);
     delayed.add(link);
     connect(link);
   }

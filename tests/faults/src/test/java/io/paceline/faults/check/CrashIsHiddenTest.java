@@ -6,6 +6,7 @@ import static io.paceline.faults.check.HandMadeHistory.STALE;
 import static io.paceline.faults.check.HandMadeHistory.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.faults.history.Fact.Delayed;
 import io.paceline.faults.history.Fact.Injected;
 import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Fact.Watching;
@@ -31,6 +32,14 @@ class CrashIsHiddenTest {
   @Test
   void no_answer_has_the_instance_of_a_killed_application_after_a_second_not_even_a_stale_one() {
     assertThat(killed(Observer.Api.JAVA).violations(GUARANTEE)).containsExactly(61, 62);
+  }
+
+  @Test
+  void the_bound_is_14_round_trips_if_that_is_longer() {
+    assertThat(killed(Observer.Api.JAVA).add(new Delayed(0, 70)).violations(GUARANTEE))
+        .containsExactly(61, 62);
+    assertThat(killed(Observer.Api.JAVA).add(new Delayed(0, 140)).violations(GUARANTEE))
+        .containsExactly(62);
   }
 
   @Test
