@@ -172,6 +172,9 @@ public final class ConsulResponse {
 
   /** Returns the error text. It is truncated, because it is remote input that gets logged. */
   public String reason() {
+    if (status / 100 == 3) {
+      return "redirects are not followed; check the scheme and the path of the address";
+    }
     String line = errorText().strip().replaceAll("[\\p{Cntrl}]+", " ");
     return line.length() <= 300 ? line : line.substring(0, 300) + "…";
   }

@@ -78,7 +78,10 @@ public abstract class ConsulAddress {
    * Like {@link #parse(String)}, but an address without a scheme means HTTPS if {@code tls} is set.
    */
   static ConsulAddress parse(String text, boolean tls) {
-    if (text.contains("://") || text.contains("@")) {
+    if (text.contains("/") || text.contains("@")) {
+      if (!text.matches("(?is)https?://[^/?#].*")) {
+        throw invalidUrl("it must begin with http://HOST or https://HOST");
+      }
       try {
         return ofUrl(new URI(text));
       } catch (URISyntaxException e) {
@@ -92,9 +95,6 @@ public abstract class ConsulAddress {
   private static ConsulAddress ofUrl(URI url) {
     boolean tls = "https".equalsIgnoreCase(url.getScheme());
     String authority = url.getAuthority(); // getHost rejects a name with an underscore
-    if (authority == null || !(tls || "http".equalsIgnoreCase(url.getScheme()))) {
-      throw invalidUrl("it must begin with http://HOST or https://HOST");
-    }
     if (url.getQuery() != null || url.getFragment() != null || url.getRawPath().contains("@")) {
       throw invalidUrl("it must have no query or fragment, and a password must be percent-encoded");
     }

@@ -540,6 +540,13 @@ final class HttpTransportTest {
   }
 
   @Test
+  void redirect_gets_a_remedy_instead_of_the_proxys_page() throws ConsulException {
+    server.script((request, out) -> ScriptedServer.write(out, 301, "<html>"));
+
+    assertThat(execute(READ).reason()).contains("scheme");
+  }
+
+  @Test
   void connection_is_used_again() throws ConsulException {
     for (int i = 0; i < 5; i++) {
       execute(READ);

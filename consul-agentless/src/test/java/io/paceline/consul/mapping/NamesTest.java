@@ -33,6 +33,13 @@ final class NamesTest {
   }
 
   @Test
+  void path_without_a_scheme_gets_a_remedy() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> ConsulAddress.parse("10.0.0.1:5000/consul"))
+        .withMessageContaining("http://HOST");
+  }
+
+  @Test
   void error_does_not_quote_a_password() {
     for (String text :
         List.of(

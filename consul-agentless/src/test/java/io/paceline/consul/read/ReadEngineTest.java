@@ -229,6 +229,22 @@ final class ReadEngineTest {
   }
 
   @Test
+  void probe_reveals_a_change_that_the_query_at_a_cut_off_server_misses() {
+    startBehindBalancer();
+    reader.pass(5);
+    consul.servers().stream()
+        .filter(server -> server.openRequests() > 0)
+        .findFirst()
+        .orElseThrow()
+        .setIsolated(true);
+    reader.pass(15);
+
+    put(consul, "s0", 81);
+
+    reader.within(60, () -> port("s0") == 81);
+  }
+
+  @Test
   void busy_catalog_is_never_scanned() {
     startBehindBalancer();
     for (int second = 0; second < 120; second++) {

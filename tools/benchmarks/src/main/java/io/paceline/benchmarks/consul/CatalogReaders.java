@@ -75,7 +75,7 @@ public final class CatalogReaders {
 
   private Host member(int number, String server) throws IOException {
     Paceline.Builder builder =
-        Paceline.builder().node(kind + number).consul(server).shutdownHook(false);
+        Paceline.builder().environment().node(kind + number).consul(server).shutdownHook(false);
     boolean gossips = !kind.equals("alone");
     if (gossips) {
       builder.bind("127.0.0.1:0").join(seeds.toArray(String[]::new));
