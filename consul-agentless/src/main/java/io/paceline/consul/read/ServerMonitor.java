@@ -33,7 +33,6 @@ import org.slf4j.LoggerFactory;
 public final class ServerMonitor {
   private static final Logger log = LoggerFactory.getLogger(ServerMonitor.class);
   private static final Duration INTERVAL_MAX = Duration.ofSeconds(10);
-  private static final int PROBES_PER_CONNECTION = 3;
   private static final Duration BACKOFF_FIRST = Duration.ofMillis(250);
 
   private final ServerGroup servers;
@@ -59,7 +58,6 @@ public final class ServerMonitor {
   private boolean outage;
   private boolean denied; // in the latest round
   private long recentFailureUntilNanos;
-  private int probes;
   private int failures;
   private String failureReason;
   private String lastError = "";
@@ -261,7 +259,7 @@ public final class ServerMonitor {
             ? ConsulRequest.get(timeout, "health", "service", "_probe").with(ReadConsistency.STALE)
             : CatalogActivity.indexRequest(timeout);
     // A server at its connection limit still serves the open ones, so only a new one reveals that.
-    boolean testsLimit = ++probes % PROBES_PER_CONNECTION == 0 && servers.watches().holdsMany();
+    boolean testsLimit = servers.watches().holdsMany();
     return read.with(testsLimit ? Reuse.NEVER : Reuse.PIPELINED);
   }
 
