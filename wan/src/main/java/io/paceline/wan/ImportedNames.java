@@ -29,7 +29,7 @@ final class ImportedNames {
   private final LongSupplier clockNanos;
   private final Runnable onChanged;
 
-  /** All queries for a name together retain it once. */
+  /** One subscription per queried name, shared by all queries for that name. */
   private final Map<String, Subscription> queried = new ConcurrentHashMap<>();
 
   private final Map<String, Integer> retained = new HashMap<>(); // guarded by this

@@ -62,8 +62,8 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
   private volatile @Nullable Subscription sourceWatch;
 
   /**
-   * Whether this member's pool was complete without a gateway. No datacenter was linked then, so
-   * the member has none to wait for while the new gateway starts.
+   * Whether this member joined a pool that had no gateway. No datacenters were linked at that
+   * point, so the member need not wait for any while a new gateway starts.
    */
   private volatile boolean wasUnlinked;
 
@@ -71,7 +71,7 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
   private volatile boolean ready;
   private volatile boolean closed;
 
-  // What the engine was last given; written by its thread.
+  // The inputs last passed to the engine. Written on the engine's thread.
   private volatile @Nullable List<Member> members;
   private @Nullable CatalogSnapshot catalog;
   private volatile boolean joined;

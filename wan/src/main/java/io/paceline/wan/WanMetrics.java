@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-/** Gathers the metrics of links to other datacenters under their names. Not thread-safe. */
+/** Collects the WAN link metrics. Not thread-safe. */
 final class WanMetrics {
   private static final MetricFamily MEMBERS =
       gauge("paceline.wan.members", "Members of each datacenter, including the local one.")
@@ -105,7 +105,7 @@ final class WanMetrics {
     add(ROUND_TRIP, remote.roundTrip().toNanos(), name);
   }
 
-  /** Two gateways that dial each other have two links for a moment, but a series must be unique. */
+  /** Sums bytes per peer, because two gateways that dial each other briefly have two links. */
   private void addBytes(
       List<WanStatus.Link> links, String direction, ToLongFunction<WanStatus.Link> bytes) {
     record Peer(String datacenter, String name) {}

@@ -9,7 +9,7 @@ import io.paceline.wan.engine.LanPool;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
-/** The rules that relate the settings of links to the settings of their gossip node. */
+/** Validates the WAN settings against the gossip node's settings. */
 public final class WanRules {
   private static final int LONGEST_PORT = 65_535;
 

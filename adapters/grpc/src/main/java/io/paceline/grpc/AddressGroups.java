@@ -17,15 +17,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns instances into gRPC's addresses, one group for each, and notes those that have none. Blocks
- * if an instance's address is a host name. Not thread-safe.
+ * Converts each instance to a gRPC address group, and records the instances that do not resolve.
+ * Blocks if an instance's address is a host name. Not thread-safe.
  */
 final class AddressGroups {
   private static final Logger LOG = LoggerFactory.getLogger(AddressGroups.class);
 
   private final List<ServiceEntry> unresolved = new ArrayList<>();
 
-  /** Returns the groups of the instances. The function gives the share of each by its index. */
+  /** Returns the address groups. {@code shares} maps an index to that instance's traffic share. */
   List<EquivalentAddressGroup> of(List<ServiceEntry> entries, IntToDoubleFunction shares) {
     List<EquivalentAddressGroup> groups = new ArrayList<>(entries.size());
     for (int i = 0; i < entries.size(); i++) {

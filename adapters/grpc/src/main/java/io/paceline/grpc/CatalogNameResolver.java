@@ -61,7 +61,7 @@ final class CatalogNameResolver extends NameResolver {
     this.refreshes = new CoalescedTask("a gRPC channel", this::resolve, scheduling.blocking());
   }
 
-  /** TLS verifies this name, unless the channel overrides it. It must be valid in a URI. */
+  /** Returns the name that TLS verifies by default, sanitized for use in a URI. */
   @Override
   public String getServiceAuthority() {
     return service.replaceAll("[^\\w.-]", "-");
@@ -76,7 +76,7 @@ final class CatalogNameResolver extends NameResolver {
             catalog.watchLoaded(this::onSnapshot, scheduling.blocking()));
   }
 
-  /** A chooser with a filter may use another datacenter than the one that the watch follows. */
+  /** Detects changes that the watch misses when a filter selects a different datacenter. */
   private void onSnapshot(CatalogSnapshot snapshot) {
     if (!snapshot.remotes().isEmpty()) {
       linked = true;
@@ -102,7 +102,7 @@ final class CatalogNameResolver extends NameResolver {
     }
   }
 
-  /** Calls may be concurrent. Their results must reach the listener in the order of their reads. */
+  /** Resolves the service. The lock makes concurrent results reach the listener in order. */
   private void resolve() {
     synchronized (lookLock) {
       try {
@@ -114,7 +114,7 @@ final class CatalogNameResolver extends NameResolver {
     scheduling.channel().drain(); // not under the lock: it may call the channel
   }
 
-  /** Makes all reads of the catalog: an exception in the channel's context would be fatal to it. */
+  /** Reads the catalog outside the synchronization context, where an exception would be fatal. */
   private void look() {
     CompletableFuture<Void> imported = catalog.load(service);
     boolean importing = !imported.isDone();
@@ -146,8 +146,8 @@ final class CatalogNameResolver extends NameResolver {
     if (answer.hasValue() && !channelChooser.isInUse() && !hasWarned) {
       hasWarned = true;
       LOG.warn(
-          "the channel to {} does not use the load balancing policy \"paceline\", so it ejects no"
-              + " instance and ignores the routing of calls; call"
+          "the channel to {} does not use the load balancing policy \"paceline\", so ejection"
+              + " and per-call routing are disabled; call"
               + " defaultLoadBalancingPolicy(\"paceline\") on its builder",
           service);
     }

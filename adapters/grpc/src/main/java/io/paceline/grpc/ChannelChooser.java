@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A service's chooser as one channel uses it. The channel's resolver passes it to the load
- * balancer, and so learns which further instances the calls need. Safe for use by many threads.
+ * One channel's view of a service chooser. The resolver shares it with the load balancer to learn
+ * which additional instances the channel's calls need. Thread-safe.
  */
 final class ChannelChooser {
   final Balancer chooser;
@@ -21,7 +21,7 @@ final class ChannelChooser {
   /** How long calls wait for a handshake before its instance is ejected. */
   final Duration failoverTime;
 
-  /** Instances that the filter of a call has needed, such as a canary in another zone. */
+  /** Instances requested by per-call filters, such as a canary in another zone. */
   private final Set<InstanceKey> requested = ConcurrentHashMap.newKeySet();
 
   private volatile boolean isInUse;
@@ -31,7 +31,7 @@ final class ChannelChooser {
     this.failoverTime = failoverTime;
   }
 
-  /** Records that the channel has the policy {@code paceline}. */
+  /** Records that the channel uses the {@code paceline} policy. */
   void markInUse() {
     isInUse = true;
   }
@@ -40,7 +40,7 @@ final class ChannelChooser {
     return isInUse;
   }
 
-  /** Asks for a lasting connection to the instance. Returns whether that is new. */
+  /** Requests a persistent connection to the instance. Returns false if already requested. */
   boolean request(InstanceKey instance) {
     return requested.add(instance);
   }
@@ -56,8 +56,8 @@ final class ChannelChooser {
     return eligible;
   }
 
-  // These methods do not throw once the catalog is closed. An exception on gRPC's threads would
-  // break the calls that are under way while an application stops.
+  // These methods do not throw after the catalog is closed. An exception on a gRPC thread would
+  // break in-flight calls during application shutdown.
 
   Selection selection() {
     try {
@@ -67,7 +67,7 @@ final class ChannelChooser {
     }
   }
 
-  /** Reports that the instance accepts no connection. Returns whether that has ejected it. */
+  /** Reports a connect failure, and returns whether it caused the instance to be ejected. */
   boolean reportFailure(ServiceEntry entry) {
     try {
       boolean wasEjected = chooser.isEjected(entry);
@@ -82,7 +82,7 @@ final class ChannelChooser {
 
   /**
    * Returns whether an instance of an earlier selection is unchanged, and neither draining nor
-   * ejected. It may have left the selection all the same, in favour of a nearer one.
+   * ejected. This can be true even if a nearer instance has replaced it in the selection.
    */
   boolean isStillEligible(ServiceEntry entry) {
     try {

@@ -29,25 +29,25 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The load balancing policy {@code paceline}: one subchannel for each instance, and a {@link
+ * The {@code paceline} load balancing policy: one subchannel for each instance, and a {@link
  * ServiceChooser} that picks among the connected ones. Runs in the channel's synchronization
  * context.
  */
 final class ChooserLoadBalancer extends LoadBalancer {
   /*
-   * Connecting, reconnecting and the retry of unsent calls (transparent retry) remain gRPC's.
+   * gRPC still handles connecting, reconnecting and transparent retries of unsent calls.
    *
    * An ejected instance leaves the resolver's addresses, and gets a new subchannel when it returns.
-   * That is ready only after the HTTP/2 handshake, so an instance that is still frozen gets no call.
-   * Meanwhile the instances that it displaces, such as those of another zone, keep the calls.
+   * The subchannel is ready only after the HTTP/2 handshake, so a hung instance gets no calls.
+   * Until then, calls keep going to the fallback instances, such as those in another zone.
    */
 
   /**
    * The resolver's result.
    *
-   * @param selection the one that the addresses were made from
-   * @param requested the addresses of the instances that the filters of calls have needed
-   * @param unresolved the instances whose host names have no address
+   * @param selection the selection that the addresses came from
+   * @param requested the addresses of the instances requested by per-call filters
+   * @param unresolved the instances whose host names do not resolve
    */
   record Source(
       ChannelChooser chooser,
@@ -55,14 +55,14 @@ final class ChooserLoadBalancer extends LoadBalancer {
       List<EquivalentAddressGroup> requested,
       List<ServiceEntry> unresolved) {}
 
-  /** In the attributes of a resolution result. */
+  /** The attribute that attaches the {@link Source} to a resolution result. */
   static final Attributes.Key<Source> SOURCE = Attributes.Key.create("io.paceline.source");
 
-  /** In the attributes of an address group. */
+  /** The attribute that attaches the catalog entry to an address group. */
   static final Attributes.Key<ServiceEntry> ENTRY = Attributes.Key.create("io.paceline.entry");
 
   static final class Provider extends LoadBalancerProvider {
-    /** Registering it again has no effect. */
+    /** A singleton, so that registering the provider twice has no effect. */
     static final Provider INSTANCE = new Provider();
 
     private static final int PRIORITY = 5; // gRPC's default; no other provider has this name
@@ -92,16 +92,16 @@ final class ChooserLoadBalancer extends LoadBalancer {
     final Subchannel subchannel;
     ServiceEntry entry;
 
-    /** False once it has left the resolver's addresses. */
+    /** Whether the instance is still in the resolver's address list. */
     boolean isSelected;
 
-    /** Whether the filter of a call has needed it. */
+    /** Whether a per-call filter has requested the instance. */
     boolean isRequested;
 
-    /** Whether a call waits for its handshake. */
+    /** Whether a call is waiting for this endpoint's handshake. */
     boolean isAwaited;
 
-    /** A failure stays until the subchannel is ready, as in gRPC's own policies (gRFC A62). */
+    /** The failure state is sticky until the subchannel is ready, as in gRFC A62. */
     ConnectivityStateInfo state = ConnectivityStateInfo.forNonError(CONNECTING);
 
     Endpoint(Subchannel subchannel, ServiceEntry entry) {
@@ -128,7 +128,7 @@ final class ChooserLoadBalancer extends LoadBalancer {
   private List<ServiceEntry> unresolved = List.of();
   private @Nullable ScheduledHandle failover;
 
-  /** The selection that the resolver knows, or has been asked to read. Used by any thread. */
+  /** The latest selection that the resolver has read or been asked to read. Thread-safe. */
   private final AtomicReference<Selection> resolved = new AtomicReference<>(Selection.EMPTY);
 
   /** Why the resolver has no addresses; OK while it has some. */
@@ -159,7 +159,7 @@ final class ChooserLoadBalancer extends LoadBalancer {
     }
     result.getAddresses().forEach(group -> endpointFor(group).isSelected = true);
     given.requested.forEach(group -> endpointFor(group).isRequested = true);
-    // An ejection may have ended although its instance still accepts no connection.
+    // An ejection may have expired while the instance is still unreachable.
     endpoints.values().stream().filter(Endpoint::isFailing).forEach(this::reportFailure);
     publish();
     return Status.OK;
@@ -181,7 +181,7 @@ final class ChooserLoadBalancer extends LoadBalancer {
     return endpoint;
   }
 
-  /** Only connections to eligible instances stay, such as one whose host name does not resolve. */
+  /** Records the error. Eligible instances stay connected, even if they no longer resolve. */
   @Override
   public void handleNameResolutionError(Status error) {
     resolution = error;
@@ -194,7 +194,7 @@ final class ChooserLoadBalancer extends LoadBalancer {
     updateFailoverTimer();
   }
 
-  /** A failing instance that has changed may have restarted, so it does not wait for a back-off. */
+  /** A failing instance that changed may have restarted, so a new subchannel skips the backoff. */
   private static boolean isReusable(
       Endpoint known, EquivalentAddressGroup group, ServiceEntry entry) {
     return known.subchannel.getAddresses().getAddresses().equals(group.getAddresses())
@@ -234,7 +234,7 @@ final class ChooserLoadBalancer extends LoadBalancer {
     }
   }
 
-  /** Runs on any thread. */
+  /** Refreshes name resolution if the selection has changed. Thread-safe. */
   @SuppressWarnings("ReferenceEquality") // a selection is replaced only when something changed
   private void refreshIfChanged(ChannelChooser current) {
     Selection now = current.selection();
@@ -288,7 +288,7 @@ final class ChooserLoadBalancer extends LoadBalancer {
     return endpoint.isReady() && requireNonNull(chooser).isStillEligible(endpoint.entry);
   }
 
-  /** Returns the endpoints whose handshakes keep calls from the instances that they should use. */
+  /** Returns the endpoints whose pending handshakes are delaying or diverting calls. */
   private List<Endpoint> overdue() {
     boolean isServed = isServed();
     return endpoints.values().stream()
@@ -296,7 +296,7 @@ final class ChooserLoadBalancer extends LoadBalancer {
         .toList();
   }
 
-  /** gRPC itself waits for a handshake indefinitely. This is the failover timer of gRFC A56. */
+  /** Starts or stops the failover timer (gRFC A56), because gRPC has no handshake timeout. */
   private void updateFailoverTimer() {
     boolean shouldRun = !overdue().isEmpty();
     if (shouldRun && failover == null) {
@@ -314,11 +314,11 @@ final class ChooserLoadBalancer extends LoadBalancer {
     }
   }
 
-  /** If there are no other instances, these stay selected, and their handshakes go on. */
+  /** Reports overdue endpoints as failed. They keep connecting if there is no alternative. */
   private void onFailoverTimer() {
     failover = null;
     for (Endpoint endpoint : overdue()) {
-      endpoint.isAwaited = false; // a call that still waits says so to the next picker
+      endpoint.isAwaited = false; // the next picker sets it again if a call still waits
       reportFailure(endpoint);
     }
     publish();
@@ -334,7 +334,7 @@ final class ChooserLoadBalancer extends LoadBalancer {
     }
   }
 
-  /** Runs on the threads of calls. */
+  /** Handles the picker's requests, which arrive on the calling threads. */
   private final class PickerRequests implements ChooserPicker.Requests {
     private final ChannelChooser current;
 

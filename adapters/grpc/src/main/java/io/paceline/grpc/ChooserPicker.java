@@ -29,20 +29,19 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a chooser pick the subchannel of each call, and reports the unary calls to it. Streams are
- * not reported: a quiet one, or one that ends at its deadline, is no sign of a fault. Safe for use
- * by many threads.
+ * Picks a subchannel for each call, and reports the outcomes of unary calls to the chooser. Streams
+ * are not reported, because a healthy stream can be idle or run until its deadline. Thread-safe.
  */
 final class ChooserPicker extends SubchannelPicker {
-  /** What a picker asks of its load balancer. Each request may lead to a new picker. */
+  /** Callbacks from a picker to its load balancer. Each one may produce a new picker. */
   interface Requests {
-    /** Calls may have changed the chooser's selection. */
+    /** Refreshes name resolution if call outcomes have changed the chooser's selection. */
     void refreshIfChanged();
 
-    /** The filter of a call needs these instances, which have no subchannel. */
+    /** Creates subchannels for instances that a per-call filter needs. */
     void connect(List<ServiceEntry> instances);
 
-    /** A call waits for the handshake with one of these instances. */
+    /** Signals that a call is waiting for a handshake with one of these instances. */
     void await(List<ServiceEntry> instances);
   }
 
@@ -56,9 +55,7 @@ final class ChooserPicker extends SubchannelPicker {
   private final Map<InstanceKey, Status> failing;
   private final Set<InstanceKey> connecting;
 
-  /**
-   * The selections of filters whose instances have been asked for, so that a pick scans none twice.
-   */
+  /** The filtered selections already checked for missing subchannels, to avoid rescanning. */
   private final Set<Selection> requested =
       Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
@@ -76,14 +73,14 @@ final class ChooserPicker extends SubchannelPicker {
     this.connecting = Set.copyOf(connecting);
   }
 
-  /** An exception would end the channel. It comes from a closed catalog, or a call's filter. */
+  /** Catches exceptions from a closed catalog or a filter, which would break the channel. */
   @Override
   public PickResult pickSubchannel(PickSubchannelArgs call) {
     Routing routing = call.getCallOptions().getOption(PacelineNameResolverProvider.ROUTING);
     try {
       return pick(call, routing);
     } catch (RuntimeException e) {
-      // While an application stops, its calls go on over the open connections.
+      // During application shutdown, calls continue over the open connections.
       return routing.hasFilter() || ready.isEmpty()
           ? PickResult.withDrop(Status.UNAVAILABLE.withDescription(e.getMessage()).withCause(e))
           : anyOf(List.copyOf(ready.values()));
@@ -94,7 +91,7 @@ final class ChooserPicker extends SubchannelPicker {
     if (routing.hasFilter()) {
       connectAll(chooser.selection(routing));
     }
-    // A key waits for the handshake with its instance. Other calls take one that is connected.
+    // A call with a hash key waits for its instance to connect. Others use a connected instance.
     Chosen chosen =
         chooser.choose(routing, routing.hasKey() ? this::mayConnect : this::isReady).orElse(null);
     if (chosen != null && isReady(chosen.entry())) {
@@ -111,7 +108,7 @@ final class ChooserPicker extends SubchannelPicker {
       return PickResult.withError(
           Status.UNAVAILABLE.withDescription(reason.getMessage()).withCause(reason));
     }
-    // An eligible instance that has only left the selection is better than a wait.
+    // Rather than wait, use a connected instance that is eligible but no longer selected.
     List<Connection> standIns =
         routing.hasFilter() || routing.hasKey()
             ? List.of()
@@ -122,7 +119,7 @@ final class ChooserPicker extends SubchannelPicker {
     if (selected.stream().anyMatch(this::mayConnect)) {
       return waitFor(selected);
     }
-    // All are failing. If the ejection of one has just ended, a new one makes way for others.
+    // All selected instances are failing. Renew expired ejections so that others get selected.
     for (ServiceEntry entry : selected) {
       if (!chooser.isEjected(entry) && channel.reportFailure(entry)) {
         return pick(call, routing);
@@ -201,8 +198,9 @@ final class ChooserPicker extends SubchannelPicker {
     }
 
     /**
-     * A lost connection ejects nothing, because working servers close connections too. The
-     * subchannel reconnects at once, and the failure of that is reported.
+     * Reports the outcome. A lost connection does not eject the instance, because healthy servers
+     * also close connections. The subchannel reconnects immediately, and a failed reconnect is
+     * reported.
      */
     @Override
     public void streamClosed(Status status) {
@@ -216,7 +214,7 @@ final class ChooserPicker extends SubchannelPicker {
     }
   }
 
-  /** The mapping of google.rpc.Code, so that one setting says which responses are errors. */
+  /** Maps a status as google.rpc.Code does, so that one error setting covers gRPC and HTTP. */
   private static int httpStatus(Status.Code code) {
     return switch (code) {
       case OK -> 200;

@@ -2,7 +2,7 @@ package io.paceline.grpc;
 
 import io.paceline.catalog.ServiceEntry;
 
-/** What a subchannel connects to. Other changes of an instance keep its connection. */
+/** Identifies a subchannel's target. The connection survives any other change to an instance. */
 record InstanceKey(String datacenter, String node, String id, String address, int port) {
   static InstanceKey of(ServiceEntry entry) {
     return new InstanceKey(

@@ -19,14 +19,14 @@ public final class PacelineAttributes {
   /** The node that an instance runs on. */
   public static final Attributes.Key<String> NODE = Attributes.Key.create("io.paceline.node");
 
-  /** The instance's id at its node. */
+  /** The instance ID, which is unique on its node. */
   public static final Attributes.Key<String> ID = Attributes.Key.create("io.paceline.id");
 
   /** The datacenter of the instance's node. */
   public static final Attributes.Key<String> DATACENTER =
       Attributes.Key.create("io.paceline.datacenter");
 
-  /** Whether the link to that datacenter is down, so that this is the last known state. */
+  /** Whether this is the last known state, because the instance's datacenter is unreachable. */
   public static final Attributes.Key<Boolean> STALE = Attributes.Key.create("io.paceline.stale");
 
   private PacelineAttributes() {}

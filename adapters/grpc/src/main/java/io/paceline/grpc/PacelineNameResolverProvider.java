@@ -24,8 +24,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives gRPC a resolver for targets like {@code paceline:///orders}. Register it with gRPC, for all
- * channels of the JVM or in a custom registry:
+ * Provides a gRPC name resolver for targets like {@code paceline:///orders}. Register it with gRPC,
+ * for all channels of the JVM or in a custom registry:
  *
  * <pre>{@code
  * NameResolverRegistry.getDefaultRegistry()
@@ -37,32 +37,32 @@ import org.jspecify.annotations.Nullable;
  *         .build();
  * }</pre>
  *
- * <p>With the load balancing policy {@code paceline}, the service's chooser picks the instance of
- * each call, and ejects those that fail. The channel must name that policy itself, because a
+ * <p>With the {@code paceline} load balancing policy, the service's chooser picks an instance for
+ * each call, and ejects failing instances. Set the policy on the channel explicitly, because a
  * resolver could select it only by replacing the channel's service config and its retry policy.
  *
- * <p>Percent-encode a service's name that has other characters than a URI's path allows. TLS
+ * <p>Percent-encode any characters in the service name that are not allowed in a URI path. TLS
  * verifies the service's name, or the one that you pass to {@code overrideAuthority}.
  *
- * <p>It needs gRPC 1.68.1 or later. With an older one, the constructors throw an {@link
+ * <p>Requires gRPC 1.68.1 or later. With an older version, the constructors throw an {@link
  * IllegalStateException}.
  *
  * <p>The provider never closes the catalog. Close the channels before the catalog. Thread-safe.
  */
 public final class PacelineNameResolverProvider extends NameResolverProvider {
-  /** The scheme of targets, and the name of the load balancing policy. */
+  /** The target URI scheme, which is also the name of the load balancing policy. */
   public static final String SCHEME = "paceline";
 
   /**
    * The option that gives a single call a hash key or a filter: {@code stub.withOption(ROUTING,
-   * Routing.key(userId))}. It needs the policy {@code paceline}.
+   * Routing.key(userId))}. Requires the {@code paceline} policy.
    */
   public static final CallOptions.Key<Routing> ROUTING =
       CallOptions.Key.createWithDefault("io.paceline.routing", Routing.DEFAULT);
 
   private static final int PRIORITY = 5; // gRPC's default; no other provider has this scheme
 
-  /** It is shorter than the usual deadline of a call. */
+  /** How long to wait for a handshake before failing over; shorter than a typical deadline. */
   private static final Duration FAILOVER_TIME = Duration.ofSeconds(1);
 
   private final Function<String, ServiceChooser> choosers;
@@ -91,11 +91,11 @@ public final class PacelineNameResolverProvider extends NameResolverProvider {
     requireSupportedVersion();
     this.choosers = requireNonNull(choosers, "choosers");
     this.failoverTime = failoverTime;
-    // Not by ServiceLoader: in a fat jar, its file would replace gRPC's own or be replaced by it.
+    // Avoid ServiceLoader: in a fat jar, our provider file would collide with gRPC's.
     LoadBalancerRegistry.getDefaultRegistry().register(ChooserLoadBalancer.Provider.INSTANCE);
   }
 
-  /** Otherwise the first call would fail with "Panic! This is a bug!". */
+  /** Fails fast on an old gRPC, where the first call would fail with "Panic! This is a bug!". */
   private static void requireSupportedVersion() {
     if (!RequiredLibraries.isPresent(() -> StatusOr.class)) {
       throw new IllegalStateException(

@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
  * {@link ServiceHosts} adds other hosts. With HTTPS, the certificate must be valid for the URL's
  * host. {@link #withRouting} gives a single request a hash key or a filter.
  *
- * <p>A request that could not connect goes to another instance, within the request's timeout, so
- * give the client a shorter connect timeout. A call without an instance fails with a {@link
- * NoInstanceException}. See {@link ServiceChooser} for balancing and ejection.
+ * <p>A request that could not connect is retried on another instance, within the request's timeout,
+ * so give the client a shorter connect timeout. If no instance is available, the call fails with a
+ * {@link NoInstanceException}. See {@link ServiceChooser} for balancing and ejection.
  *
- * <p>Keep one wrapped client for the application. It closes neither the wrapped client nor the
- * catalog. Safe for use by many threads.
+ * <p>Share one wrapper across the application. It closes neither the underlying client nor the
+ * catalog. Thread-safe.
  */
 public final class DiscoveryHttpClient {
   private DiscoveryHttpClient() {}
@@ -62,8 +62,8 @@ public final class DiscoveryHttpClient {
   }
 
   /**
-   * Returns the request with a hash key or a filter, for a wrapped client. Do this last: a copy by
-   * {@code HttpRequest.newBuilder} has no routing.
+   * Attaches a hash key or a filter to a request for a wrapped client. Call this last, because
+   * copying the request with {@code HttpRequest.newBuilder} drops the routing.
    */
   public static HttpRequest withRouting(HttpRequest request, Routing routing) {
     return new RoutedRequest(

@@ -15,7 +15,7 @@ import java.util.concurrent.Executor;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 
-/** A client with the settings of another one. Subclasses decide how a request is sent. */
+/** A client that takes its settings from a delegate. Subclasses decide how to send a request. */
 abstract class ForwardingHttpClient extends HttpClient {
   private final HttpClient client;
 

@@ -29,7 +29,7 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** One request to a service, from the first choice to the last attempt. */
+/** One request to a service, including its retries. */
 final class HttpServiceCall<T> {
   private final HttpClient client;
   private final ServiceChoosers choosers;
@@ -87,7 +87,7 @@ final class HttpServiceCall<T> {
       CallAttempt attempt,
       @Nullable PushPromiseHandler<T> pushes,
       CompletableFuture<HttpResponse<T>> result) {
-    if (needsLookup(attempt.entry())) { // which blocks
+    if (needsLookup(attempt.entry())) { // the DNS lookup blocks
       SharedThreads.EXECUTOR.execute(() -> start(attempt, pushes, result));
     } else {
       start(attempt, pushes, result);
@@ -105,7 +105,7 @@ final class HttpServiceCall<T> {
     CompletableFuture<HttpResponse<T>> exchange = exchange(attempt, pushes);
     result.whenComplete(
         (response, failure) -> {
-          // orTimeout() on the result is a timeout like the request's own.
+          // Treat orTimeout() on the returned future like a request timeout.
           boolean timedOut = failure instanceof TimeoutException;
           attempt.end(timedOut ? CallOutcome.NO_RESPONSE : CallOutcome.CANCELLED);
           if (!exchange.isDone()) {
@@ -161,7 +161,7 @@ final class HttpServiceCall<T> {
     if (isSent && CallAttempt.isConnectFailure(failure)) {
       failed.close(); // a second connection has failed, probably to the target of a redirect
     }
-    // When the request's own timeout ends, the client may report a connect timeout.
+    // When the request timeout expires, the client may report it as a connect timeout.
     if (isSent || timeLeft().filter(Duration::isZero).isPresent()) {
       return failed.retryAfter(failure, Delivery.MAYBE_SENT);
     }
@@ -172,9 +172,9 @@ final class HttpServiceCall<T> {
             : Delivery.ofMethod(request.method()));
   }
 
-  /** The JDK's exception names no address, and the caller does not know which one was chosen. */
+  /** Adds the chosen instance to a connect failure, because the JDK omits the address. */
   private IOException described(CallAttempt attempt, IOException failure) {
-    if (isSent && failure instanceof ConnectException) { // which would invite a retry
+    if (isSent && failure instanceof ConnectException) { // callers might retry this type
       return new IOException("could not connect again after the request was sent", failure);
     }
     if (!(failure instanceof ConnectException) || failure.getMessage() != null) {
@@ -221,10 +221,10 @@ final class HttpServiceCall<T> {
   }
 
   /**
-   * Tells when the request is sent. The JDK cannot write the headers without the body's length, and
-   * asks for that only after it has connected and completed the TLS handshake. A JDK that asked
-   * earlier would cause fewer retries, but never a wrong one. A request without a body gets none,
-   * because some servers reject a GET with a length.
+   * Detects when the request is sent. The JDK needs the body length to write the headers, and only
+   * asks for it after connecting and completing the TLS handshake. If a future JDK asked earlier,
+   * we would retry less often, but never unsafely. Requests without a body are not wrapped, because
+   * some servers reject a GET with a Content-Length.
    */
   private final class ObservedBody implements BodyPublisher {
     private final BodyPublisher body;
@@ -245,7 +245,7 @@ final class HttpServiceCall<T> {
     }
   }
 
-  /** As with the JDK's own client, cancelling a dependent future cancels the call. */
+  /** As with the JDK's own client, canceling a dependent future cancels the call. */
   private static final class CallFuture<V> extends CompletableFuture<V> {
     private final @Nullable CompletableFuture<?> source;
 

@@ -25,7 +25,7 @@ import javax.net.ssl.TrustManager;
 final class NamedTlsClients {
   /*
    * The JDK takes both the address and the name from a request's URI, and has no setting for a
-   * single request. So each name gets a client of its own, with the settings of the application's.
+   * single request. So each name gets its own copy of the application's client.
    * That also keeps a connection that was verified for one name from carrying calls to another.
    *
    * The JDK accepts a certificate that fits either the server name (SNI) or the engine's peer host.
@@ -34,10 +34,10 @@ final class NamedTlsClients {
    * JDK uses only if the URI has an IP address, and NamingContext sets the peer host.
    */
 
-  /** Each client has a thread, which ends when the client is garbage. */
+  /** Limits the cache, because each client holds a thread until it is garbage collected. */
   private static final int NAMES_MAX = 256;
 
-  // Guarded by the class. No value refers to its key. The names are in the order of their use.
+  // Guarded by the class lock. Values never reference their weak keys. Names are in LRU order.
   private static final Map<HttpClient, Map<String, HttpClient>> clients = new WeakHashMap<>();
 
   private NamedTlsClients() {}
@@ -78,7 +78,7 @@ final class NamedTlsClients {
     return copy.build();
   }
 
-  /** Puts the name in place of an IP address. The host name of a redirect stays as it is. */
+  /** Substitutes the service name for an IP address. Host names in redirects are unchanged. */
   private static final class NamingContext extends SSLContextSpi {
     private final SSLContext tls;
     private final String name;

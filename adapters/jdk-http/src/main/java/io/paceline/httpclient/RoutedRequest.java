@@ -8,7 +8,7 @@ import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A request with a {@link Routing}. The JDK's own requests have no place for attributes. */
+/** A request that carries a {@link Routing}, because JDK requests have no attributes. */
 final class RoutedRequest extends HttpRequest {
   private final HttpRequest request;
   private final Routing routing;

@@ -42,16 +42,16 @@ import okhttp3.Response;
  * <p>A URL names a service if it has no port, and its host has no dot and is not {@code localhost}.
  * {@link ServiceHosts} adds other hosts. With HTTPS, the certificate must be valid for the URL's
  * host. To give a single request a hash key or a filter, add a {@link Routing} as its tag; with
- * Retrofit, declare a parameter {@code @Tag Routing}.
+ * Retrofit, declare a {@code @Tag Routing} parameter.
  *
- * <p>It needs OkHttp 5.4 or later. With an older one, {@code install} throws an {@link
+ * <p>Requires OkHttp 5.4 or later. With an older version, {@code install} throws an {@link
  * IllegalStateException} that says how to change the build.
  *
- * <p>A request that could not connect goes to another instance, so give the client a short connect
- * timeout. Also enlarge its {@link okhttp3.ConnectionPool}, which by default keeps only five idle
- * connections for all instances together. A call without an instance fails with a {@link
- * NoInstanceException}. See {@link ServiceChooser} for balancing and ejection. Safe for use by many
- * threads.
+ * <p>A request that could not connect is retried on another instance, so give the client a short
+ * connect timeout. Also enlarge its {@link okhttp3.ConnectionPool}, which by default keeps only
+ * five idle connections across all instances. If no instance is available, the call fails with a
+ * {@link NoInstanceException}. See {@link ServiceChooser} for balancing and ejection. Safe for use
+ * by many threads.
  */
 public final class DiscoveryInterceptor {
   /*
@@ -101,7 +101,7 @@ public final class DiscoveryInterceptor {
     return client.addInterceptor(discovery::onCall).addNetworkInterceptor(discovery::onConnected);
   }
 
-  /** OkHttp 4 has another artifact name than 5, so Maven keeps both, and the first one wins. */
+  /** Fails fast if OkHttp 4 shadows 5. Their artifact names differ, so Maven keeps both. */
   private static void requireSupportedVersion() {
     try {
       Interceptor.Chain.class.getMethod("withDns", Dns.class);
@@ -127,7 +127,7 @@ public final class DiscoveryInterceptor {
         chain.call().addEventListener(progress);
         try {
           Response response = send(chain, progress);
-          // An interceptor may send the response's request again; it must name the service.
+          // Restore the service URL, because an interceptor may resend response.request().
           return response.priorResponse() != null
               ? response
               : response.newBuilder().request(chain.request()).build();
@@ -151,7 +151,7 @@ public final class DiscoveryInterceptor {
     Optional<CallAttempt> next =
         chain.call().isCanceled() ? Optional.empty() : failed.attempt.retryAfter(failure, delivery);
     if (next.isEmpty() && failed.isSent && failure instanceof ConnectException) {
-      // That type would invite the application to retry.
+      // A ConnectException would wrongly suggest that a retry is safe.
       throw new IOException("could not connect again after the request was sent", failure);
     }
     return next.orElseThrow(() -> failure);
@@ -192,7 +192,7 @@ public final class DiscoveryInterceptor {
         : response;
   }
 
-  /** OkHttp would follow a redirect to the service's name at the instance's port 80. */
+  /** Adds the instance's port to a redirect to the service name, which would go to port 80. */
   private Response withRedirectToSameInstance(Response response) {
     HttpUrl url = response.request().url();
     String location = response.isRedirect() ? response.header("Location") : null;
@@ -208,8 +208,9 @@ public final class DiscoveryInterceptor {
   }
 
   /**
-   * Whether the application gave up. OkHttp's call timeout cancels the call too, and can be told
-   * apart only by the time. Its timer starts before the interceptors, hence the margin.
+   * Returns whether the application canceled the call. OkHttp's call timeout also cancels it, so
+   * only the elapsed time distinguishes the two. The margin is needed because OkHttp starts its
+   * timer before the interceptors run.
    */
   private static boolean isAbandoned(Call call, long begunNanos) {
     long timeoutNanos = call.timeout().timeoutNanos();
@@ -221,7 +222,7 @@ public final class DiscoveryInterceptor {
     return hosts.serviceOf(url.scheme(), url.host(), url.port());
   }
 
-  /** How far an attempt has come. OkHttp may connect on another thread than that of the call. */
+  /** Tracks an attempt's progress. OkHttp may connect on a different thread from the caller's. */
   private static final class Progress extends EventListener {
     final CallAttempt attempt;
     volatile boolean isConnecting;
@@ -257,7 +258,7 @@ public final class DiscoveryInterceptor {
     }
   }
 
-  /** Resolves the service's name to one instance. Equal objects share their connections. */
+  /** Resolves the service name to one instance. OkHttp pools connections across equal resolvers. */
   private record InstanceDns(String service, String address, Dns dns) implements Dns {
     @Override
     public List<InetAddress> lookup(String host) throws UnknownHostException {

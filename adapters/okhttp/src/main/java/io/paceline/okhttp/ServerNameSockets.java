@@ -12,8 +12,8 @@ import okhttp3.Interceptor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a service's name as the server name of TLS (SNI) although it has no dot, which the JDK
- * would not. OkHttp shares connections between equal factories.
+ * Sends the service name as the TLS server name (SNI), which the JDK omits for names without a dot.
+ * OkHttp shares connections between equal factories.
  */
 final class ServerNameSockets extends SSLSocketFactory {
   private static final String ONLY_LAYERED = "OkHttp adds TLS only to a connected socket";
@@ -26,7 +26,7 @@ final class ServerNameSockets extends SSLSocketFactory {
     this.name = name;
   }
 
-  /** Returns the chain with such a factory, if its request needs one. */
+  /** Installs this socket factory on the chain if the request needs it. */
   static Interceptor.Chain install(Interceptor.Chain chain) {
     String host = chain.request().url().host();
     SSLSocketFactory factory = chain.getSslSocketFactoryOrNull();

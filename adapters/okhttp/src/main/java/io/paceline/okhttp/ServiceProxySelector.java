@@ -11,8 +11,9 @@ import okhttp3.Interceptor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects no proxy for a service, because a proxy would resolve the service's name itself. A
- * redirect to another host gets the application's proxy. Equal objects share their connections.
+ * Bypasses the proxy for a service, because the proxy would try to resolve the service name.
+ * Redirects to other hosts use the application's proxy. OkHttp shares connections between equal
+ * selectors.
  */
 final class ServiceProxySelector extends ProxySelector {
   private final String serviceHost;

@@ -4,9 +4,9 @@ import io.paceline.catalog.balancer.ServiceHosts;
 import io.paceline.catalog.balancer.adapter.ServiceChoosers;
 import java.util.concurrent.CompletableFuture;
 
-/** The choosers that all clients of an application share, and the domains of services. */
+/** The choosers and host mappings shared by all clients in an application. */
 record CalledServices(ServiceChoosers choosers, ServiceHosts hosts) {
-  /** Completes at once, unless the service has no instance and the catalog expects an answer. */
+  /** Completes immediately, unless the service has no instances and is still loading. */
   CompletableFuture<Void> loaded(String service) {
     return choosers.loaded(service);
   }

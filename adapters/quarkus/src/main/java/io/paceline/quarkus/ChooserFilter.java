@@ -11,14 +11,14 @@ import org.jboss.resteasy.reactive.client.spi.ResteasyReactiveClientRequestConte
 import org.jboss.resteasy.reactive.client.spi.ResteasyReactiveClientRequestFilter;
 
 /**
- * Takes the REST client's calls to {@code stork://SERVICE}, unless the application has configured
+ * Handles REST client calls to {@code stork://SERVICE}, unless the application has configured
  * another service discovery or a load balancer for that service. Thread-safe.
  *
- * <p>This is a filter and not a load balancer of Stork, because Quarkus tells a load balancer
- * neither of a timeout nor of a broken connection, and does not show it the request.
+ * <p>This is a filter rather than a Stork load balancer, because Quarkus does not expose requests,
+ * timeouts or broken connections to load balancers.
  */
 final class ChooserFilter implements ResteasyReactiveClientRequestFilter {
-  /** Just before Stork's filter, which ignores a request with the scheme http or https. */
+  /** Runs this filter just before Stork's, which ignores http and https URLs. */
   static final int PRIORITY = Priorities.AUTHENTICATION - 1;
 
   private final Supplier<CalledServices> services;

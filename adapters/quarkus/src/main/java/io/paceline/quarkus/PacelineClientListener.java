@@ -5,7 +5,7 @@ import org.eclipse.microprofile.rest.client.spi.RestClientListener;
 
 /** Lets each REST client call services through Paceline's chooser. Quarkus loads this class. */
 public final class PacelineClientListener implements RestClientListener {
-  /** For the service loader. */
+  /** Called by the service loader. */
   public PacelineClientListener() {}
 
   @Override

@@ -6,9 +6,9 @@ import io.smallrye.stork.api.config.ServiceConfig;
 import io.smallrye.stork.spi.StorkInfrastructure;
 import io.smallrye.stork.spi.internal.ServiceDiscoveryLoader;
 
-/** Provides Stork's service discovery of the type {@code paceline}. Stork loads this class. */
+/** Provides the {@code paceline} service discovery type. Stork loads this class. */
 public final class PacelineDiscoveryLoader implements ServiceDiscoveryLoader {
-  /** For the service loader. */
+  /** Called by the service loader. */
   public PacelineDiscoveryLoader() {}
 
   @Override

@@ -25,8 +25,8 @@ import org.jboss.resteasy.reactive.client.spi.ClientRestHandler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of Quarkus's REST client to a service. Vert.x returns a request when its connection and
- * TLS handshake are complete, and before anything is written. So a failure until then proves that
+ * One Quarkus REST client call to a service. Vert.x returns a request after connecting and
+ * completing the TLS handshake, but before writing anything, so an earlier failure proves that
  * nothing was sent. No method blocks an event loop.
  */
 final class QuarkusCall {
@@ -46,9 +46,7 @@ final class QuarkusCall {
     this.service = service;
   }
 
-  /**
-   * Gives the sender a request that is connected to an instance, or the reason why there is none.
-   */
+  /** Connects to an instance, and passes the unsent request or the failure to the sender. */
   void connect(RequestOptions options, Handler<AsyncResult<HttpClientRequest>> sender) {
     if (!host.equals(options.getHost())) { // a later filter has sent the call elsewhere
       client.request(options).onComplete(sender);
@@ -79,7 +77,7 @@ final class QuarkusCall {
         .map(unsent -> new Connected(attempt, unsent))
         .recover(
             failure -> {
-              // A full pool is the client's own limit, and no fault of the instance.
+              // A full connection pool is a client-side limit, not the instance's fault.
               attempt.end(
                   failure instanceof ConnectionPoolTooBusyException
                       ? CallOutcome.CANCELLED
@@ -91,7 +89,7 @@ final class QuarkusCall {
             });
   }
 
-  /** Vert.x connects to the server, and uses the host for TLS and in the header {@code Host}. */
+  /** Vert.x connects to {@code server}, and uses {@code host} for TLS and the Host header. */
   private RequestOptions optionsFor(StorkInstance instance, RequestOptions options) {
     boolean isSecure = instance.isSecure() || options.isSsl();
     return new RequestOptions(options)
@@ -105,7 +103,7 @@ final class QuarkusCall {
   private void send(Connected connected, Handler<AsyncResult<HttpClientRequest>> sender) {
     Report report = new Report(connected.attempt());
     request.setCallStatsCollector(report);
-    // This runs before the caller sees the failure, so a call that it repeats avoids the instance.
+    // This runs before the caller sees the failure, so the caller's retry avoids the instance.
     ClientRestHandler onFailure = failed -> report.recordEnd(failed.getThrowable());
     exchange.setAbortHandlerChain(
         Stream.concat(Stream.of(onFailure), Stream.of(exchange.getAbortHandlerChain()))

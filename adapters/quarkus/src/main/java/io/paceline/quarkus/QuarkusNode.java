@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The bean that owns the application's {@link Paceline}, and registers the application while its
- * HTTP server listens. It is not a registrar of Stork, because Quarkus runs only the three that it
- * knows by name. Thread-safe.
+ * HTTP server listens. It is not a Stork registrar, because Quarkus only runs three hard-coded
+ * registrars. Thread-safe.
  */
 @Singleton
 final class QuarkusNode {
@@ -63,7 +63,7 @@ final class QuarkusNode {
             hosts);
   }
 
-  /** For the classes that a service loader creates. */
+  /** Looks up the bean for classes that are created by a service loader rather than by CDI. */
   static QuarkusNode current() {
     return CDI.current().select(QuarkusNode.class).get();
   }
@@ -78,7 +78,7 @@ final class QuarkusNode {
     return paceline;
   }
 
-  /** Observing this event creates the bean, so that an invalid property fails the start. */
+  /** Creates the bean eagerly, so that an invalid property fails at startup. */
   void onStartup(@Observes StartupEvent event) {}
 
   void onHttpStart(@ObservesAsync HttpServerStart event) {
@@ -93,7 +93,7 @@ final class QuarkusNode {
     }
   }
 
-  /** The server still accepts requests, because a caller may have chosen it just before. */
+  /** Drains while the server still accepts requests, because a caller may have just chosen it. */
   void onShutdown(@Observes ShutdownDelayInitiatedEvent event) {
     try {
       if (!paceline.registry().drainAll().join().equals(Acknowledgements.NONE)) {
@@ -111,7 +111,7 @@ final class QuarkusNode {
     paceline.close();
   }
 
-  /** By now, the property has the port that was bound, even if it was configured as 0. */
+  /** Registers the application. The property now holds the bound port, even if it was set to 0. */
   private void register(String portProperty, Map<String, String> meta) {
     if (config.getOptionalValue("paceline.registration.enabled", Boolean.class).orElse(true)) {
       int port = config.getValue(portProperty, Integer.class);

@@ -6,9 +6,9 @@ import io.smallrye.stork.api.ServiceInstance;
 import java.util.Map;
 import java.util.Optional;
 
-/** An instance of the catalog in Stork's form. Its labels are the instance's metadata. */
+/** Adapts a catalog instance to Stork, exposing its metadata as labels. */
 class StorkInstance implements ServiceInstance {
-  /** The key of the metadata that asks for HTTPS, as in Spring Cloud. */
+  /** The metadata key that enables HTTPS, as in Spring Cloud. */
   static final String SECURE = "secure";
 
   private final ServiceEntry entry;
@@ -17,7 +17,7 @@ class StorkInstance implements ServiceInstance {
     this.entry = entry;
   }
 
-  /** Stork's balancers keep their statistics by this ID, so it is the same in each lookup. */
+  /** Returns a stable ID, because Stork load balancers key their statistics by it. */
   @Override
   public long getId() {
     return StableHash.of(entry.instance().service() + "@" + getHost() + ":" + getPort());

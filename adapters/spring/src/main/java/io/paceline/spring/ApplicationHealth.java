@@ -4,10 +4,10 @@ import io.paceline.catalog.registry.CheckResult;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The status of a health group, without the types of either generation of Actuator. */
+/** Reads the status of a health group, independently of the Actuator version. */
 @FunctionalInterface
 interface ApplicationHealth {
-  /** The statuses that the endpoint answers with 503 by default. */
+  /** The statuses that the health endpoint maps to 503 by default. */
   Set<String> FAILING = Set.of("DOWN", "OUT_OF_SERVICE");
 
   /**
@@ -17,7 +17,7 @@ interface ApplicationHealth {
    */
   @Nullable String status(String group);
 
-  /** The output has only the status, because every member can read it. */
+  /** Runs the check. Its output omits health details, because every member can read it. */
   default CheckResult check(String group) {
     String status = status(group);
     if (status == null) {

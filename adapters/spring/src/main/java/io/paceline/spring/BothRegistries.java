@@ -4,8 +4,8 @@ import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 
 /**
- * Applies each change of the application's registration in another registry to Paceline's too.
- * Paceline's comes first, because it needs no server that could be down.
+ * Mirrors registration changes to Paceline and another registry. Paceline is updated first, because
+ * it does not depend on a server being up.
  */
 record BothRegistries(
     PacelineServiceRegistry paceline,

@@ -4,8 +4,8 @@ import io.paceline.catalog.balancer.Routing;
 import org.springframework.cloud.client.loadbalancer.RequestData;
 
 /**
- * A bean that gives single load-balanced calls a hash key or a filter, for example by one of their
- * headers. It applies to {@code RestClient}, {@code RestTemplate}, {@code WebClient}, Feign and
+ * A bean that assigns a hash key or a filter to individual load-balanced calls, for example based
+ * on a header. It applies to {@code RestClient}, {@code RestTemplate}, {@code WebClient}, Feign and
  * Spring Cloud Gateway. The results of several beans are {@linkplain Routing#and combined}.
  */
 @FunctionalInterface

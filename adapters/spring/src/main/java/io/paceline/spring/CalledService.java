@@ -33,21 +33,19 @@ import org.springframework.util.StringUtils;
 import reactor.core.publisher.Mono;
 
 /**
- * The service behind one host of the application's URLs. It translates between the requests of
- * Spring Cloud LoadBalancer and the chooser. Thread-safe.
+ * The service that a URL host refers to. Translates between Spring Cloud LoadBalancer requests and
+ * the chooser. Thread-safe.
  */
 final class CalledService {
   static final String HOSTS_BEAN = "pacelineServiceHosts";
 
-  /**
-   * The key in an instance's metadata, as in Spring's {@code HintBasedServiceInstanceListSupplier}.
-   */
+  /** The metadata key that Spring's {@code HintBasedServiceInstanceListSupplier} uses. */
   private static final String HINT = "hint";
 
-  /** Spring gives this hint to every call that has no other. */
+  /** The hint that Spring uses when a call does not specify one. */
   private static final String DEFAULT_HINT = "default";
 
-  /** A record, so that the chooser reuses its result for the same hint. */
+  /** Matches instances by hint. Value equality lets the chooser cache the result. */
   private record HasHint(String hint) implements Predicate<ServiceEntry> {
     @Override
     public boolean test(ServiceEntry entry) {
@@ -55,7 +53,7 @@ final class CalledService {
     }
   }
 
-  /** Whether an instance of a selection has the default hint. */
+  /** Caches whether any instance in a selection has the default hint. */
   private record DefaultHint(Selection selection, boolean isUsed) {}
 
   private final String host;
@@ -81,14 +79,14 @@ final class CalledService {
     return name;
   }
 
-  /** The name that TLS must verify in place of the URL's host; absent if there is no such name. */
+  /** Returns the name that TLS must verify instead of the URL's host, if any. */
   Optional<TlsName> tlsName(URI url) {
     return Names.equal(url.getScheme(), "https") && !verifiesAddress
         ? Optional.of(new TlsName(host, url.getHost()))
         : Optional.empty();
   }
 
-  /** Asks the routers. Spring's hint applies unless one of them has given the call a filter. */
+  /** Combines the routers' results. Spring's hint applies unless a router has set a filter. */
   Routing routing(@Nullable Request<?> request, Balancer chooser) {
     if (request == null || !(request.getContext() instanceof HintRequestContext context)) {
       return Routing.DEFAULT;
@@ -125,7 +123,7 @@ final class CalledService {
     return known.isUsed;
   }
 
-  /** The result of a choice that found an instance. */
+  /** Wraps the chosen instance in a load balancer response. */
   Mono<Response<ServiceInstance>> found(@Nullable Request<?> request, ChosenInstance chosen) {
     attributesInServletGateway(request)
         .ifPresent(it -> it.put(ServletGatewayAttempts.CHOSEN, chosen));
@@ -133,8 +131,8 @@ final class CalledService {
   }
 
   /**
-   * The result of a choice that found no instance. An HTTP call fails with the reason, which
-   * Spring's empty response would lose. Code that only asks for an instance gets that empty
+   * Handles the case where no instance is available. An HTTP call fails with the reason, which
+   * Spring's empty response cannot carry. Code that only asks for an instance gets the empty
    * response.
    */
   Mono<Response<ServiceInstance>> noInstance(
@@ -159,7 +157,7 @@ final class CalledService {
   }
 
   private static boolean isOfServletGateway(Map<String, Object> attributes) {
-    for (String key : attributes.keySet()) { // no stream: this runs for each request
+    for (String key : attributes.keySet()) { // hot path, so avoid a stream
       if (key.startsWith("GatewayServerMvc.")) {
         return true;
       }
@@ -167,7 +165,7 @@ final class CalledService {
     return false;
   }
 
-  /** Spring's clients do this after an empty response, and Spring's meters count it. */
+  /** Reports a discarded request for Spring's metrics, as Spring does after an empty response. */
   @SuppressWarnings({"rawtypes", "unchecked"}) // Spring's signatures
   private void reportDiscarded(Request<?> request) {
     for (LoadBalancerLifecycle listener :

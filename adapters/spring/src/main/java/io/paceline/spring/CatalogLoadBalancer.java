@@ -19,8 +19,8 @@ import org.springframework.cloud.loadbalancer.core.ReactorServiceInstanceLoadBal
 import reactor.core.publisher.Mono;
 
 /**
- * Spring Cloud's load balancer for one service, on a {@link ServiceChooser}. Each choice reads the
- * current catalog. It waits only for a service that the catalog is about to learn. Thread-safe.
+ * A Spring Cloud load balancer for one service, backed by a {@link ServiceChooser}. It reads the
+ * current catalog for each request, and waits only if the service is still loading. Thread-safe.
  */
 final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
   private record Source(CatalogFront catalog, Balancer chooser) {}
@@ -71,9 +71,7 @@ final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
         .map(chosen -> service.found(request, new ChosenInstance(chosen, now.catalog, service)));
   }
 
-  /**
-   * A retry of Spring avoids the previous instance if there is another, as with its own balancer.
-   */
+  /** Picks an instance. A Spring retry avoids the previous instance if possible. */
   private static Optional<Chosen> pick(
       Balancer chooser, @Nullable Request<?> request, Routing routing) {
     if (request != null
@@ -94,7 +92,7 @@ final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
                 () -> fromCatalog(request, routing).orElseGet(() -> fromOthers(request, routing))));
   }
 
-  /** The fallback reads the catalog too, and would return the instances that a filter excludes. */
+  /** Falls back only for an absent service, because the fallback would bypass the filters. */
   private Mono<Response<ServiceInstance>> fromOthers(Request<?> request, Routing routing) {
     NoInstanceException reason = source.get().chooser.noInstance(routing);
     if (reason.reason() != NoInstanceException.Reason.ABSENT) {

@@ -16,7 +16,7 @@ import org.springframework.cloud.client.ServiceInstance;
 
 /** Reads the instances that are eligible for traffic, for both discovery clients. Thread-safe. */
 final class CatalogReader {
-  /** Lists the members or Consul's servers. A gateway must not create a route to it. */
+  /** The service that lists the members or Consul servers. Gateways must not route to it. */
   static final String MEMBERS = "consul";
 
   private final CatalogFront catalog;
@@ -32,17 +32,17 @@ final class CatalogReader {
             service -> rules.restrict(ServiceChooser.builder(catalog, service)).build());
   }
 
-  /** A reader for each run of the node. */
+  /** Returns a supplier that creates a new reader whenever the node restarts. */
   static Supplier<CatalogReader> of(PacelineLifecycle lifecycle, DiscoveryRules rules) {
     return lifecycle.derived(paceline -> new CatalogReader(lifecycle.catalog(), rules));
   }
 
   /**
-   * Complete at once, unless the catalog is about to learn the service. Fails with a {@link
-   * ServiceUnknownException} if the catalog does not know it, and no earlier instances are kept.
+   * Completes immediately, unless the service is still loading. Fails with a {@link
+   * ServiceUnknownException} if the catalog does not know it, and no earlier instances are cached.
    */
   CompletableFuture<List<ServiceInstance>> instances(String service) {
-    // The local answer is always awaited, because another registry may add instances to it.
+    // Always wait for the local lookup, because another registry may add instances to it.
     Scope awaited = choosers.selection(service).isEmpty() ? Scope.EVERYWHERE : Scope.LOCAL;
     return catalog
         .load(service, awaited)
@@ -59,8 +59,8 @@ final class CatalogReader {
   }
 
   /**
-   * Only a current catalog removes a name. It never fails, because Spring's health indicator and
-   * gateways call it while the application starts.
+   * Returns the service names. Names are removed only while the catalog is current. This never
+   * fails, because Spring's health indicator and gateways call it during startup.
    */
   synchronized List<String> services() {
     CatalogSnapshot snapshot = catalog.snapshot();

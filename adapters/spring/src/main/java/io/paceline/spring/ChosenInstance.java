@@ -17,7 +17,7 @@ import org.springframework.cloud.client.ServiceInstance;
 
 /**
  * An instance that {@link CatalogLoadBalancer} chose. Spring passes it on to the HTTP client, which
- * reports the call through it. A choice that is never called leaves no trace.
+ * reports the call through it. Nothing is recorded unless a request is sent.
  */
 final class ChosenInstance implements ServiceInstance {
   /** A blocking request that can be sent to any instance of its service. */
@@ -42,7 +42,7 @@ final class ChosenInstance implements ServiceInstance {
     return chosen.begin();
   }
 
-  /** Sends a request, and retries it at other instances as far as its delivery allows. */
+  /** Sends a request, and retries it on other instances if {@code delivery} makes that safe. */
   <T> T send(Delivery delivery, Exchange<T> exchange) throws IOException {
     CallAttempt next = begin();
     while (true) {
@@ -55,8 +55,7 @@ final class ChosenInstance implements ServiceInstance {
           }
           next = attempt.retryAfter(e, delivery).orElseThrow(() -> e);
         } catch (CancellationException e) {
-          // Spring's timeout cancels the JDK's call, and Spring 6.2.7 does not always translate
-          // that.
+          // On a timeout, Spring cancels the JDK call, and 6.2.7 sometimes leaks this exception.
           attempt.end(CallOutcome.NO_RESPONSE);
           throw e;
         }
@@ -64,7 +63,7 @@ final class ChosenInstance implements ServiceInstance {
     }
   }
 
-  /** Returns whether the request went to the instance, at first or in a retry of Paceline. */
+  /** Returns whether the first attempt or any Paceline retry went to the instance. */
   boolean hasTried(ServiceEntry instance) {
     CallAttempt last = lastAttempt;
     return last == null ? chosen.entry().equals(instance) : last.hasTried(instance);
@@ -75,7 +74,9 @@ final class ChosenInstance implements ServiceInstance {
     return service.tlsName(url);
   }
 
-  /** In a gateway, a filter after the load balancer's may have sent the call elsewhere. */
+  /**
+   * Returns whether the URL points to this instance. A later gateway filter may have changed it.
+   */
   boolean isTargetOf(URI url) {
     return ("http".equals(url.getScheme()) || "https".equals(url.getScheme()))
         && getHost().equals(url.getHost())
@@ -135,7 +136,7 @@ final class ChosenInstance implements ServiceInstance {
     return known;
   }
 
-  /** Spring's statistics use instances as keys. */
+  /** Compares by value, because Spring keys its statistics by instance. */
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof ChosenInstance that && details().equals(that.details());

@@ -12,7 +12,7 @@ record DiscoveryRules(PacelineProperties properties) {
     return chooser.onlyPassing(properties.discovery().onlyPassing());
   }
 
-  /** The order of the discovery client. A client with a lower order replaces Paceline's choice. */
+  /** Returns the discovery client's order. Clients with a lower order take precedence. */
   int order() {
     return properties.discovery().order();
   }

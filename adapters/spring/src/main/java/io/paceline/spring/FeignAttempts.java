@@ -20,18 +20,19 @@ import org.springframework.cloud.openfeign.loadbalancer.LoadBalancerFeignRequest
 import org.springframework.cloud.openfeign.loadbalancer.RetryableFeignBlockingLoadBalancerClient;
 
 /**
- * Reports and retries the calls of Feign, between Spring's load-balancing client and the transport.
- * That client shows the chosen instance only to transformers, and then calls the transport on the
- * same thread. The application's transformers run here, for each attempt. Thread-safe.
+ * Reports and retries Feign calls. This class sits between Spring's load-balancing client and the
+ * transport. That client exposes the chosen instance only to transformers, and then calls the
+ * transport on the same thread. The application's transformers run here, for each attempt.
+ * Thread-safe.
  */
 final class FeignAttempts implements Client, LoadBalancerFeignRequestTransformer {
-  /** What is known of this thread's call. Feign's requests have no attributes. */
+  /** The current thread's call. It is thread-local because Feign requests have no attributes. */
   private static final ThreadLocal<Call> CALL = new ThreadLocal<>();
 
-  /** A request as the application has made it, and the instance once Spring has chosen one. */
+  /** The application's original request, and the instance once Spring has chosen one. */
   private record Call(Request request, @Nullable ServiceInstance chosen) {}
 
-  /** By name, because the class was renamed within Feign 13. */
+  /** Feign's default transport, matched by name because a 13.x release renamed the class. */
   private static final Set<String> DEFAULT_TRANSPORTS =
       Set.of("feign.Client$Default", "feign.DefaultClient");
 
@@ -44,7 +45,10 @@ final class FeignAttempts implements Client, LoadBalancerFeignRequestTransformer
         beans.getBeanProvider(LoadBalancerFeignRequestTransformer.class).orderedStream().toList();
   }
 
-  /** A copy of Spring's load-balancing client with this class inserted; any other is unchanged. */
+  /**
+   * Returns a copy of Spring's load-balancing client that uses this class. Other clients are
+   * returned unchanged.
+   */
   static Client insertInto(Client client, BeanFactory beans) {
     if (client instanceof FeignBlockingLoadBalancerClient plain) {
       FeignAttempts attempts = new FeignAttempts(plain.getDelegate(), beans);
@@ -59,7 +63,7 @@ final class FeignAttempts implements Client, LoadBalancerFeignRequestTransformer
         }
       };
     }
-    // Spring's default if Spring Retry is on the class path.
+    // Spring uses this client by default if Spring Retry is on the class path.
     if (client instanceof RetryableFeignBlockingLoadBalancerClient retrying) {
       FeignAttempts attempts = new FeignAttempts(retrying.getDelegate(), beans);
       return new RetryableFeignBlockingLoadBalancerClient(
@@ -121,7 +125,7 @@ final class FeignAttempts implements Client, LoadBalancerFeignRequestTransformer
 
   /**
    * Feign's default transport streams a body through {@code HttpURLConnection}, which then neither
-   * follows a redirect nor repeats the request, so a connect failure proves that nothing was sent.
+   * follows a redirect nor retries the request, so a connect failure proves that nothing was sent.
    * Without a body it does both (JDK-6382788).
    */
   private boolean isStreamed(Request request) {

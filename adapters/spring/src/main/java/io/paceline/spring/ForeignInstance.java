@@ -58,7 +58,7 @@ record ForeignInstance(ServiceEntry entry, String serviceId, Set<String> endpoin
         endpoints.add(endpoint(address.getHostAddress(), port));
       }
     } catch (UnknownHostException e) {
-      // It is compared by its name. If a call cannot resolve it either, it is ejected.
+      // Fall back to comparing host names. If calls cannot resolve it, the instance is ejected.
     }
     return endpoints;
   }

@@ -13,16 +13,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the other discovery clients list for one service, and its union with the catalog's view.
  *
- * <p>For an instance that is in both, the catalog decides, because it learns of a drain or a crash
- * much sooner. So a process that the catalog has shown does not return through the other registry
- * after it has left. A process that could never join is still called. Thread-safe.
+ * <p>If an instance is in both, the catalog wins, because it learns of a drain or a crash much
+ * sooner. Once a process has left the catalog, the other registry cannot bring it back. A process
+ * that never managed to join still receives traffic. Thread-safe.
  */
 final class ForeignListing {
   private record Union(ServiceView own, ServiceView result) {}
 
   private final List<ForeignInstance> listed;
 
-  /** The marks of the processes that the catalog has shown. Guarded by this. */
+  /** The {@link ProcessMark} IDs seen in the catalog so far. Guarded by this. */
   private final Set<String> joined = new HashSet<>();
 
   private volatile @Nullable Union last;
@@ -31,7 +31,7 @@ final class ForeignListing {
     this.listed = listed;
   }
 
-  /** Returns the listing that follows this one; this one if the instances are the same. */
+  /** Returns an updated listing, or this listing if the instances are unchanged. */
   synchronized ForeignListing with(List<ForeignInstance> instances) {
     if (Set.copyOf(instances).equals(Set.copyOf(listed))) { // Eureka shuffles them
       return this;
@@ -50,7 +50,7 @@ final class ForeignListing {
     return listed.isEmpty();
   }
 
-  /** Returns the instances of both, each once. The result is the same object for the same view. */
+  /** Merges this listing into the view, without duplicates. The result is cached per view. */
   @SuppressWarnings("ReferenceEquality") // only an empty view is replaced without a change
   ServiceView addTo(ServiceView own) {
     Union union = last;

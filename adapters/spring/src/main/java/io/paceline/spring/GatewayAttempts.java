@@ -37,9 +37,9 @@ import reactor.core.publisher.Mono;
 import reactor.netty.http.client.HttpClient;
 
 /**
- * Reports and retries the calls of Spring Cloud Gateway, in place of the filter that sends them. A
- * retry needs no copy of the body, because an attempt that was not sent has not read it. The other
- * filters run once for each call. Thread-safe.
+ * Replaces Spring Cloud Gateway's routing filter to report and retry requests. The body is not
+ * buffered, because an unsent attempt has not consumed it. Other filters run once per request.
+ * Thread-safe.
  */
 final class GatewayAttempts extends NettyRoutingFilter {
   GatewayAttempts(
@@ -101,7 +101,7 @@ final class GatewayAttempts extends NettyRoutingFilter {
     return LoadBalancerUriTools.reconstructURI(new DelegatingServiceInstance(target, scheme), url);
   }
 
-  /** Takes an attempt through Spring's filter, to {@link #getHttpClient}. */
+  /** Carries an attempt through Spring's filter to {@link #getHttpClient}. */
   private static final class AttemptExchange extends ServerWebExchangeDecorator {
     private final CallAttempt attempt;
     private final AtomicBoolean isSent;
@@ -129,8 +129,9 @@ final class GatewayAttempts extends NettyRoutingFilter {
   }
 
   /**
-   * Tells whether the gateway's client still owes a part of its body. A failure at that time ejects
-   * nothing. Otherwise any client could eject instances by stalling or aborting its uploads.
+   * Tracks whether the downstream client is still uploading its body. Failures during an upload do
+   * not count against the instance, or any client could eject instances by stalling or aborting
+   * uploads.
    */
   private static final class Upload extends ServerHttpRequestDecorator {
     private volatile boolean isUnfinished;
@@ -147,7 +148,7 @@ final class GatewayAttempts extends NettyRoutingFilter {
     }
   }
 
-  /** Gives a call without an instance the status that the gateway has for it: 503, or else 404. */
+  /** Responds with 503 (or 404, if so configured) when no instance is available. */
   record NoInstanceFilter(GatewayLoadBalancerProperties properties)
       implements GlobalFilter, Ordered {
     @Override

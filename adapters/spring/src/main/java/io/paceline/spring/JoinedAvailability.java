@@ -9,12 +9,12 @@ import org.springframework.boot.availability.AvailabilityState;
 import org.springframework.boot.availability.ReadinessState;
 
 /**
- * Spring's availability, which also refuses traffic until the node has its first catalog. Otherwise
- * a rolling update would replace all working instances with ones that no caller can find. A later
- * outage changes nothing, because a partition must not take every instance out of service.
+ * Keeps the application unready until the node has its first catalog. Otherwise a rolling update
+ * would replace all working instances with ones that no caller can find. A later outage does not
+ * affect readiness, because a partition must not take every instance out of service.
  *
- * <p>It changes the state, and not a health group, so that it applies however the application has
- * configured its probes. Thread-safe.
+ * <p>This overrides the availability state rather than a health group, so it works with any probe
+ * configuration. Thread-safe.
  */
 final class JoinedAvailability extends ApplicationAvailabilityBean {
   private static final Logger LOG = LoggerFactory.getLogger(JoinedAvailability.class);

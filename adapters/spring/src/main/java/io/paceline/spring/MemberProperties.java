@@ -16,8 +16,8 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.core.env.Environment;
 
 /**
- * Reads the {@link Settings} of a member from Spring's property sources. Their texts are parsed as
- * the agent's are, so a variable such as {@code PACELINE_JOIN} means the same to both.
+ * Reads the {@link Settings} of a member from Spring's property sources. Values are parsed the same
+ * way as in the agent, so a variable such as {@code PACELINE_JOIN} means the same to both.
  */
 final class MemberProperties {
   private final Environment environment;
@@ -28,7 +28,7 @@ final class MemberProperties {
     this.sources = sources;
   }
 
-  /** Returns the settings that are properties. */
+  /** Returns the settings that are available as Spring properties. */
   static List<Setting<?>> settings() {
     return Stream.concat(Settings.ofLibrary().stream(), Settings.secrets().stream()).toList();
   }
@@ -55,8 +55,8 @@ final class MemberProperties {
   }
 
   /**
-   * The first source that has the property decides. A single text is taken as it is, because Spring
-   * would split it at every comma, also in the seed {@code exec:COMMAND}.
+   * Reads a property from the first source that has it. A single string is used verbatim, because
+   * Spring would split it at every comma, even inside an {@code exec:COMMAND} seed.
    */
   private Optional<List<String>> texts(Setting<?> setting) {
     ConfigurationPropertyName name = ConfigurationPropertyName.of(setting.property());
@@ -73,7 +73,7 @@ final class MemberProperties {
     return shape == Shape.PAIRS ? pairs(name) : Optional.empty();
   }
 
-  /** As with every map in Spring, all sources add their entries. */
+  /** Reads a map property, merging the entries from all sources as Spring normally does. */
   private Optional<List<String>> pairs(ConfigurationPropertyName name) {
     return Optional.ofNullable(
             binder(sources).bind(name, Bindable.mapOf(String.class, String.class)).orElse(null))

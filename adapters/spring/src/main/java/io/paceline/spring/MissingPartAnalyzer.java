@@ -8,8 +8,8 @@ import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.core.annotation.Order;
 
 /**
- * Names the artifact to depend on if the application uses a part of Paceline whose libraries this
- * adapter leaves out (ADR 106).
+ * Tells the user which dependency to add when a configured feature needs libraries that this
+ * adapter does not include (ADR 106).
  */
 @Order(0) // before the general advice for a StartupException
 final class MissingPartAnalyzer extends AbstractFailureAnalyzer<ClassNotFoundException> {

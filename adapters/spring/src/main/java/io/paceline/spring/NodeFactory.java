@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** Builds a node from the properties, and explains each failure in terms of them. */
+/** Builds a node from the properties. Startup errors name the property to fix. */
 final class NodeFactory {
   private static final String FAILED = "could not start its node";
 
-  /** The first application of a host takes this port, and later ones join through it. */
+  /** The first application on a host binds this port, and later ones use it as their seed. */
   private static final String SHARED_PORT = "127.0.0.1:" + GossipConfig.DEFAULT_PORT;
 
   private final MemberProperties properties;
@@ -34,7 +34,7 @@ final class NodeFactory {
   }
 
   /**
-   * A node that has bound its ports and is not started yet.
+   * Returns a node that has bound its ports but has not started yet.
    *
    * @throws StartupException if a property is invalid, or a port or file is unusable
    */
@@ -54,7 +54,7 @@ final class NodeFactory {
       throw new StartupException(
           FAILED,
           e,
-          "Set %s to an address of this host and a free port; port 0 takes any."
+          "Set %s to an address of this host and a free port; port 0 picks a free one."
               .formatted(address(e.protocol()).property()));
     } catch (IOException e) {
       throw new StartupException(
@@ -68,14 +68,14 @@ final class NodeFactory {
     }
   }
 
-  /** Whether the properties of the last start named seeds, so that peers are expected. */
+  /** Returns whether seeds were configured at the last startup, meaning that peers are expected. */
   boolean hasSeeds() {
     return hasSeeds;
   }
 
   private void addDefaults(SettingValues values) {
-    // Many instances of one application run with the same properties, so a number is added. A data
-    // directory belongs to one name, which the builder derives from its path.
+    // Add a random suffix, because replicas share the same properties. With a data directory, the
+    // name must be stable, so the builder derives it from the path.
     if (!values.has(Settings.NODE) && !values.has(Settings.DATA_DIR)) {
       values.set(Settings.NODE, application + "-" + UUID.randomUUID().toString().substring(0, 8));
     }

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The node's health, without the types of either generation of Actuator. Failed peers are counted
- * in the details and do not change the status.
+ * The node's health, independent of the Actuator version. Failed peers are counted in the details
+ * and do not change the status.
  *
  * @param status DOWN if the node is stopped or lost its name to another member; UNKNOWN if it has
  *     seeds and no alive peer; UP otherwise
  */
 record NodeHealth<S>(S status, Map<String, Object> details) {
-  /** Takes the constants of Actuator, whose type differs between Spring Boot 3 and 4. */
+  /** Computes the health. The status type is generic because it differs in Spring Boot 3 and 4. */
   static <S> NodeHealth<S> of(PacelineLifecycle lifecycle, S up, S unknown, S down) {
     if (!lifecycle.isRunning()) {
       return new NodeHealth<>(down, Map.of("reason", "the application context is stopped"));

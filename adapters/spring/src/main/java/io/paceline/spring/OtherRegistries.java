@@ -10,7 +10,7 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.composite.CompositeDiscoveryClient;
 import org.springframework.cloud.client.discovery.simple.SimpleDiscoveryClient;
 
-/** The registries that the application uses beside Paceline, such as Eureka. Thread-safe. */
+/** The registries that the application uses alongside Paceline, such as Eureka. Thread-safe. */
 final class OtherRegistries {
   private final ObjectProvider<DiscoveryClient> clients;
 
@@ -21,7 +21,7 @@ final class OtherRegistries {
     this.clients = clients;
   }
 
-  /** Returns the node's catalog with their instances added. It is closed with the node. */
+  /** Returns the node's catalog merged with the other registries. It closes with the node. */
   CatalogFront addTo(Paceline paceline) {
     CatalogFront own = PacelineInternals.runtime(paceline).catalog();
     if (stopped) {
@@ -38,7 +38,7 @@ final class OtherRegistries {
     return own.withSource(source);
   }
 
-  /** A read would create Eureka's client again after a closing context has destroyed it. */
+  /** Stops polling, which would otherwise recreate the Eureka client during shutdown. */
   void stopReading() {
     stopped = true;
     UnionSource source = union;
@@ -47,7 +47,7 @@ final class OtherRegistries {
     }
   }
 
-  /** Every application has the simple client. Its fixed addresses remain a last resort. */
+  /** Excludes built-in clients. The simple client's static addresses are only a last resort. */
   private static boolean isOtherRegistry(DiscoveryClient client) {
     return !(client instanceof PacelineDiscoveryClient
         || client instanceof CompositeDiscoveryClient

@@ -39,7 +39,8 @@ public class PacelineAutoConfiguration {
             : new MemberProperties(environment, ConfigurationPropertySources.get(environment));
     List<PacelineCustomizer> changes = customizers.orderedStream().toList();
     if (isTest && !properties.isSet(Settings.JOIN)) {
-      LOG.info("this test joins no cluster; set paceline.join in its properties to join one");
+      LOG.info(
+          "this test does not join a cluster; set paceline.join in its properties to join one");
       changes = List.of();
     }
     return new PacelineLifecycle(context, new NodeFactory(properties, application, changes));

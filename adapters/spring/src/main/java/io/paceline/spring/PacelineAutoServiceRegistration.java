@@ -8,7 +8,8 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * Registers the application after its web server has started, and deregisters it before the web
- * server stops taking requests. In between, {@link TrafficGate} decides whether it is offered.
+ * server stops taking requests. In between, {@link TrafficGate} decides whether it receives
+ * traffic.
  *
  * <p>It does not extend {@code AbstractAutoServiceRegistration}, whose constructors and event type
  * differ between Spring Boot 3 and 4.
@@ -63,7 +64,7 @@ final class PacelineAutoServiceRegistration implements AutoServiceRegistration, 
     return registered;
   }
 
-  /** Just before the gate opens, and just after it has drained. */
+  /** Starts just before {@link TrafficGate} opens, and stops just after it has drained. */
   @Override
   public int getPhase() {
     return DEFAULT_PHASE - 1;

@@ -13,8 +13,8 @@ import org.springframework.boot.health.contributor.Status;
 import org.springframework.context.annotation.Bean;
 
 /**
- * The node's health under {@code /actuator/health}, and the application's health in the catalog,
- * with the Actuator of Spring Boot 4.
+ * Integrates with Spring Boot 4 Actuator: exposes the node's health under {@code /actuator/health},
+ * and publishes the application's health to the catalog.
  */
 @AutoConfiguration(after = PacelineAutoConfiguration.class)
 @ConditionalOnClass(

@@ -4,11 +4,11 @@ import io.paceline.Paceline;
 
 /**
  * A bean that adds what the properties do not cover, such as a source of seeds. It runs after the
- * properties are applied, at every start of the context and on its thread. A {@code SpringBootTest}
- * ignores it unless the test sets {@code paceline.join}.
+ * properties are applied, each time the context starts, on the starting thread. A {@code
+ * SpringBootTest} ignores it unless the test sets {@code paceline.join}.
  */
 @FunctionalInterface
 public interface PacelineCustomizer {
-  /** Changes the builder. It must not start it. */
+  /** Customizes the builder. Implementations must not start the node. */
   void customize(Paceline.Builder builder);
 }

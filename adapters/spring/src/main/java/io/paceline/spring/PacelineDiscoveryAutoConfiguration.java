@@ -31,7 +31,7 @@ public class PacelineDiscoveryAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean
   PacelineHeartbeats pacelineHeartbeats(PacelineLifecycle lifecycle, ApplicationContext context) {
-    // A gateway's locator makes a route for each service, including those that are not in use.
+    // A gateway's route locator creates a route for every service, even unused ones.
     boolean hasLocator = context.containsBean("discoveryClientRouteDefinitionLocator");
     return new PacelineHeartbeats(lifecycle, context, hasLocator);
   }

@@ -7,8 +7,8 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
 /**
- * Finds services in the catalog. A lookup blocks only if the catalog is about to learn the service,
- * for a second at most. Thread-safe.
+ * Finds services in the catalog. A lookup blocks only while the service is loading, and for at most
+ * one second. Thread-safe.
  */
 final class PacelineDiscoveryClient implements DiscoveryClient {
   private final Supplier<CatalogReader> reader;

@@ -29,10 +29,10 @@ import org.springframework.context.SmartLifecycle;
  * <p>Events are published one at a time on a dedicated thread. Thread-safe.
  */
 final class PacelineHeartbeats implements SmartLifecycle {
-  /** The least time between two events; the same as Eureka's. */
+  /** The minimum interval between events, which matches Eureka's. */
   private static final Duration INTERVAL = Duration.ofSeconds(30);
 
-  /** Applies instead if the set of available services has changed. */
+  /** The minimum interval between events when the set of available services has changed. */
   private final Duration servicesInterval;
 
   private final PacelineLifecycle lifecycle;

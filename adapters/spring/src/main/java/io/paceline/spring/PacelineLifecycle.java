@@ -25,10 +25,10 @@ import org.springframework.core.SpringProperties;
 /**
  * The bean that owns the application's {@link Paceline}. Stopping the context closes it with all
  * its sockets, and starting the context again starts a new one with the same registrations. So
- * inject this bean and call {@link #paceline} for each use. Listeners that were added to one {@code
- * Paceline} end with it.
+ * inject this bean and call {@link #paceline} for each use. Listeners do not survive a restart.
  *
- * <p>It starts before other beans and stops after them, because they make calls. Thread-safe.
+ * <p>This bean starts before other beans and stops after them, because they may call other
+ * services. Thread-safe.
  */
 public final class PacelineLifecycle
     implements SmartLifecycle,
@@ -66,7 +66,7 @@ public final class PacelineLifecycle
     if (running != null) {
       return running;
     }
-    requireNotStopped(); // without the lock, which a stop holds for seconds
+    requireNotStopped(); // checked first, because stop() holds the lock for seconds
     synchronized (this) {
       requireNotStopped();
       return open(); // a bean needs it before the first start
@@ -85,7 +85,7 @@ public final class PacelineLifecycle
     return firstCatalog;
   }
 
-  /** Whether the properties name seeds, so that the node is expected to have peers. */
+  /** Returns whether seeds are configured, meaning that the node should have peers. */
   boolean hasSeeds() {
     return factory.hasSeeds();
   }
@@ -107,8 +107,8 @@ public final class PacelineLifecycle
   }
 
   /**
-   * Joins early, so that the catalog arrives while the other beans are created. A checkpoint at the
-   * end of that must find no socket, though.
+   * Joins early, so that the catalog loads while other beans are being created. This is skipped if
+   * a JVM checkpoint is configured, because a checkpoint allows no open sockets.
    */
   @Override
   public void afterPropertiesSet() {
@@ -137,7 +137,7 @@ public final class PacelineLifecycle
     return paceline;
   }
 
-  /** Peers see nothing yet, so no instance is offered before the application is ready. */
+  /** Restores registrations before joining, so no instance gets traffic before it is ready. */
   private void restore(Paceline paceline) {
     List<RegisteredService> services = lastServices;
     try {
@@ -156,7 +156,9 @@ public final class PacelineLifecycle
     }
   }
 
-  /** A context that closes keeps its node until {@link #destroy}, for other destroy methods. */
+  /**
+   * Stops the node. A closing context defers that to {@link #destroy}, as other beans may need it.
+   */
   @Override
   public synchronized void stop() {
     if (!closing) {
@@ -178,7 +180,7 @@ public final class PacelineLifecycle
     stopped = true;
     current = null;
     if (paceline != null) {
-      // What came by multicast DNS cannot be registered as the application's own.
+      // Instances imported from multicast DNS must not be restored as the application's own.
       OriginRegistry own =
           new OriginRegistry(PacelineInternals.runtime(paceline).registry(), Origin.Kind.JAVA);
       lastServices =

@@ -39,7 +39,7 @@ import reactor.netty.http.client.HttpClient;
 
 /**
  * Lets Spring Cloud LoadBalancer choose from the node's catalog, and lets its HTTP clients report
- * their calls (ADR 101). It replaces only Spring's defaults, never a bean of the application.
+ * their calls (ADR 101). It replaces only Spring's defaults, never an application-defined bean.
  */
 @AutoConfiguration(
     after = PacelineDiscoveryAutoConfiguration.class,
@@ -52,7 +52,7 @@ import reactor.netty.http.client.HttpClient;
 @ConditionalOnBean({DiscoveryRules.class, LoadBalancerClientFactory.class})
 @LoadBalancerClients(defaultConfiguration = ServiceContextConfiguration.class)
 public class PacelineLoadBalancerAutoConfiguration {
-  /** A bean, so that an invalid property fails the start and not the first call. */
+  /** Parses the hosts eagerly, so that an invalid property fails at startup. */
   @Bean(name = CalledService.HOSTS_BEAN, autowireCandidate = false)
   ServiceHosts pacelineServiceHosts(PacelineProperties properties) {
     try {
@@ -66,7 +66,7 @@ public class PacelineLoadBalancerAutoConfiguration {
       return hosts;
     } catch (IllegalArgumentException e) {
       throw new StartupException(
-          "could not read the hosts of the services",
+          "could not read the service host mappings",
           e,
           "Correct paceline.discovery.domains or paceline.discovery.aliases.");
     }
@@ -88,7 +88,7 @@ public class PacelineLoadBalancerAutoConfiguration {
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = "io.micrometer.core.instrument.MeterRegistry")
   static class ForMicrometer {
-    /** Looks for the registry late, so that the order of the configurations does not matter. */
+    /** Looks up the meter registry lazily, so that configuration order does not matter. */
     @Bean
     ChooserCustomizer pacelineChooserMeters(ObjectProvider<MeterRegistry> registries) {
       return (service, builder) ->
@@ -108,7 +108,7 @@ public class PacelineLoadBalancerAutoConfiguration {
     }
   }
 
-  /** The conditions are those of Spring's two filters. */
+  /** Configures WebClient under the same conditions as Spring's two load-balancing filters. */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = "org.springframework.web.reactive.function.client.WebClient")
   static class ForWebClient {
@@ -135,7 +135,7 @@ public class PacelineLoadBalancerAutoConfiguration {
     }
   }
 
-  /** Looks for the gateway's beans late, because they are missing if it is switched off. */
+  /** Configures the gateway. Its beans are looked up lazily, because it may be disabled. */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(
       name = {
@@ -143,7 +143,7 @@ public class PacelineLoadBalancerAutoConfiguration {
         "reactor.netty.http.client.HttpClient"
       })
   static class ForGateway {
-    /** A post-processor, because Spring's filter does not yield to another bean. */
+    /** Replaces Spring's routing filter, which does not back off when another bean is defined. */
     @Bean
     static BeanPostProcessor pacelineRoutingFilterReplacer(
         ConfigurableListableBeanFactory beans,
@@ -182,7 +182,7 @@ public class PacelineLoadBalancerAutoConfiguration {
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = "org.springframework.cloud.gateway.server.mvc.handler.ProxyExchange")
   static class ForServletGateway {
-    /** A post-processor, so that the gateway keeps the client that Spring has built for it. */
+    /** Wraps the proxy exchange, so that the gateway keeps the client that Spring built for it. */
     @Bean
     static BeanPostProcessor pacelineProxyExchangeReplacer(ConfigurableListableBeanFactory beans) {
       return new BeanPostProcessor() {
@@ -200,7 +200,7 @@ public class PacelineLoadBalancerAutoConfiguration {
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = "org.springframework.cloud.openfeign.FeignClient")
   static class ForFeign {
-    /** A post-processor, because Spring has a default client for each transport. */
+    /** Post-processes the Feign client, because Spring has a different default per transport. */
     @Bean
     static BeanPostProcessor pacelineFeignClientReplacer(ConfigurableListableBeanFactory beans) {
       return new BeanPostProcessor() {

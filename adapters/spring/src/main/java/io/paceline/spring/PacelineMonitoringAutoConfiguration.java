@@ -18,7 +18,7 @@ import org.springframework.context.annotation.Configuration;
     before = ApplicationAvailabilityAutoConfiguration.class)
 @ConditionalOnBean(PacelineLifecycle.class)
 public class PacelineMonitoringAutoConfiguration {
-  /** It has the name of the default bean that it replaces. */
+  /** Replaces Spring's default availability bean, under the same name. */
   @Bean
   @ConditionalOnMissingBean(ApplicationAvailability.class)
   ApplicationAvailabilityBean applicationAvailability(PacelineLifecycle lifecycle) {

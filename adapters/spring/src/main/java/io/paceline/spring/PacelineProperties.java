@@ -7,8 +7,8 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The properties under {@code paceline} that only Spring has; {@link MemberProperties} reads the
- * others. An unset string is empty. The names of the properties are the API; this type is not.
+ * The Spring-specific {@code paceline} properties; {@link MemberProperties} reads the others. An
+ * unset string is empty. The names of the properties are the API; this type is not.
  *
  * <p>The text of each parameter becomes the configuration metadata, which IDEs show and from which
  * docs/reference/spring-properties.md is generated. So it is plain text in whole sentences.
@@ -16,9 +16,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param enabled Whether the application starts a Paceline node.
  * @param zone Failure domain that the application runs in, such as an availability zone.
  * @param drainDelay How long the web server keeps accepting requests after the other members have
- *     acknowledged the drain. This covers calls that are already under way. Raise it for clients
+ *     acknowledged the drain. This covers requests that are already in flight. Raise it for clients
  *     that poll.
- * @param health how the application's health decides whether it is offered
+ * @param health how the application's health decides whether it receives traffic
  * @param registration how the application is registered
  * @param discovery which instances the discovery clients return
  */
@@ -32,12 +32,12 @@ record PacelineProperties(
     @DefaultValue Discovery discovery) {
 
   /**
-   * With Actuator, the application is not offered while a health group is DOWN or OUT_OF_SERVICE.
+   * With Actuator, the application receives no traffic while a health group is DOWN or
+   * OUT_OF_SERVICE.
    *
-   * @param group Actuator health group that decides whether clients get this instance. By default,
-   *     only the readiness state decides.
-   * @param interval Time between two checks of the application's health. It must be at least 100
-   *     ms.
+   * @param group Actuator health group that decides whether this instance receives traffic. By
+   *     default, only the readiness state is used.
+   * @param interval Interval between application health checks. It must be at least 100 ms.
    */
   record Health(@DefaultValue("") String group, @DefaultValue("10s") Duration interval) {}
 
@@ -56,8 +56,8 @@ record PacelineProperties(
    * @param metadata Metadata of the instance.
    * @param weight Share of the requests that this instance gets, relative to the other instances.
    *     It must be from 0 to 65535.
-   * @param warmUp Time after the start during which the instance's share of the requests grows to
-   *     its full weight.
+   * @param warmUp Time after startup during which the instance's share of the requests grows to its
+   *     full weight.
    */
   record Registration(
       @DefaultValue("") String service,
@@ -78,11 +78,11 @@ record PacelineProperties(
    * @param preferZone Whether to omit the instances of other zones while the zone in paceline.zone
    *     has enough healthy instances.
    * @param order Position of Paceline among the application's discovery clients. The lowest comes
-   *     first. Those of Eureka and Consul have 0.
+   *     first. The Eureka and Consul clients have order 0.
    * @param domains Domains in which each host stands for a service. With svc.example.com, a
-   *     load-balanced call to orders.svc.example.com goes to the service orders.
-   * @param aliases Hosts that stand for services, each with the name of its service. Use one if the
-   *     certificate has another name than the service, or if a URL cannot hold the service's name.
+   *     load-balanced call to orders.svc.example.com goes to the orders service.
+   * @param aliases Map from host names to service names. Use an alias if the name in the
+   *     certificate differs from the service name, or if the service name is not valid in a URL.
    * @param verifyInstanceAddress Whether the reactive gateway verifies an instance's certificate
    *     against its registered address, as Spring does without Paceline. If false, it verifies the
    *     host of the route.

@@ -29,7 +29,7 @@ public final class PacelineRegistration implements Registration {
     this.metadata = metadata;
   }
 
-  /** A registration of this instance, with the host that is reported to Spring. */
+  /** Creates a registration for the instance. {@code host} is the host reported to Spring. */
   public static PacelineRegistration of(ServiceInstance instance, String host) {
     requireNonNull(instance, "instance");
     requireNonNull(host, "host");

@@ -27,7 +27,7 @@ import org.springframework.core.env.Environment;
  * Configures the service registry and the automatic registration of the application.
  *
  * <p>Spring Cloud injects a single registry and a single registration. These beans are fallbacks,
- * so that an application with Eureka or Consul starts, and its code gets the beans that it had.
+ * so that an application with Eureka or Consul still starts and gets the same beans as before.
  */
 @AutoConfiguration(
     after = PacelineAutoConfiguration.class,
@@ -81,9 +81,7 @@ public class PacelineRegistrationAutoConfiguration {
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = "org.springframework.boot.actuate.endpoint.annotation.Endpoint")
   static class ForActuator {
-    /**
-     * Spring's endpoint would take the application out of service in only one of two registries.
-     */
+    /** Replaces Spring's registry endpoint, which would update only one of the two registries. */
     @Bean
     static BeanPostProcessor pacelineRegistryEndpointReplacer(BeanFactory beans) {
       return new BeanPostProcessor() {

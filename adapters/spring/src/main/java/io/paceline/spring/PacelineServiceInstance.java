@@ -37,7 +37,7 @@ final class PacelineServiceInstance {
         metadata(entry, remote));
   }
 
-  /** A gateway builds its public paths from this name, so adding Paceline must not respell it. */
+  /** Keeps the other registry's spelling, because gateways derive public paths from this name. */
   private static String serviceId(String service, CatalogFront catalog) {
     return catalog.source() instanceof UnionSource union
         ? union.snapshot().serviceId(service)
@@ -61,7 +61,7 @@ final class PacelineServiceInstance {
     return Collections.unmodifiableMap(metadata);
   }
 
-  /** LoadBalancer requires at least 1. */
+  /** Returns the weight, raised to Spring Cloud LoadBalancer's minimum of 1. */
   private static int weight(ServiceInstance instance) {
     boolean passing = instance.health() == HealthStatus.PASSING;
     return Math.max(1, passing ? instance.weights().passing() : instance.weights().warning());

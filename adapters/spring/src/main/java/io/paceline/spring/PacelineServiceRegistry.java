@@ -19,7 +19,7 @@ public final class PacelineServiceRegistry implements ServiceRegistry<PacelineRe
   static final String UP = "UP";
   static final String UNKNOWN = "UNKNOWN";
 
-  /** Scripts for Eureka put an instance back into service with this status. */
+  /** The status that Eureka scripts use to put an instance back into service. */
   private static final String CANCEL_OVERRIDE = "CANCEL_OVERRIDE";
 
   private static final String CHECK = "spring:status";
@@ -31,9 +31,9 @@ public final class PacelineServiceRegistry implements ServiceRegistry<PacelineRe
   }
 
   /**
-   * Returns when the local catalog shows the service.
+   * Registers the service, and blocks until it appears in the local catalog.
    *
-   * @throws IllegalArgumentException if the record is too large; nothing has changed then
+   * @throws IllegalArgumentException if the record is too large; nothing is changed in that case
    */
   @Override
   public void register(PacelineRegistration registration) {

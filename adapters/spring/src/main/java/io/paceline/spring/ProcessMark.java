@@ -8,8 +8,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
 
 /**
- * A random ID in the metadata of all registrations of one process, by which a caller recognizes the
- * same instance in two registries. Addresses are not enough: the registries may pick different
+ * A random ID that a process adds to all its registrations, so that callers can recognize the same
+ * instance in two registries. Addresses are not enough: the registries may pick different
  * interfaces, and Eureka lists an address for a minute after its process has stopped.
  */
 final class ProcessMark {
@@ -20,7 +20,7 @@ final class ProcessMark {
 
   private ProcessMark() {}
 
-  /** It sets properties, because Eureka copies its metadata early, and again after a refresh. */
+  /** Adds the ID as a property, because Eureka copies its metadata early and on each refresh. */
   static void addTo(ConfigurableEnvironment environment) {
     String mark = UUID.randomUUID().toString();
     environment
@@ -28,7 +28,7 @@ final class ProcessMark {
         .addLast(new MapPropertySource(KEY, Map.of(IN_EUREKA, mark, IN_CONSUL, mark)));
   }
 
-  /** Returns the mark, which only an application with a second registry has. */
+  /** Returns the ID, or empty if the application has no second registry. */
   static Optional<String> of(Environment environment) {
     return Optional.ofNullable(environment.getProperty(IN_EUREKA));
   }

@@ -20,7 +20,7 @@ abstract class ReactiveAttempts<T> {
   /** Sends the request, and ends the attempt if there is a response. */
   abstract Mono<T> send(ServiceInstance target, CallAttempt attempt);
 
-  /** Returns whether a failure belongs to the exchange with this instance. */
+  /** Returns whether the failure is attributable to this instance. */
   abstract boolean isOfInstance(Throwable failure, ServiceInstance target);
 
   /** Returns what is known about the request after a failure. */
@@ -44,9 +44,9 @@ abstract class ReactiveAttempts<T> {
         .doFinally(signal -> attempt.close());
   }
 
-  /** A request that the client rejects, for an invalid header or a full pool, ejects nothing. */
+  /** Detects transport failures, as opposed to client errors such as a bad header or full pool. */
   private static boolean isOfTransport(Throwable failure) {
-    // Netty, the gateway and the JDK each have their own timeouts, and the first two are optional.
+    // Match timeouts by name, because Netty and the gateway are optional dependencies.
     return Stream.of(failure, failure.getCause(), NestedExceptionUtils.getRootCause(failure))
         .filter(Objects::nonNull)
         .anyMatch(

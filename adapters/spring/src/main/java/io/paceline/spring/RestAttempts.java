@@ -46,7 +46,7 @@ final class RestAttempts extends LoadBalancerRequestFactory {
             });
       }
 
-      /** Spring's own request puts the instance into the URL, and runs the transformers. */
+      /** Delegates to Spring, which rewrites the URL for the instance and runs the transformers. */
       private ClientHttpResponse send(ServiceInstance instance) throws IOException {
         try {
           return RestAttempts.super.createRequest(request, body, next).apply(instance);

@@ -24,12 +24,12 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
  * is public only because Spring's ahead-of-time processing generates code that names it.
  */
 public final class ServiceContextConfiguration {
-  /** Exists unless the application has its own supplier or chose one by a property. */
+  /** Spring's default supplier bean. It is absent if the application configures another one. */
   private static final String DEFAULT_SUPPLIER = "discoveryClientServiceInstanceListSupplier";
 
   /**
-   * A post-processor and not a conditional bean, because Spring loads the application's default
-   * configurations and this one in no defined order.
+   * Replaces the default load balancer. A conditional bean would be unreliable, because Spring
+   * loads this configuration and the application's defaults in an undefined order.
    */
   @Bean
   static BeanPostProcessor pacelineLoadBalancerReplacer(ConfigurableApplicationContext context) {
@@ -66,7 +66,7 @@ public final class ServiceContextConfiguration {
 
   /**
    * Hides the parent's 35 s cache from Spring's suppliers, so that an application's own load
-   * balancer sees changes at once too. The condition ignores the parent's default, which is no
+   * balancer sees changes at once too. The condition ignores the parent's default, which is not an
    * autowire candidate.
    */
   @Bean

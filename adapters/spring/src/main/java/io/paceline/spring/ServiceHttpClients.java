@@ -12,8 +12,8 @@ import java.util.function.Function;
  * RestClient}, a {@code RestTemplate}, a {@code WebClient} or the servlet gateway. Use it in place
  * of {@code @LoadBalanced}. Thread-safe.
  *
- * <p>Spring Cloud LoadBalancer hides the connection from Paceline, and this transport does not. So
- * it also retries a POST that could not connect, and HTTPS verifies the service's name. The
+ * <p>Unlike Spring Cloud LoadBalancer, this transport lets Paceline observe the connection. It can
+ * therefore retry a POST that could not connect, and HTTPS verifies the service's name. The
  * discovery properties and each {@link ChooserCustomizer} apply; Spring's hints and a {@link
  * CallRouter} do not.
  */

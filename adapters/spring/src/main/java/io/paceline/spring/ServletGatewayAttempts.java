@@ -15,12 +15,12 @@ import org.springframework.web.util.UriComponentsBuilder;
 import reactor.core.publisher.Mono;
 
 /**
- * Reports and retries the calls of Spring Cloud Gateway on servlets (Server MVC), around Spring's
- * own exchange. The transport is hidden and a body can be read only once, so only idempotent
- * requests without a body are retried. Thread-safe.
+ * Wraps the proxy exchange of Spring Cloud Gateway Server MVC to report and retry requests. The
+ * transport is hidden and a body can be read only once, so only idempotent requests without a body
+ * are retried. Thread-safe.
  */
 final class ServletGatewayAttempts implements ProxyExchange {
-  /** The request's attribute for the {@link ChosenInstance}, of which Spring keeps only the URL. */
+  /** The request attribute that holds the {@link ChosenInstance}. Spring keeps only its URL. */
   static final String CHOSEN = "io.paceline.chosenInstance";
 
   private final ProxyExchange springs;
@@ -29,7 +29,7 @@ final class ServletGatewayAttempts implements ProxyExchange {
     this.springs = springs;
   }
 
-  /** Returns Spring's own failure for a call without an instance, with the reason as its cause. */
+  /** Returns Spring's usual error for an unavailable service, with the reason as its cause. */
   static <T> Mono<T> unavailable(String host, NoInstanceException reason) {
     String message = "Unable to find instance for " + host;
     return Mono.error(

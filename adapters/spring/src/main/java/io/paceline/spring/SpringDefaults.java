@@ -4,11 +4,11 @@ import java.lang.reflect.Method;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 
-/** Tells Spring Cloud's default beans, which the adapter replaces, from the application's own. */
+/** Distinguishes Spring Cloud's default beans from application-defined ones. */
 final class SpringDefaults {
   private SpringDefaults() {}
 
-  /** The name alone says nothing: applications copy the names from Spring's guide. */
+  /** Checks where a bean is defined, because applications copy bean names from Spring's guide. */
   static boolean include(ConfigurableListableBeanFactory beans, String name) {
     // Asking for the type resolves the factory method.
     if (!beans.containsBeanDefinition(name) || beans.getType(name) == null) {

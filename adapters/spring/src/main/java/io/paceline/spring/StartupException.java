@@ -1,6 +1,6 @@
 package io.paceline.spring;
 
-/** A failure to start the node or to register the application, with what the user can do. */
+/** A failure to start the node or register the application, with a suggested fix. */
 final class StartupException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -4,8 +4,8 @@ import java.lang.module.ModuleDescriptor.Version;
 import org.springframework.boot.SpringBootVersion;
 
 /**
- * Rejects a Spring Boot that is too old, which would otherwise fail at the first call. Spring Cloud
- * itself checks that its release fits Spring Boot's.
+ * Fails fast on an unsupported Spring Boot version, rather than on the first call. Spring Cloud
+ * checks its own compatibility with Spring Boot.
  */
 final class SupportedSpring {
   private static final Version OLDEST = Version.parse("3.5");
@@ -17,7 +17,7 @@ final class SupportedSpring {
     if (version != null && Version.parse(version).compareTo(OLDEST) < 0) {
       throw new StartupException(
           "needs Spring Boot " + OLDEST + " or later, but the application has " + version,
-          "Upgrade Spring Boot, and import the spring-cloud-dependencies BOM that belongs to it.");
+          "Upgrade Spring Boot, and import the matching spring-cloud-dependencies BOM.");
     }
   }
 }

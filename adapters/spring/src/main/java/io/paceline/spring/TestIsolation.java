@@ -14,19 +14,19 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Keeps a {@code SpringBootTest} out of the clusters and the Consul servers that the application's
- * configuration names, and out of the cluster on the developer's host. Addresses count only if the
- * test itself sets them.
+ * Prevents a {@code SpringBootTest} from connecting to the application's configured clusters and
+ * Consul servers, or to a cluster on the developer's machine. Only addresses set by the test itself
+ * are used.
  */
 final class TestIsolation {
   private static final String MARKER =
       "org.springframework.boot.test.context.SpringBootTestContextBootstrapper";
 
-  /** Those of the test's annotations, of DynamicPropertySource and of TestPropertyValues. */
+  /** The property sources for test annotations, DynamicPropertySource and TestPropertyValues. */
   private static final Set<String> TEST_SOURCES =
       Set.of("Inlined Test Properties", "Dynamic Test Properties", "test");
 
-  /** Every other setting is ignored, so that a new one cannot connect a test by mistake. */
+  /** The settings that tests inherit. An allowlist keeps new settings from breaking isolation. */
   private static final Set<Setting<?>> HARMLESS =
       Set.of(
           Settings.NODE,
@@ -42,7 +42,7 @@ final class TestIsolation {
     return environment.containsProperty(MARKER);
   }
 
-  /** The application's properties with the test's addresses; by default a free loopback port. */
+  /** Returns the properties with the test's addresses, defaulting to a free loopback port. */
   static MemberProperties properties(Environment environment) {
     List<ConfigurationPropertyName> harmless =
         HARMLESS.stream().map(one -> ConfigurationPropertyName.of(one.property())).toList();

@@ -13,7 +13,7 @@ import javax.net.ssl.SSLParameters;
  */
 record TlsName(String name, String address) {
 
-  /** The name to verify on a connection to this host. The target of a redirect keeps its own. */
+  /** Returns the name to verify for this host. A redirect target is verified by its own name. */
   String forPeer(String host) {
     return canonical(host).equals(canonical(address)) ? name : host;
   }
@@ -26,7 +26,7 @@ record TlsName(String name, String address) {
     return parameters;
   }
 
-  /** Each transport spells an IPv6 address in its own way. */
+  /** Normalizes a host, because transports format IPv6 addresses differently. */
   private static String canonical(String host) {
     byte[] ip = NetUtil.createByteArrayFromIpAddressString(host);
     return ip == null ? Names.lowerCase(host) : NetUtil.bytesToIpAddress(ip);

@@ -24,14 +24,14 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Offers the application's instances only while it is running and accepts traffic. It uses checks
- * of the node, which apply to every instance, however that was registered.
+ * Keeps traffic away from the application's instances unless it is running and ready. It uses
+ * node-level checks, which apply to every instance regardless of how it was registered.
  *
  * <p>Health indicators count only if {@code paceline.health.group} names them. Most describe a
  * dependency that all instances share, so its outage would remove the whole service.
  *
- * <p>The default phase of a lifecycle stops first, so the drain ends before the web server begins
- * its shutdown. Thread-safe.
+ * <p>Beans in the default lifecycle phase stop first, so the drain ends before the web server
+ * begins its shutdown. Thread-safe.
  */
 final class TrafficGate
     implements SmartLifecycle, ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
@@ -40,7 +40,7 @@ final class TrafficGate
   private static final String HEALTH = "spring:health";
   private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(10);
 
-  /** Critical for as long as it exists: no result is ever reported to it. */
+  /** A check that is always critical, because no result is ever reported for it. */
   private static final HealthCheck NOT_READY =
       HealthCheck.ttl(Duration.ofDays(365))
           .id("spring:readiness")
@@ -93,7 +93,7 @@ final class TrafficGate
   }
 
   private void reconcile() {
-    // Outside the lock: a health indicator that hangs must not delay a stop.
+    // Run this outside the lock, so that a hung health indicator cannot delay shutdown.
     Optional<HealthCheck> check = isReady() ? health.map(this::healthCheck) : Optional.empty();
     synchronized (this) {
       if (!running) {
@@ -101,7 +101,7 @@ final class TrafficGate
       }
       if (!isReady()) {
         change(TrafficGate::refuse);
-      } else if (check.isPresent() == health.isPresent()) { // else a later event is under way
+      } else if (check.isPresent() == health.isPresent()) { // otherwise another event follows
         change(
             draft -> {
               check.ifPresent(it -> draft.putCheck(NODE, it));
@@ -117,7 +117,7 @@ final class TrafficGate
         .orElse(true);
   }
 
-  /** The first scheduled run is up to an interval away, so the first status is read now. */
+  /** Creates the check with the current status, rather than waiting for its first scheduled run. */
   private HealthCheck healthCheck(ApplicationHealth endpoint) {
     String group = properties.health().group();
     CheckResult first;
@@ -160,7 +160,7 @@ final class TrafficGate
     return running;
   }
 
-  /** It fails if the node has lost its name, which must not fail the publisher of an event. */
+  /** Applies a change. Failures, as after a name conflict, are logged rather than propagated. */
   private void change(Consumer<RegistryDraft> change) {
     try {
       registry()

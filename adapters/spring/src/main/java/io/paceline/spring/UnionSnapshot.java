@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A snapshot whose lookups include the instances of other registries. Its lists are the catalog's
- * own, because Spring's composite client already joins the names of services.
+ * A snapshot whose lookups include the instances of other registries. List operations cover only
+ * the catalog, because Spring's composite client already merges service names.
  *
- * @param listings by the service's name in lower case
+ * @param listings keyed by lowercase service name
  * @param changes how often the listings have changed
  */
 record UnionSnapshot(CatalogSnapshot own, Map<String, ForeignListing> listings, long changes)

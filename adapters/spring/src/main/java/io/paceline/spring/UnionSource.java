@@ -30,8 +30,8 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
 /**
- * A catalog source with the instances of the application's other discovery clients added, such as
- * Eureka's. So one chooser balances, ejects and retries across both registries.
+ * Merges the catalog with the application's other discovery clients, such as Eureka, so that one
+ * chooser can balance, eject and retry across both registries.
  *
  * <p>Those clients may block, so one thread polls them for the services in use. If a read fails,
  * the last instances are kept. Thread-safe.
@@ -39,10 +39,10 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 final class UnionSource implements CatalogSource {
   private static final Logger LOG = LoggerFactory.getLogger(UnionSource.class);
 
-  /** Eureka's client answers from memory, but Consul's sends a request for each read. */
+  /** Limits the polling rate, because the Consul client sends a request for each read. */
   static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
-  /** The clients of a gateway choose the names, so names without instances expire sooner. */
+  /** Limits polled names, which a gateway's clients control. Empty services also expire sooner. */
   static final int SERVICES_MAX = 1_024;
 
   private static final Duration IDLE_MAX = Duration.ofHours(1);
@@ -141,7 +141,7 @@ final class UnionSource implements CatalogSource {
     latest.updateAndGet(it -> new UnionSnapshot(it.own(), listings, it.changes() + 1));
   }
 
-  /** Reads one service repeatedly, until it is idle. */
+  /** Polls one service until it is no longer in use. */
   private final class Poll implements Runnable {
     volatile boolean isFirstRead = true;
     volatile long usedNanos = System.nanoTime();

@@ -5,8 +5,8 @@ import org.springframework.web.client.ResourceAccessException;
 import reactor.core.publisher.Mono;
 
 /**
- * Carries a {@link NoInstanceException} through Spring Cloud LoadBalancer. It has the type of
- * {@code RestClient}'s I/O errors, and the other clients translate it to theirs.
+ * Carries a {@link NoInstanceException} through Spring Cloud LoadBalancer. It extends {@code
+ * RestClient}'s I/O exception, and the other clients translate it to their own types.
  */
 final class UnsentCallException extends ResourceAccessException {
   private static final long serialVersionUID = 1L;
@@ -18,9 +18,7 @@ final class UnsentCallException extends ResourceAccessException {
     this.reason = reason;
   }
 
-  /**
-   * Unlike a constructor, this lets the calling class load in an application without spring-web.
-   */
+  /** Creates the error here, so that the calling class can load without spring-web. */
   static <T> Mono<T> signal(NoInstanceException reason) {
     return Mono.error(new UnsentCallException(reason));
   }

@@ -19,9 +19,10 @@ import org.springframework.web.reactive.function.client.WebClientRequestExceptio
 import reactor.core.publisher.Mono;
 
 /**
- * Reports and retries the calls of {@code WebClient}, inside either of Spring's load-balancing
- * filters. Those show the chosen instance only to transformers, so their one transformer attaches
- * it to the request. The application's transformers then run for each attempt. Thread-safe.
+ * Reports and retries {@code WebClient} calls inside either of Spring's load-balancing filters.
+ * These filters expose the chosen instance only to transformers, so we install a single transformer
+ * that attaches it to the request. The application's transformers then run for each attempt.
+ * Thread-safe.
  *
  * <p>Only idempotent requests are retried. A later filter can drop any hook by building a new
  * request, so nothing here could prove that a request was not sent.
@@ -88,7 +89,7 @@ final class WebClientAttempts {
             .doOnNext(response -> attempt.end(response.statusCode().value()));
       }
 
-      /** A later filter may fail with a call of its own, for example to fetch a token. */
+      /** Ignores failures of a later filter's own requests, such as fetching a token. */
       @Override
       boolean isOfInstance(Throwable failure, ServiceInstance target) {
         return failure instanceof WebClientRequestException transport

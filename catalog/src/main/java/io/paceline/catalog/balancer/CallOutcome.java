@@ -8,21 +8,21 @@ import java.net.UnknownHostException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
-/** How one attempt of a call ended, as far as that says something about the instance. */
+/** The outcome of one attempt, which the chooser uses to judge the instance's health. */
 public enum CallOutcome {
   /** The instance responded without an error. */
   SUCCESS,
 
   /**
-   * The instance responded with an error that blames the request, as with HTTP's 4xx. This never
-   * ejects it. But the default strategy avoids an instance that has clearly more errors than the
-   * others, because then the requests are not the cause.
+   * The instance rejected the request as invalid, as with HTTP 4xx. This never causes an ejection,
+   * but the default strategy avoids an instance that returns significantly more errors than its
+   * peers.
    */
   CLIENT_ERROR,
 
   /**
-   * The instance responded that it cannot serve, as with HTTP's 5xx. Five in a row eject it, or
-   * more if the instance or its service seems to be merely overloaded.
+   * The instance returned a server error, as with HTTP 5xx. Five consecutive errors eject it. The
+   * threshold is higher if the instance or the service appears to be overloaded.
    */
   SERVER_ERROR,
 
@@ -34,19 +34,20 @@ public enum CallOutcome {
 
   /**
    * The request may have been sent, but it timed out or its connection broke. This ejects the
-   * instance, unless it has responded to another call meanwhile: then it counts as a server error.
+   * instance, unless it has responded to another call in the meantime, in which case the failure
+   * counts as a server error.
    */
   NO_RESPONSE,
 
   /**
-   * The caller gave up or failed for a reason of its own. This never ejects the instance, but the
-   * call counts as slow if the instance has been silent for unusually long.
+   * The caller canceled the call, or failed for an unrelated reason. This never ejects the
+   * instance, but the call counts as slow if the instance has been unresponsive for unusually long.
    */
   CANCELLED;
 
   /**
-   * Returns the default outcome of an HTTP response: {@link #SERVER_ERROR} for a status code from
-   * 500, {@link #CLIENT_ERROR} for one from 400, and otherwise {@link #SUCCESS}.
+   * Returns the default outcome of an HTTP response: {@link #SERVER_ERROR} for status codes of 500
+   * and above, {@link #CLIENT_ERROR} for 400 to 499, and otherwise {@link #SUCCESS}.
    */
   public static CallOutcome ofHttpStatus(int status) {
     if (status >= 500) {
@@ -79,11 +80,11 @@ public enum CallOutcome {
   }
 
   private static boolean isConnectTimeout(IOException failure) {
-    // A socket's two timeouts differ only in the message: "Connect timed out", "Read timed out".
+    // Only the message distinguishes a socket's connect timeout from its read timeout.
     if (failure instanceof SocketTimeoutException) {
       return String.valueOf(failure.getMessage()).startsWith("Connect ");
     }
-    // By name, so that this module does not require java.net.http.
+    // Match by class name, so that this module does not require java.net.http.
     return failure.getClass().getName().equals("java.net.http.HttpConnectTimeoutException");
   }
 }

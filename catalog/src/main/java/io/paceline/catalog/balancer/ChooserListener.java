@@ -6,7 +6,7 @@ import java.time.Duration;
 /**
  * Receives the events of a {@link ServiceChooser}: ejections, retries, and retries that the budget
  * did not allow. Add one with {@link ServiceChooser.Builder#listener}. One listener may serve many
- * choosers; the instance tells which service an event is about.
+ * choosers; the instance identifies the service.
  *
  * <p>The methods run on the thread that reports the call, which may be an event loop. So they must
  * be thread-safe, and must not block. An exception is logged, and does not affect the call.
@@ -21,7 +21,7 @@ public interface ChooserListener {
   default void onEjection(ServiceEntry instance, CallOutcome cause, Duration duration) {}
 
   /**
-   * Called when a call that could not connect goes to another instance.
+   * Called when a call that could not connect is retried on another instance.
    *
    * @param failed the instance that the call could not reach
    * @param next the instance of the next attempt

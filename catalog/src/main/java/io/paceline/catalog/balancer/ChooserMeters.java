@@ -11,11 +11,11 @@ import java.util.Locale;
 /**
  * Counts the events of choosers in a Micrometer registry. Add it to each chooser with {@link
  * ServiceChooser.Builder#listener}. It is the only class of this module that needs Micrometer,
- * which is an optional dependency. Safe for use by many threads.
+ * which is an optional dependency. Thread-safe.
  *
  * <p>The counters are {@code paceline.chooser.ejections}, {@code paceline.chooser.retries} and
- * {@code paceline.chooser.retries.rejected}. Each has the tag {@code service}, and appears with its
- * first event. Ejections also have the tag {@code cause}, which is a {@link CallOutcome} in lower
+ * {@code paceline.chooser.retries.rejected}. Each has a {@code service} tag, and appears with its
+ * first event. Ejections also have a {@code cause} tag, which is a {@link CallOutcome} in lower
  * case.
  */
 @SuppressWarnings("exports") // Micrometer is optional, so users of this module need not read it.

@@ -8,9 +8,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says where a single call should go: to the instance that owns a hash key, or to instances that
- * match a filter. Such a call is reported and retried like any other, and its retries keep the
- * routing. Immutable.
+ * Routes an individual call to the instance that owns a hash key, or to instances that match a
+ * filter. Such a call is reported and retried like any other, and its retries keep the routing.
+ * Immutable.
  *
  * <pre>{@code
  * Routing routing = Routing.key(userId).and(Routing.prefer(ServiceFilter.tag("canary")));
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * an instance that gets no other calls from this caller, but it never leaves the datacenter that
  * the chooser uses. It runs on any thread, and must not block.
  *
- * <p>A filter's result must depend only on the instance, because the chooser remembers it for equal
+ * <p>A filter's result must depend only on the instance, because the chooser caches it for equal
  * filters until the service changes. Reuse the filter, or build it with {@link
  * io.paceline.catalog.ServiceFilter}: a new lambda for each call is run against every instance.
  */
@@ -42,9 +42,9 @@ public final class Routing {
   }
 
   /**
-   * Sends all calls with this key to the same instance, whatever the chooser's strategy is. This is
-   * rendezvous hashing: callers that choose among the same instances agree, and if an instance is
-   * ejected or removed, only its own keys move. An empty text counts as no key.
+   * Sends all calls with this key to the same instance, regardless of the chooser's strategy. This
+   * is rendezvous hashing: callers that choose among the same instances agree, and if an instance
+   * is ejected or removed, only its own keys move. An empty string means no key.
    */
   public static Routing key(String key) {
     return new Routing(requireNonNull(key, "key"), null, null);
@@ -115,7 +115,7 @@ public final class Routing {
     return one.and(other);
   }
 
-  /** Says which parts are set. It omits the key, which may be a session ID. */
+  /** Describes which parts are set. The key is omitted, because it may be a session ID. */
   @Override
   public String toString() {
     return "Routing[key=%s, only=%s, prefer=%s]"

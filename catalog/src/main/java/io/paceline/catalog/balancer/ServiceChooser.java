@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses instances of one service (client-side load balancing). It reads the catalog on each
- * choice, so it needs no subscription and no closing. Thread-safe.
+ * choice, so there is nothing to subscribe to or close. Thread-safe.
  *
  * <pre>{@code
  * String greeting = chooser.idempotent().call(instance -> fetch(instance.uri("http")));
@@ -42,24 +42,24 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #call} chooses an instance and reports the outcome. It retries only {@linkplain
  * #idempotent idempotent} requests. An asynchronous client uses {@link #callAsync}.
  *
- * <p>Reuse one chooser per service: it holds what the calls have shown about each instance, the
- * ejections and the retry budget.
+ * <p>Reuse one chooser per service: it holds the per-instance statistics, the ejections and the
+ * retry budget.
  *
  * <p>An instance that fails a call is ejected, for this chooser only: see {@link CallOutcome}. It
  * returns after 5 s, doubling up to 20 s while it stays unreachable, or as soon as the catalog
- * shows that it was replaced or has recovered. While all eligible instances are ejected, all are
- * used, and the first success returns them all. A call without a response also asks gossip to probe
- * the instance's member.
+ * shows that it was replaced or has recovered. If every eligible instance is ejected, the chooser
+ * uses them anyway, and the first success readmits them all. A call without a response also asks
+ * gossip to probe the instance's member.
  *
  * <p>While the service is so overloaded that all calls come close to their timeout, the ejected
  * instances that accept connections are used too, so that the others are not overwhelmed.
  *
- * <p>It fails over to linked datacenters, also while all local instances are ejected: see {@link
- * ServiceCatalog#lookup(String)}.
+ * <p>The chooser fails over to linked datacenters, including when all local instances are ejected:
+ * see {@link ServiceCatalog#lookup(String)}.
  *
- * <p>If the catalog no longer knows the instances that were eligible last, and shows no others, the
- * chooser keeps them. So the last instance stays in use until its owner is declared dead. The
- * freshness of the {@link #selection} tells when that is so.
+ * <p>If the catalog loses track of the last eligible instances and has no others, the chooser keeps
+ * using them. The last instance therefore stays in use until its owner is declared dead. The
+ * freshness of the {@link #selection} indicates when this happens.
  */
 public final class ServiceChooser {
   static {
@@ -88,14 +88,14 @@ public final class ServiceChooser {
     this.delivery = delivery;
   }
 
-  /** Returns a builder for a chooser among the instances that a catalog has of a service. */
+  /** Returns a builder for a chooser over a service's instances in the given catalog. */
   public static Builder builder(ServiceCatalog catalog, String service) {
     return new Builder(catalog, service);
   }
 
   /**
-   * Returns a view of this chooser for requests that are safe to repeat. Its {@link #call} and
-   * {@link #callAsync} retry a {@linkplain CallOutcome#ofFailure connect failure} at up to three
+   * Returns a view of this chooser for requests that are safe to retry. Its {@link #call} and
+   * {@link #callAsync} retry a {@linkplain CallOutcome#ofFailure connect failure} on up to three
    * other instances. Such a failure does not prove that nothing was sent, because the client may
    * have followed a redirect or reconnected.
    *
@@ -103,7 +103,7 @@ public final class ServiceChooser {
    * sees each request's method and whether it was sent.
    */
   public ServiceChooser idempotent() {
-    return new ServiceChooser(balancer, Delivery.REPEATABLE);
+    return new ServiceChooser(balancer, Delivery.IDEMPOTENT);
   }
 
   /**
@@ -114,8 +114,8 @@ public final class ServiceChooser {
    * <p>The client owns its connections and timeouts. Give it a connect timeout: a request to an
    * unreachable host waits that long.
    *
-   * <p>Without an instance, it first {@linkplain ServiceCatalog#load waits for the catalog} for up
-   * to 15 s. It sets no other time limit, so give the call a timeout.
+   * <p>If no instance is available, this method first {@linkplain ServiceCatalog#load waits for the
+   * catalog} for up to 15 s. It sets no other time limit, so give the call a timeout.
    *
    * @throws NoInstanceException if no instance is eligible
    * @throws IOException the failure of the last attempt
@@ -129,8 +129,8 @@ public final class ServiceChooser {
   /**
    * Like {@link #call(Call)}, for a protocol in which a response can be a server error.
    *
-   * @param outcome judges a response, for example by {@link CallOutcome#ofHttpStatus}. The response
-   *     is returned whatever its outcome
+   * @param outcome classifies a response, for example by {@link CallOutcome#ofHttpStatus}. The
+   *     response is returned regardless of its outcome
    */
   public <T extends @Nullable Object> T call(Call<T> call, Function<? super T, CallOutcome> outcome)
       throws IOException, InterruptedException {
@@ -150,7 +150,7 @@ public final class ServiceChooser {
    * @param call starts one request, under the rules of {@link Call#send}. It may run on any thread,
    *     and must not block. If its stage fails with an {@link IOException} or a {@link
    *     TimeoutException}, the instance is ejected
-   * @return the response, or the failure of the last attempt. Cancelling it prevents further
+   * @return the response, or the failure of the last attempt. Canceling it prevents further
    *     attempts, but does not abort a request
    */
   public <T extends @Nullable Object> CompletableFuture<T> callAsync(
@@ -177,7 +177,8 @@ public final class ServiceChooser {
 
   /**
    * Like {@link #choose()}, but blocks until an instance is eligible. Use it to wait for a service
-   * at the start. A call to the result is not reported, so make calls with {@link #call}.
+   * at startup. Requests sent directly to the returned instance are not reported, so make calls
+   * with {@link #call}.
    *
    * @throws TimeoutException if none is eligible in time; the message tells whether the service has
    *     none, or why the catalog does not know
@@ -243,9 +244,10 @@ public final class ServiceChooser {
     }
 
     /**
-     * Limits how many near instances, and how many far ones, this caller uses. That bounds the
-     * connections between many callers and many instances. A rendezvous hash of the {@linkplain
-     * #caller caller's name} selects them. The limit must be at least 1. Default: no limit.
+     * Limits this caller to {@code count} near instances and {@code count} far ones, which bounds
+     * the number of connections between many callers and many instances. A rendezvous hash of the
+     * {@linkplain #caller caller's name} selects them. The limit must be at least 1. Default: no
+     * limit.
      */
     public Builder subsetMax(int count) {
       policy.subsetMax(count);
@@ -285,7 +287,9 @@ public final class ServiceChooser {
       return this;
     }
 
-    /** Adds a listener for ejections and retries. Listeners are called in the order of adding. */
+    /**
+     * Adds a listener for ejections and retries. Listeners are called in the order they were added.
+     */
     public Builder listener(ChooserListener value) {
       listeners.add(requireNonNull(value, "listener"));
       return this;
@@ -302,7 +306,7 @@ public final class ServiceChooser {
 
     /**
      * Prefers the instances in this zone: they get all calls while enough of them are eligible. By
-     * default, or if the text is empty, no zone is preferred.
+     * default, or if the string is empty, no zone is preferred.
      */
     public Builder zone(String value) {
       zone = requireNonNull(value, "zone");

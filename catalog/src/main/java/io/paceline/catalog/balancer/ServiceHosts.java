@@ -11,10 +11,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Says which hosts in URLs stand for services, for the adapters of HTTP clients. Immutable.
+ * Maps URL hosts to service names for the HTTP client adapters. Immutable.
  *
  * <p>With HTTPS, an adapter sends the URL's host as the server name (SNI), and the certificate must
- * be valid for that host. So add the names that your certificates have:
+ * be valid for that host. Add the names that appear in your certificates:
  *
  * <pre>{@code
  * ServiceHosts hosts =
@@ -23,11 +23,12 @@ import java.util.stream.Stream;
  *         .withAlias("pay.example.com", "payment_service");
  * }</pre>
  *
- * <p>The catalog's content plays no part in this. If a host fell back to DNS while the catalog
- * lacks its service, an outage would send calls to a foreign server. Case does not matter.
+ * <p>The mapping does not depend on the catalog's contents. If a host fell back to DNS while the
+ * catalog lacks its service, an outage would send calls to an unrelated server. Matching is
+ * case-insensitive.
  */
 public final class ServiceHosts {
-  /** A host without a dot is the name of a service, unless it is {@code localhost}. */
+  /** The default mapping: any host without a dot, except {@code localhost}, is a service name. */
   public static final ServiceHosts DEFAULT = new ServiceHosts(new String[0], Map.of());
 
   private static final Pattern HOST = Pattern.compile("[\\w-]+(\\.[\\w-]+)*");
@@ -44,7 +45,7 @@ public final class ServiceHosts {
 
   /**
    * Returns a copy in which {@code NAME.domain} stands for the service {@code NAME}, which may have
-   * dots itself. No host below the domain is looked up in DNS any more.
+   * dots itself. Hosts in this domain are no longer looked up in DNS.
    *
    * @param domain such as {@code svc.example.com}
    * @throws IllegalArgumentException if the domain is not a host name
@@ -58,8 +59,9 @@ public final class ServiceHosts {
   }
 
   /**
-   * Returns a copy in which this host stands for the service. Use it if the certificate has another
-   * name than the service, or if a URL cannot hold the service's name. An alias wins over a domain.
+   * Returns a copy in which this host stands for the service. Use it if the name in the certificate
+   * differs from the service name, or if the service name is not valid in a URL. An alias takes
+   * precedence over a domain.
    *
    * @throws IllegalArgumentException if the host is not a host name, or the service's name is
    *     invalid
@@ -70,7 +72,7 @@ public final class ServiceHosts {
     return new ServiceHosts(suffixes, Map.copyOf(more));
   }
 
-  /** Returns the service that a host stands for; absent if the host is an ordinary one. */
+  /** Returns the service that a host maps to, or empty for an ordinary host. */
   public Optional<String> serviceOf(String host) {
     String name = Names.lowerCase(host);
     String alias = aliases.get(name);
@@ -87,8 +89,8 @@ public final class ServiceHosts {
   }
 
   /**
-   * Returns the service that a URL names. It is absent if the host is an ordinary one, or if the
-   * URL has another port than the default of its scheme.
+   * Returns the service that a URL refers to, or empty if the URL has an ordinary host or a
+   * non-default port.
    *
    * @param port -1 if the URL has none
    */

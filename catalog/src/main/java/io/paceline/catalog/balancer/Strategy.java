@@ -6,16 +6,16 @@ package io.paceline.catalog.balancer;
  */
 public enum Strategy {
   /**
-   * A round robin in which an instance loses its turn to a better one. An instance is worse if it
-   * has more outstanding calls, if it has stopped responding, or if it is clearly slower or has
-   * clearly more errors than the others. Without such evidence, or while all instances are
-   * overloaded, this is {@link #ROUND_ROBIN}.
+   * Round robin that skips an instance when a better one is available. An instance is worse if it
+   * has more outstanding calls, if it has stopped responding, or if it is significantly slower or
+   * has significantly more errors than the others. Without such evidence, or while all instances
+   * are overloaded, this is {@link #ROUND_ROBIN}.
    */
   LEAST_LOADED,
 
   /** A weighted round robin. In any sequence of choices, each instance stays close to its share. */
   ROUND_ROBIN,
 
-  /** A random choice by weight. It is best for callers that make few calls. */
+  /** Weighted random selection, which works best for callers that make few calls. */
   RANDOM
 }

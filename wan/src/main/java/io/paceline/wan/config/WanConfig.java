@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a node takes part in linking datacenters. Immutable. A member that only imports needs none of
- * this. The name of the datacenter is the member's tag {@code dc}, by default {@code dc1}.
+ * A node's WAN settings. Immutable. A member that only imports needs none of this. The name of the
+ * datacenter is the member's {@code dc} tag, by default {@code dc1}.
  *
  * <p>The listed datacenters, join addresses and exports apply to the whole datacenter. They are
  * announced in the member's tags, and count towards their 512 bytes.

@@ -13,15 +13,15 @@ public final class WanLimits {
   /** The limit on gateways listed in a message. It is more than a pool elects. */
   public static final int LISTED_GATEWAYS = 4;
 
-  /** The shortest time between two reviews of an engine, and so the resolution of its timeouts. */
+  /** The minimum interval between engine reviews, which is also the resolution of its timeouts. */
   public static final long REVIEW_NANOS = SECOND / 2;
 
   public static final long HEARTBEAT_NANOS = 2 * SECOND;
 
-  /** The least {@linkplain #timeoutNanos timeout}. It applies until a round trip is measured. */
+  /** The minimum {@linkplain #timeoutNanos timeout}. It applies until a round trip is measured. */
   public static final long TIMEOUT_NANOS = 5 * SECOND;
 
-  /** The limit for the handshakes and hellos, which need three round trips, even with progress. */
+  /** The hard deadline for a link's handshakes and hellos, which take three round trips. */
   public static final long OPENING_NANOS = 20 * SECOND;
 
   /** The default stale time. */
@@ -34,17 +34,17 @@ public final class WanLimits {
   public static final int DATACENTERS = 64;
 
   /**
-   * The limit on gateways on a route. It also bounds the rounds in which a lost route is withdrawn.
+   * The maximum number of gateways on a route. It also bounds the rounds needed to withdraw one.
    */
   public static final int HOPS = 6;
 
-  /** The limit on join addresses of a pool. */
+  /** The maximum number of join addresses per pool. */
   public static final int JOINS = 4 * DATACENTERS;
 
   /** The limit on links to other gateways. */
   public static final int GATEWAY_LINKS = 8 * DATACENTERS;
 
-  /** The limit on export patterns of a pool. */
+  /** The maximum number of export patterns per pool. */
   public static final int EXPORTS = 4_096;
 
   /** The size limit of one instance with its node. A larger one is not exported. */
@@ -53,7 +53,7 @@ public final class WanLimits {
   /** The size limit of a service's name and tags in a directory, which every member keeps. */
   public static final int LISTED_TAGS_BYTES = 16 << 10;
 
-  /** The size from which an update is continued in another part. It takes 33 ms at 1 Mbit/s. */
+  /** The size at which an update is split into parts. One part takes 33 ms at 1 Mbit/s. */
   public static final int PART_BYTES = 4 << 10;
 
   private WanLimits() {}

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A listed datacenter, reachable or not, and the gossip pool that owns its name (rule X7). */
 final class Destination {
-  /** The pause between two lines of the log, because a peer can make a route flap at will. */
+  /** The minimum interval between log messages, because a peer can make a route flap at will. */
   private static final long LOG_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final EngineClock clock;
@@ -34,7 +34,7 @@ final class Destination {
   /** The link of the chosen route, or null while the datacenter is unreachable. */
   private @Nullable Link link;
 
-  /** The last contact with an unreachable datacenter. The data directory stores no times. */
+  /** The time of the last contact with an unreachable datacenter. It is not persisted. */
   private OptionalLong lostNanos = OptionalLong.empty();
 
   private boolean loggedAsReachable;
@@ -87,7 +87,7 @@ final class Destination {
     return route == null ? 0 : route.roundTripNanos();
   }
 
-  /** Returns since when an unreachable datacenter has been missed. */
+  /** Returns when the datacenter became unreachable, or else when it was listed. */
   long missedSinceNanos() {
     return lostNanos.orElse(listedNanos);
   }
@@ -122,7 +122,7 @@ final class Destination {
     return pool().map(known -> new Withdrawal(name, ageNanos, known));
   }
 
-  /** Keeps the log from calling a datacenter unreachable merely because the role has changed. */
+  /** Suppresses the "unreachable" log message that a local role change would cause. */
   void onRoleChanged() {
     loggedAsReachable = false;
   }
@@ -174,8 +174,8 @@ final class Destination {
   }
 
   /**
-   * Returns the gateways to remember after a new route. A gateway that is cut off from its pool, or
-   * is leaving it, must not erase the addresses of the others.
+   * Returns the gateways to remember after a new route. A gateway that is partitioned from its
+   * pool, or is leaving it, must not erase the addresses of the others.
    */
   List<Gateway> gatewaysAfter(Route next) {
     List<Gateway> listed = next.pool().gateways();

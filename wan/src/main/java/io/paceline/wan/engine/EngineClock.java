@@ -5,7 +5,7 @@ import io.paceline.wan.config.WanLimits;
 
 /**
  * The time of an engine's current input, and its timers. The parts of the engine set no timers of
- * their own. They ask {@link #hasPassed}, and the engine runs a <em>review</em> of all parts when
+ * their own. They call {@link #hasPassed}, and the engine runs a <em>review</em> of all parts when
  * the earliest answer changes. So an engine that waits for nothing never wakes up.
  */
 final class EngineClock {
@@ -47,7 +47,7 @@ final class EngineClock {
     return leftNanos <= 0;
   }
 
-  /** Schedules a review, because a change may have given a part something to wait for. */
+  /** Schedules a review after a change that may have started a new timeout. */
   void reviewSoon() {
     reviewAfter(WanLimits.REVIEW_NANOS);
   }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * local catalog, the instances share their equal parts.
  */
 final class EntryPool {
-  /** An entry, and its place in a copy. */
+  /** The heap overhead of an entry, including its node in a copy's tree. */
   private static final int ENTRY_HEAP_BYTES = 48;
 
   private final FairBudget<String> budget;
@@ -49,7 +49,7 @@ final class EntryPool {
     }
   }
 
-  /** Charges what is acquired now. If it returns false, the caller must release what it added. */
+  /** Charges acquired entries to the budget. On false, the caller must release what it added. */
   boolean settle() {
     long bytes = isEmpty() ? 0 : unsharedBytes - parts.savedBytes();
     boolean fits = budget.take(datacenter, bytes - chargedBytes);
@@ -61,7 +61,7 @@ final class EntryPool {
     return unsharedBytes == 0;
   }
 
-  /** Returns the heap of an entry at its origin, where the catalog pays for the instances. */
+  /** Returns an exported entry's heap size, excluding the instance data held by the catalog. */
   static long exportedBytes(@Nullable TopicEntry entry) {
     long bytes = entry == null ? 0 : ENTRY_HEAP_BYTES + HeapSize.of(entry.key());
     if (entry instanceof TopicEntry.Service service) {

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  */
 final class Exports {
   /*
-   * A gateway that is cut off from its pool sees all peers fail. So while its catalog is not
+   * A gateway partitioned from its pool sees all peers fail. So while its catalog is not
    * current, it may "hold" a topic: it removes nothing, and leaves subscribers their copies. The
    * instances that it no longer sees grow older, and eventually expire. A partial catalog can last
    * indefinitely, so the gateway stops holding a service of which it still sees some instances,
@@ -55,8 +55,7 @@ final class Exports {
   private final Set<Topic> directories = new LinkedHashSet<>();
   private CatalogSnapshot catalog = new SnapshotBuilder().snapshot();
 
-  // While the catalog is not current: the last time it was current, and when that was noticed to
-  // end.
+  // When the catalog was last current, and when this gateway noticed that it no longer was.
   private long currentUntilNanos;
   private long noticedNanos;
 
@@ -173,7 +172,7 @@ final class Exports {
     List<ServiceEntry> exported = exported(view, topic.name.reader());
     boolean held = holds(exported);
     Copy next = copyOf(exported, view.freshness(), topic.copy(), held);
-    // A stale copy must not replace another, or a subscriber that has expired it would ask again.
+    // Never replace one stale copy with another, or a subscriber that expired it would ask again.
     publish(
         topic,
         next,

@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The settings that a member takes from its gateway, unless it has its own.
+ * The settings that a member inherits from its gateway unless it overrides them.
  *
  * @param order the datacenters to fail over to; empty for all, by round trip
  */
@@ -24,7 +24,7 @@ record FailoverPolicy(long staleNanos, List<String> order) {
             : config.failoverOrder().stream().map(Names::lowerCase).toList());
   }
 
-  /** Returns whether data that is stale since then would exceed the stale time before a review. */
+  /** Returns whether data that went stale at the given time expires before the next review. */
   boolean hasExpired(EngineClock clock, long sinceNanos) {
     return clock.hasPassed(sinceNanos, staleNanos - WanLimits.REVIEW_NANOS);
   }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * subscriptions of its own, so that it takes no memory from lookups, here or at any gateway.
  */
 final class ImportedCatalog {
-  /** The age that a stored directory is given. It is long enough for the copy to count as stale. */
+  /** The age assigned to a restored directory, which is old enough to count as stale. */
   private static final long STORED_AGE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final EngineClock clock;
@@ -118,8 +118,9 @@ final class ImportedCatalog {
       contact = ImportedServices.AT_LIMIT;
       return false;
     }
-    // Without a directory every name is unknown, and that must end even if the datacenter is gone.
-    // The stored one is only a fallback: it lacks what was exported while this member was down.
+    // Without a directory, every name would stay unknown for as long as the datacenter is down. The
+    // stored directory is only a fallback, because it lacks anything exported while this member was
+    // down.
     Topic topic = subscription.topic;
     if (!topic.hasCopy() && !destination.isReachable() && !local.isStarting()) {
       subscription.assume(directory.staleSince(clock.now() - STORED_AGE_NANOS));

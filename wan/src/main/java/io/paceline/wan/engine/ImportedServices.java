@@ -36,8 +36,8 @@ final class ImportedServices {
     final Upstream upstream;
 
     /**
-     * When the service appeared in the directory, if it was wanted before. While its first copy
-     * follows, it counts as still unlisted, like any other change in transit.
+     * When the service appeared in the directory, if it was wanted before. Until its first copy
+     * arrives, it counts as still unlisted, like any other change in transit.
      */
     final OptionalLong appearedNanos;
 
@@ -91,7 +91,7 @@ final class ImportedServices {
     datacenter.onChanged();
   }
 
-  /** Reconsiders the copies that age, and the services for which there was no room. */
+  /** Rechecks stale copies, and services that were rejected at the memory limit. */
   void review() {
     imported.forEach(
         (service, each) -> {

@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** The remote datacenters as the local member shows them, each with the imported services. */
+/** The local member's view of the remote datacenters and their imported services. */
 final class Imports {
 
   private record Shown(
@@ -61,7 +61,7 @@ final class Imports {
   private final Routes routes;
   private final Topics topics;
 
-  /** The directories of an earlier run, until their datacenters are listed. */
+  /** Directories restored from disk, held until their datacenters are listed. */
   private final Map<String, Copy> restored;
 
   private final Map<String, ImportedCatalog> catalogs = new TreeMap<>();
@@ -104,7 +104,9 @@ final class Imports {
     invalidate();
   }
 
-  /** Subscribes and unsubscribes as the datacenters and services require, and shows the result. */
+  /**
+   * Updates the subscriptions for the current datacenters and services, and publishes the result.
+   */
   void refresh() {
     if (!changed) {
       return;

@@ -31,12 +31,12 @@ final class Link {
 
   final WanStream stream;
   final boolean inPool;
-  final boolean dialled;
+  final boolean dialed;
 
   /** The peer's routes, by datacenter. */
   final Map<String, Route> received = new TreeMap<>();
 
-  /** The routes that the peer has from the local member. */
+  /** The routes that the local member has announced to the peer. */
   final Map<String, Announcement> announced = new TreeMap<>();
 
   /** The topics that the peer subscribes to. */
@@ -45,7 +45,7 @@ final class Link {
   /** The dialer's {@link Hello#nonce}. */
   long nonce;
 
-  /** The subscribers with something to send, which is done round robin for each purpose. */
+  /** The subscribers with pending updates, served round robin within each purpose. */
   private final Map<Purpose, Set<Subscriber>> due = new EnumMap<>(Purpose.class);
 
   private final EngineClock clock;
@@ -64,12 +64,12 @@ final class Link {
   private long writableNanos;
   private long lastSerial;
 
-  Link(EngineClock clock, WanStream stream, boolean inPool, boolean dialled) {
+  Link(EngineClock clock, WanStream stream, boolean inPool, boolean dialed) {
     this.clock = clock;
     this.createdNanos = clock.now();
     this.stream = stream;
     this.inPool = inPool;
-    this.dialled = dialled;
+    this.dialed = dialed;
     this.heardNanos = clock.now();
   }
 
@@ -97,7 +97,7 @@ final class Link {
     stream.send(bytes);
   }
 
-  /** Sends a subscriber's updates as the stream has room, so that other messages can pass them. */
+  /** Sends a subscriber's updates with backpressure, so that they do not block other messages. */
   void schedule(Subscriber subscriber) {
     if (!hasBacklog()) {
       writableNanos = clock.now();
@@ -153,8 +153,8 @@ final class Link {
    * because a cold JVM inflates them.
    */
   void beatIfDue() {
-    long usual = dialled ? WanLimits.HEARTBEAT_NANOS : WanLimits.HEARTBEAT_NANOS * 3 / 2;
-    long interval = dialled && !inPool && sampleCount < SAMPLES ? WanLimits.REVIEW_NANOS : usual;
+    long usual = dialed ? WanLimits.HEARTBEAT_NANOS : WanLimits.HEARTBEAT_NANOS * 3 / 2;
+    long interval = dialed && !inPool && sampleCount < SAMPLES ? WanLimits.REVIEW_NANOS : usual;
     if (isOpen() && clock.hasPassed(beatNanos, interval)) {
       beat(false, clock.now());
       clock.reviewAfter(interval);

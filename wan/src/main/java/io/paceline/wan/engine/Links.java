@@ -124,7 +124,7 @@ final class Links {
   }
 
   private void open(Link link, Hello hello) {
-    if (link.dialled) {
+    if (link.dialed) {
       dialer.onHello(link, hello);
     } else {
       link.nonce = hello.nonce();
@@ -150,7 +150,7 @@ final class Links {
   private boolean isWanted(Link link, Hello hello) {
     boolean sameDatacenter = hello.datacenter().equals(local.datacenter());
     if (link.inPool) {
-      return sameDatacenter && (link.dialled ? hello.serving() : local.isGateway());
+      return sameDatacenter && (link.dialed ? hello.serving() : local.isGateway());
     }
     return !sameDatacenter && local.isGateway() && hello.serving();
   }
@@ -169,7 +169,7 @@ final class Links {
       link.open(hello);
       gatewayLinks.add(link);
       if (duplicate != null) {
-        link.received.putAll(duplicate.received); // no datacenter becomes unreachable by this
+        link.received.putAll(duplicate.received); // keeps its datacenters reachable
         close(duplicate, null);
       }
       if (!local.isGateway()) {
@@ -181,7 +181,7 @@ final class Links {
 
   // Closing.
 
-  /** Returns whether a gateway has the name of the local datacenter, but is of another pool. */
+  /** Returns whether a gateway from another pool claims the local datacenter's name. */
   boolean isConflict(Hop gateway) {
     return gateway.datacenter().equals(local.datacenter()) && !local.pool().contains(gateway.id());
   }
@@ -206,7 +206,7 @@ final class Links {
     String reason =
         "datacenter %s does not list %s in --wan-datacenters"
             .formatted(local.datacenter(), peer.datacenter());
-    if (link.dialled && !link.isOpen()) {
+    if (link.dialed && !link.isOpen()) {
       refuse(link, peer, reason);
     } else { // not reported here: a datacenter that was removed on purpose may keep dialing
       link.send(new Refusal(reason));
@@ -256,10 +256,10 @@ final class Links {
     link.stream.close();
     memberLinks.remove(link);
     topics.onClosed(link);
-    if (link.dialled) {
+    if (link.dialed) {
       dialer.onClosed(link, failure);
     }
-    if (gatewayLinks.remove(link) || link.dialled) {
+    if (gatewayLinks.remove(link) || link.dialed) {
       routes.reconsider(link);
       onTopologyChanged.run();
     }

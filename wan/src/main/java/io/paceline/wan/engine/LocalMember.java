@@ -5,17 +5,20 @@ import io.paceline.wan.engine.WanMessage.PoolInfo;
 import java.util.Set;
 
 /**
- * The local member as the parts of its engine see it. The view is live and read-only: each of these
- * values has one owner that changes it.
+ * A live, read-only view of the local member for the engine's components. Each value is changed by
+ * exactly one owner.
  */
 interface LocalMember {
   /** What a member does for its pool. */
   enum Role {
-    /** It cannot serve as a gateway: it is not a candidate, or is still fetching the catalog. */
+    /**
+     * The member cannot serve as a gateway: it is not a candidate, or is still fetching the
+     * catalog.
+     */
     MEMBER,
-    /** It could serve as a gateway. */
+    /** The member is eligible to serve as a gateway. */
     CANDIDATE,
-    /** It is elected, or needed as a {@link Standby}. */
+    /** The member is an elected gateway or an active {@link Standby}. */
     GATEWAY
   }
 

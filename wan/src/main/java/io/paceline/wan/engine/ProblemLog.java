@@ -34,7 +34,7 @@ final class ProblemLog {
     }
   }
 
-  /** Reports and counts that a limit has kept something from being imported or exported. */
+  /** Logs and counts an import or export that was blocked by a limit. */
   void reportLimit(String text) {
     limitsReached++;
     report(text);

@@ -36,7 +36,7 @@ final class Routes {
   private final Runnable onChanged;
   private final Map<String, Destination> destinations = new TreeMap<>();
 
-  /** The pools that an earlier run knew, until their datacenters are listed. */
+  /** Pools restored from disk, held until their datacenters are listed. */
   private final Map<String, PoolInfo> restored;
 
   /** Creates the table. {@code onChanged} runs when a datacenter gets another route. */
@@ -57,7 +57,7 @@ final class Routes {
     this.onChanged = onChanged;
   }
 
-  /** Gives the table exactly the datacenters that the pool lists (rule X8). */
+  /** Syncs the routing table with the pool's datacenter list (rule X8). */
   void reconcile() {
     destinations.keySet().retainAll(local.pool().remoteDatacenters());
     for (String name : local.pool().remoteDatacenters()) {

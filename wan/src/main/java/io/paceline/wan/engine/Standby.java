@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when a candidate that is not elected serves as a further gateway (rule X2): while it can
- * reach a datacenter that the elected ones cannot. It finds that out by exchanging hellos.
+ * Decides when an unelected candidate serves as an extra gateway (rule X2). It serves while it can
+ * reach a datacenter that the elected gateways cannot, which it detects by exchanging hellos.
  */
 final class Standby {
   /**

@@ -9,15 +9,15 @@ import io.paceline.wan.engine.WanMessage.Update;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One peer's subscription to a topic. Nothing is queued for it: when its link has room, it gets the
- * difference between the copy that it has and the latest one. So a slow peer skips versions.
+ * One peer's subscription to a topic. Nothing is queued for it: when its link is writable, it gets
+ * the difference between the copy that it has and the latest one. So a slow peer skips versions.
  */
 final class Subscriber {
   /** The state of the peer's last {@link Subscribe}. */
   enum Request {
-    /** It arrived after the local member last asked its own upstream. */
+    /** The request arrived after the local member sent its last upstream request. */
     WAITING,
-    /** It will get the response to the local member's pending request. */
+    /** The response to the local member's pending upstream request will answer this request. */
     FORWARDED,
     ANSWERED
   }
@@ -93,7 +93,7 @@ final class Subscriber {
     answer(Feed.EXACT, copy);
   }
 
-  /** Like {@link #respond}, but leaves the peer the extra entries that it has. */
+  /** Like {@link #respond}, but the peer keeps any extra entries that it has. */
   void merge(Copy copy) {
     if (request != Request.ANSWERED) {
       sent = feed == Feed.STOPPED ? Copy.EMPTY : sent;
@@ -108,7 +108,7 @@ final class Subscriber {
     onChanged(copy);
   }
 
-  /** Tells a waiting peer, once, why it gets no response for now. */
+  /** Tells a waiting peer why its response is delayed, unless the reason is unchanged. */
   void defer(Unavailable.Reason reason) {
     if (request != Request.ANSWERED && reason != lastReason) {
       lastReason = reason;

@@ -77,7 +77,7 @@ final class Topic {
     return importer == null && subscribers.isEmpty();
   }
 
-  /** Charges the opener until {@link #close}. Returns false if there is no room. */
+  /** Charges memory to the opener until {@link #close}. Returns false if over the limit. */
   boolean charge(long bytes) {
     boolean fits = budget.take(opener, bytes);
     chargedBytes += fits ? bytes : 0;

@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param reader the datacenter that imports it; a gateway in transit keeps a copy for each reader
  */
 record TopicName(String datacenter, Optional<String> service, String reader, Purpose purpose) {
-  /** Why a topic is wanted. Each purpose has its own memory, and the first is sent first. */
+  /** Why a topic is needed, in priority order. Each purpose has its own memory budget. */
   enum Purpose {
     /** Lookups of a service by its name, which failover depends on. */
     LOOKUP,

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Cuts the changes between two copies into updates. Each is encoded only when it is due. */
+/** Splits the difference between two copies into updates, which are encoded lazily. */
 final class Transfer {
   private final TopicName topic;
   private final long serial;
@@ -32,7 +32,7 @@ final class Transfer {
             : copy.changesSince(base).iterator();
   }
 
-  /** Returns the next part. The last one is that without {@link Update#more}. */
+  /** Returns the next part. {@link Update#more} is false on the last one. */
   Update nextPart(long nowNanos) {
     Map<String, Bytes> entries = new LinkedHashMap<>();
     List<String> removed = new ArrayList<>();

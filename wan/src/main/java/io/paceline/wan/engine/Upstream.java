@@ -76,7 +76,7 @@ final class Upstream {
     return phase;
   }
 
-  /** Returns whether the copy has been stale for the stale time. */
+  /** Returns whether the copy has been stale for longer than the policy allows. */
   boolean hasExpired() {
     return topic.copy().staleSinceNanos().stream()
         .anyMatch(since -> local.policy().hasExpired(clock, since));
@@ -147,7 +147,7 @@ final class Upstream {
 
   // Responses.
 
-  /** Returns whether a message belongs to the present subscription. */
+  /** Returns whether a message belongs to the current subscription. */
   boolean expects(Link from, long serial) {
     return from.equals(link) && serial >= firstSerial && phase != Phase.REJECTED;
   }
@@ -201,7 +201,7 @@ final class Upstream {
     enter(Phase.REJECTED);
   }
 
-  // The copy. The pool holds each entry of the topic's copy and of the incoming one, once.
+  // Copy management. The pool holds one reference to each entry in the current or incoming copy.
 
   private Copy with(Copy next, String key, Bytes value) {
     TopicEntry known = topic.copy().entries().get(key);
@@ -236,7 +236,7 @@ final class Upstream {
   }
 
   private void release(Copy dropped, Copy kept) {
-    // A peer can name any datacenter, which must not create a pool.
+    // Avoid creating an entry pool for every datacenter name that a peer sends.
     if (!dropped.isEmpty() || !kept.isEmpty()) {
       EntryPool entries = pool.get();
       kept.changesSince(dropped).forEach(change -> entries.release(change.before()));

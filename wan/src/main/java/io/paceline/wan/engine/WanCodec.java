@@ -48,7 +48,7 @@ final class WanCodec {
   private static final int POOL_ID = 9;
   private static final int UNAVAILABLE = 10;
 
-  // The code of a constant is its index.
+  // A constant's wire code is its index in the list.
   private static final List<OriginState> STATES =
       List.of(OriginState.CURRENT, OriginState.PARTIAL, OriginState.STALE);
   private static final List<Purpose> PURPOSES = List.of(Purpose.LOOKUP, Purpose.SCAN);

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member's part in linking datacenters (rule X1). It reads the gossip engine's members and
+ * The WAN protocol state machine of one member (rule X1). It reads the gossip engine's members and
  * catalog, and never writes to them. It is passive: inputs carry the time, and output goes to a
  * {@link WanOutbox}. One thread owns it.
  *
@@ -61,7 +61,7 @@ import org.jspecify.annotations.Nullable;
  * each member keeps its copies, marked as stale, until the stale time has passed.
  */
 public final class WanEngine {
-  /** The freshness of what is about to arrive, so that a query may wait for it. */
+  /** The freshness of data that is still loading, which a query may wait for. */
   public static final Freshness PENDING = Cause.LOADING.unknown("waiting for linked datacenters");
 
   /** How long a new gateway waits for routes. It covers two attempts to link, by either side. */
@@ -71,7 +71,7 @@ public final class WanEngine {
   private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   /**
-   * The pause between two writes to disk. Directories may change many times a second, and each
+   * The minimum interval between disk writes. Directories may change many times a second, and each
    * write replaces the whole file.
    */
   private static final long STORE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -150,7 +150,7 @@ public final class WanEngine {
     imports.refresh();
   }
 
-  // Inputs of the local member.
+  // Inputs from the local member.
 
   /** Handles a change of the member list. */
   public void onMembers(long nowNanos, Member local, List<Member> all) {
@@ -198,7 +198,7 @@ public final class WanEngine {
     run(nowNanos, clock::runDueTimers);
   }
 
-  // Inputs of streams.
+  // Inputs from streams.
 
   /**
    * Handles a stream that a peer has opened. It is authenticated by the pool's key, or else by TLS.
@@ -253,7 +253,7 @@ public final class WanEngine {
     return imports.datacenters();
   }
 
-  /** Returns the present state. */
+  /** Returns the current status. */
   public WanStatus status(long nowNanos) {
     clock.advanceTo(nowNanos);
     pool.misconfiguration().ifPresent(problems::report);
@@ -492,7 +492,7 @@ public final class WanEngine {
     }
   }
 
-  /** Does everything that depends on the passing of time; see {@link EngineClock}. */
+  /** Runs all time-based checks; see {@link EngineClock}. */
   private void review() {
     links.review();
     standby.review();

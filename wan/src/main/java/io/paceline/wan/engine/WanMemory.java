@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * The state that an engine restores at its start: the ID of its pool, and the pools and directories
+ * The state that an engine restores at startup: the ID of its pool, and the pools and directories
  * of the other datacenters. It is stored as lines, each a message in Base64. Immutable.
  */
 public final class WanMemory {
@@ -35,7 +35,7 @@ public final class WanMemory {
    * Restores the lines that were passed to {@link WanOutbox#store}. Without them, the member
    * proposes a new pool ID. An ID begins with the time, so the lowest ID in a pool is the oldest.
    *
-   * @param lines empty at a first start; a line of another format is ignored
+   * @param lines empty on first startup; lines in an unknown format are ignored
    */
   public static WanMemory restore(List<String> lines, long epochMillis, RandomGenerator random) {
     long poolId = (epochMillis << RANDOM_BITS) | random.nextInt(1 << RANDOM_BITS);
@@ -53,7 +53,7 @@ public final class WanMemory {
           directories.put(datacenter, with(directories.getOrDefault(datacenter, Copy.EMPTY), part));
         }
       } catch (IllegalArgumentException | WireFormatException e) {
-        // The links supply what the line would have.
+        // Skip the invalid line. Peers will send the same information again.
       }
     }
     return new WanMemory(poolId, pools, directories);

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/** A message on a link; docs/reference/wire.md has the bytes. */
+/** A message on a link. See docs/reference/wire.md for the wire format. */
 sealed interface WanMessage {
   /**
    * The first message of each side.
@@ -58,9 +58,9 @@ sealed interface WanMessage {
   /** The state of the catalog that a gateway exports (rule X6). */
   enum OriginState {
     CURRENT,
-    /** It lacks the changes of some members, and still receives the others. */
+    /** The catalog receives changes from only some of the members. */
     PARTIAL,
-    /** It receives no changes. */
+    /** The catalog receives no changes. */
     STALE
   }
 
@@ -91,7 +91,7 @@ sealed interface WanMessage {
   }
 
   /**
-   * The sender offers no route to a datacenter, and says what it remembers of it.
+   * Withdraws the sender's route to a datacenter, and carries its last known state.
    *
    * @param ageNanos the time since the last contact, or empty if that was before a restart
    */

@@ -8,7 +8,7 @@ public interface WanStream {
   void send(Bytes message);
 
   /**
-   * Returns whether little enough is queued to send more of a transfer. When that becomes true
+   * Returns whether the send queue is short enough to continue a transfer. When that becomes true
    * again, the driver calls {@link WanEngine#onWritable}.
    */
   boolean isWritable();

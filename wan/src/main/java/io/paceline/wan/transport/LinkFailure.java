@@ -13,11 +13,11 @@ import java.security.cert.CertificateNotYetValidException;
 import javax.net.ssl.SSLException;
 
 /**
- * Says why a connection failed, in an operator's terms. The same cause always gives the same text,
- * so that repetitions are logged once.
+ * Describes connection failures for operators. The same cause always produces the same message, so
+ * that duplicates are logged only once.
  */
 final class LinkFailure {
-  /** For a peer that responds in another protocol. */
+  /** The message for a peer that responds in a different protocol. */
   static final String WRONG_PORT =
       "the peer speaks another protocol; a link needs the WAN port (default %s), not the gossip port"
           .formatted(WanConfig.DEFAULT_PORT);
@@ -63,7 +63,7 @@ final class LinkFailure {
     return "TLS: " + DisplayText.excerpt(message);
   }
 
-  /** Netty's native transport writes {@code finishConnect(..) failed: Connection refused}. */
+  /** Strips the prefix from Netty's {@code finishConnect(..) failed: Connection refused}. */
   private static String withoutSystemCall(String message) {
     return DisplayText.excerpt(message.replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", ""));
   }

@@ -15,8 +15,9 @@ import java.util.OptionalLong;
 /**
  * Seals the messages of one stream within a pool, like datagrams. Each side first sends a random
  * challenge. Every sealed frame then carries both challenges and its number, so it is valid at one
- * position, in one direction, of one stream. A recorded packet thus authenticates no connection.
- * Nor can an update be replayed or dropped, which nothing would correct (rule X3). Not thread-safe.
+ * position, in one direction, of one stream. A recorded packet therefore cannot authenticate a
+ * connection. Updates cannot be replayed or dropped either, which matters because the protocol
+ * would not repair that (rule X3). Not thread-safe.
  */
 final class PoolFrames {
   private static final int TRAILER_BYTES = 3 * Long.BYTES;
@@ -37,9 +38,9 @@ final class PoolFrames {
     return ByteBuffer.allocate(Long.BYTES).putLong(challenge).array();
   }
 
-  /** Takes the first frame of the peer. */
+  /** Handles the peer's first frame, which contains its challenge. */
   void onChallenge(byte[] frame) throws WireFormatException {
-    // with the local challenge, the peer could reflect the local frames
+    // Reject our own challenge, which would let the peer reflect our frames back to us.
     if (frame.length != Long.BYTES || Arrays.equals(frame, challenge())) {
       throw new WireFormatException(Reason.MALFORMED, "the first frame must be a challenge");
     }

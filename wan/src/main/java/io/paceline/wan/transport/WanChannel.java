@@ -37,7 +37,7 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
   private static final int REMOTE = 'W';
   private static final int HEADER_BYTES = 3;
 
-  /** About what Netty keeps for each queued write. */
+  /** Netty's approximate memory overhead per queued write. */
   private static final int WRITE_OVERHEAD_BYTES = 200;
 
   private final WanTransport transport;
@@ -58,7 +58,7 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
   private int partialFrameBytes;
   private long unsentBytes;
 
-  /** What is unsent, and the buffer of a partly received frame. */
+  /** The number of unsent bytes, plus the buffer size of a partially received frame. */
   private long queuedBytes;
 
   private WanChannel(WanTransport transport, String peer) {
@@ -74,14 +74,14 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
     return accepted;
   }
 
-  static WanChannel dialled(WanTransport transport, HostAndPort address, boolean inPool) {
-    WanChannel dialled = new WanChannel(transport, address.toString());
-    dialled.inPool = inPool;
-    dialled.admitted = true;
+  static WanChannel dialed(WanTransport transport, HostAndPort address, boolean inPool) {
+    WanChannel dialed = new WanChannel(transport, address.toString());
+    dialed.inPool = inPool;
+    dialed.admitted = true;
     if (!inPool && transport.isUsualGossipPort(address.port())) {
-      dialled.closedReason = LinkFailure.WRONG_PORT; // a pool with a label does not respond
+      dialed.closedReason = LinkFailure.WRONG_PORT; // a pool with a label does not respond
     }
-    return dialled;
+    return dialed;
   }
 
   void onConnected(Channel connected) {
@@ -150,7 +150,7 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
     }
   }
 
-  /** Netty also calls this for bytes that complete no TLS record. */
+  /** Reports progress. Netty calls this even if only part of a TLS record has arrived. */
   @Override
   public void channelReadComplete(ChannelHandlerContext context) throws Exception {
     super.channelReadComplete(context);

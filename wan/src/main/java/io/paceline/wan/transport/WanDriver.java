@@ -63,7 +63,7 @@ public final class WanDriver implements Executor, AutoCloseable {
   private boolean inBatch;
 
   /**
-   * A driver without an engine. From any thread.
+   * Creates a driver whose engine is not started yet. May be called from any thread.
    *
    * @param afterBatch reads the engine's results
    */
@@ -80,7 +80,7 @@ public final class WanDriver implements Executor, AutoCloseable {
             loop, () -> requireNonNull(engine).nextDeadline(), () -> input(WanEngine::onDeadline));
   }
 
-  /** Binds the WAN port and returns its address. From another thread, before {@link #start}. */
+  /** Binds the WAN port and returns its address. Call it off the loop, before {@link #start}. */
   public InetSocketAddress bind(InetSocketAddress address) throws ListenException {
     Channel bound = transport.bind(address);
     server = bound;
@@ -91,7 +91,7 @@ public final class WanDriver implements Executor, AutoCloseable {
     return actual;
   }
 
-  /** Moves the bound WAN port to another address. From another thread, while it is running. */
+  /** Moves the WAN port to another address. Call it off the loop, while the driver is running. */
   public void rebind(InetSocketAddress address) throws ListenException {
     Channel old = requireNonNull(server);
     bind(address);
@@ -99,7 +99,7 @@ public final class WanDriver implements Executor, AutoCloseable {
     old.close().awaitUninterruptibly();
   }
 
-  /** Starts the engine with what an earlier run has stored, and accepts connections. */
+  /** Starts the engine from its persisted state, and begins accepting connections. */
   public void start(WanConfig config, LanPool pool, List<String> stored, NodeStore store) {
     RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
     WanMemory memory = WanMemory.restore(stored, System.currentTimeMillis(), random);
@@ -126,12 +126,12 @@ public final class WanDriver implements Executor, AutoCloseable {
     transport.verifyPeers(time);
   }
 
-  /** Returns when the certificates expire. From any thread. */
+  /** Returns the certificate expiry metrics. Thread-safe. */
   public List<Metric> metrics() {
     return tls.map(own -> CertificateMetrics.of("wan", own.files())).orElse(List.of());
   }
 
-  /** Gives the engine one input with the time. An exception is a bug, and is logged. */
+  /** Passes an input and the current time to the engine. Exceptions are logged as bugs. */
   public void input(ObjLongConsumer<WanEngine> input) {
     WanEngine running = engine;
     if (running == null || closed) {
@@ -154,7 +154,7 @@ public final class WanDriver implements Executor, AutoCloseable {
     }
   }
 
-  /** The engine's status; empty before the start. From any thread. */
+  /** Returns the engine's status, or empty if it has not started. Thread-safe. */
   public CompletableFuture<Optional<WanStatus>> status() {
     try {
       return CompletableFuture.supplyAsync(
@@ -165,7 +165,7 @@ public final class WanDriver implements Executor, AutoCloseable {
     }
   }
 
-  /** Runs a task on the loop, unless that has ended. From any thread. */
+  /** Runs a task on the loop, unless the loop has shut down. Thread-safe. */
   @Override
   public void execute(Runnable task) {
     try {
@@ -176,7 +176,7 @@ public final class WanDriver implements Executor, AutoCloseable {
   }
 
   /**
-   * Stops the engine and releases the port. From another thread, before the node's driver closes.
+   * Stops the engine and releases the port. Call it off the loop, before closing the node's driver.
    */
   @Override
   public void close() {

@@ -7,15 +7,14 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The TLS files of a candidate for gateway, and whether peers would accept its certificate.
- * Thread-safe.
+ * A gateway candidate's TLS files, and whether peers would accept its certificate. Thread-safe.
  *
  * @param name the DNS name that the certificate needs, if names are verified
  */
 public record WanTls(PemTls files, Optional<String> name) {
   /**
-   * Reads the files, if the configuration has them. Wrong dates do not prevent a start: the node is
-   * still needed in its pool, and a renewal needs no restart.
+   * Reads the files, if the configuration has them. An expired or not yet valid certificate does
+   * not prevent startup: the node is still needed in its pool, and a renewal needs no restart.
    *
    * @throws IOException if the files are unusable, or the certificate is unfit for links
    */
@@ -37,7 +36,7 @@ public record WanTls(PemTls files, Optional<String> name) {
     return Optional.of(new WanTls(files, name));
   }
 
-  /** Why peers would reject the current certificate, if they would. */
+  /** Returns the reason why peers would reject the current certificate, if any. */
   Optional<String> problem(Instant now) {
     return files.invalidDates(now).or(() -> files.unfitness(name)).map(WanTls::rejected);
   }

@@ -41,18 +41,19 @@ import org.jspecify.annotations.Nullable;
 
 /** The connections of the WAN port, and their common limits. Confined to the stream loop. */
 final class WanTransport {
-  /** Enough for all members of the largest pool at one gateway. */
+  /** The connection limit, which lets one gateway serve every member of the largest pool. */
   private static final int CONNECTIONS_MAX = 16_384;
 
-  /** Connections that have not authenticated yet; a new one evicts the oldest. */
+  /** The limit on unauthenticated connections. At the limit, a new one evicts the oldest. */
   private static final int UNVERIFIED_MAX = 256;
 
   /**
-   * For all connections. Beyond it, the one with the most is closed, unauthenticated ones first.
+   * The limit on queued bytes across all connections. Above it, the connection with the largest
+   * queue is closed, starting with unauthenticated ones.
    */
   private static final long QUEUED_BYTES_MAX = HeapShare.WAN_QUEUES.bytesUpTo(64 << 20);
 
-  /** All members of a failed gateway connect at once. */
+  /** The accept backlog is large, because all members of a failed gateway reconnect at once. */
   private static final int BACKLOG = 4_096;
 
   private final NettyDriver.Shared node;
@@ -72,11 +73,11 @@ final class WanTransport {
     this.queued = node.heap().open(HeapShare.WAN_QUEUES, QUEUED_BYTES_MAX);
     queued.utilization(() -> queued.partOfLimit(queued.bytes()));
     this.codec = new PacketCodec(node.settings().wire().withCompress(false));
-    // Not the pool's resolver: names of an unreachable datacenter could occupy all its threads.
+    // Use a separate resolver, or lookups for an unreachable datacenter could starve the pool's.
     this.resolver = new SeedResolver(node.settings().nodeName() + "-wan", node.faults());
   }
 
-  /** Binds the port, without accepting yet. From any other thread. */
+  /** Binds the port without accepting connections yet. Must not be called on the loop. */
   Channel bind(InetSocketAddress address) throws ListenException {
     ChannelFuture binding =
         new ServerBootstrap()
@@ -110,7 +111,7 @@ final class WanTransport {
       node.faults().count("too many WAN connections", oldest, "closed before it authenticated");
       oldest.close();
     }
-    // Only a peer that has begun a TLS handshake gets the time for its round trips.
+    // Only a peer that has started a TLS handshake gets the longer timeout.
     limitOpening(channel, accepted, WanLimits.TIMEOUT_NANOS, () -> secured.contains(accepted));
     limitOpening(channel, accepted, WanLimits.OPENING_NANOS, () -> false);
   }
@@ -132,36 +133,35 @@ final class WanTransport {
   }
 
   WanStream connect(HostAndPort address, boolean inPool) {
-    WanChannel dialled = WanChannel.dialled(this, address, inPool);
-    connections.add(dialled);
+    WanChannel dialed = WanChannel.dialed(this, address, inPool);
+    connections.add(dialed);
     if (address.isIpAddress()) {
       driver.execute(
           () ->
-              dial(
-                  dialled, inPool, List.of(new InetSocketAddress(address.host(), address.port()))));
+              dial(dialed, inPool, List.of(new InetSocketAddress(address.host(), address.port()))));
     } else {
       resolver.resolve(
           address.toString(),
-          found -> driver.execute(() -> dialAny(dialled, inPool, found.others())));
+          found -> driver.execute(() -> dialAny(dialed, inPool, found.others())));
     }
-    return dialled;
+    return dialed;
   }
 
-  private void dialAny(WanChannel dialled, boolean inPool, List<PeerAddress> addresses) {
+  private void dialAny(WanChannel dialed, boolean inPool, List<PeerAddress> addresses) {
     if (addresses.isEmpty()) {
-      dialled.fail("the name does not resolve");
+      dialed.fail("the name does not resolve");
     } else {
       List<PeerAddress> shuffled = new ArrayList<>(addresses);
       Collections.shuffle(shuffled);
-      dial(dialled, inPool, shuffled.stream().map(PeerAddress::toSocketAddress).toList());
+      dial(dialed, inPool, shuffled.stream().map(PeerAddress::toSocketAddress).toList());
     }
   }
 
   /** Tries the addresses in order, until the engine closes the stream. */
-  private void dial(WanChannel dialled, boolean inPool, List<InetSocketAddress> addresses) {
+  private void dial(WanChannel dialed, boolean inPool, List<InetSocketAddress> addresses) {
     InetSocketAddress to = addresses.get(0);
     if (!inPool && tls.isEmpty() && (to.isUnresolved() || !allowsPlaintext(to.getAddress()))) {
-      dialled.fail("a link beyond loopback needs a CA, a certificate and a key");
+      dialed.fail("a link beyond loopback needs a CA, a certificate and a key");
       return;
     }
     ChannelFuture connecting =
@@ -177,23 +177,26 @@ final class WanTransport {
     connecting.addListener(
         done -> {
           if (done.isSuccess()) {
-            dialled.onConnected(connecting.channel());
-          } else if (addresses.size() > 1 && connections.contains(dialled)) {
-            dial(dialled, inPool, addresses.subList(1, addresses.size()));
+            dialed.onConnected(connecting.channel());
+          } else if (addresses.size() > 1 && connections.contains(dialed)) {
+            dial(dialed, inPool, addresses.subList(1, addresses.size()));
           } else {
-            dialled.fail(done.cause());
+            dialed.fail(done.cause());
           }
         });
   }
 
-  /** The gossip address, for the gateway's {@link #mayBeMember}; null lets the system choose. */
+  /**
+   * Returns the gossip address as the source address, so that the gateway's {@link #mayBeMember}
+   * check passes. Null lets the OS choose.
+   */
   private @Nullable InetSocketAddress sourceFor(InetSocketAddress gateway) {
     InetAddress ip = node.bound().get().getAddress();
     boolean sameFamily = ip.getClass().isInstance(gateway.getAddress());
     return sameFamily && !ip.isAnyLocalAddress() ? new InetSocketAddress(ip, 0) : null;
   }
 
-  /** Pools tend to use the same port. */
+  /** Guesses whether this is a remote gossip port, since pools tend to use the same one. */
   boolean isUsualGossipPort(int port) {
     return port == node.bound().get().getPort();
   }
@@ -224,7 +227,7 @@ final class WanTransport {
     return new PoolFrames(codec);
   }
 
-  // Events of connections.
+  // Connection events.
 
   void onSecured(WanChannel connection) {
     secured.add(connection);
@@ -239,7 +242,7 @@ final class WanTransport {
     driver.input((engine, now) -> engine.onProgress(now, connection));
   }
 
-  /** May be called within an input of the engine, which therefore gets the event later. */
+  /** Notifies the engine asynchronously, because this may be called from inside the engine. */
   void onWritable(WanChannel connection) {
     driver.execute(() -> driver.input((engine, now) -> engine.onWritable(now, connection)));
   }
@@ -249,8 +252,8 @@ final class WanTransport {
   }
 
   /**
-   * Whether to flush each write: one large service for thousands of members must not fill the
-   * queue.
+   * Returns whether to flush every write, so that fanning out a large service to thousands of
+   * members does not fill the queue.
    */
   boolean isCongested() {
     return queued.bytes() > queued.limit() / 64;
@@ -273,7 +276,7 @@ final class WanTransport {
     }
   }
 
-  /** May be called within an input of the engine, which therefore gets the event later. */
+  /** Notifies the engine asynchronously, because this may be called from inside the engine. */
   void onFailed(WanChannel connection, boolean admitted, String reason) {
     if (admitted) {
       driver.execute(() -> driver.input((engine, now) -> engine.onClosed(now, connection, reason)));
@@ -292,7 +295,7 @@ final class WanTransport {
     return node.loops().streams();
   }
 
-  /** From any thread. The connections end with the loop. */
+  /** Closes the resolver. Connections close when the loop shuts down. Thread-safe. */
   void close() {
     resolver.close();
   }

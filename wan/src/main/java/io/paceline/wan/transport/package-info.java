@@ -1,7 +1,4 @@
-/**
- * Sockets for the engine of links: the WAN port, its frames and TLS, on the stream loop of the
- * node.
- */
+/** The WAN transport: sockets, framing and TLS. It runs on the node's stream loop. */
 @NullMarked
 package io.paceline.wan.transport;
 

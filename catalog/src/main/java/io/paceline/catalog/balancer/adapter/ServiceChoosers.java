@@ -19,9 +19,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One {@link ServiceChooser} for each name, for a client that is asked for services by name and
- * should keep their instances while the catalog does not know them. It remembers only names that
- * have instances, and of those the 4,096 that were used last. Thread-safe.
+ * Caches one {@link ServiceChooser} per service name, so that a client keeps the last known
+ * instances during a catalog outage. The cache holds the 4,096 most recently used names that have
+ * instances. Thread-safe.
  */
 public final class ServiceChoosers {
   private static final int NAMES_MAX = 4_096;
@@ -93,8 +93,8 @@ public final class ServiceChoosers {
   }
 
   /**
-   * Returns a future that completes when a call can begin. Only a call without an instance waits,
-   * for an answer that the catalog expects. If the catalog is closed, {@link #begin} reports that.
+   * Returns a future that completes when a call can begin. A call waits only if the service has no
+   * instances and is still loading. If the catalog is closed, {@link #begin} reports that.
    */
   public CompletableFuture<Void> loaded(String name) {
     try {

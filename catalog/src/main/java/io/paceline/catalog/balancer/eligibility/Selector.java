@@ -35,7 +35,7 @@ import java.util.stream.IntStream;
  * </ol>
  */
 public final class Selector {
-  /** How long a selection by round trips is valid: the lifetime of an estimate. */
+  /** How long an RTT-based selection is valid, which matches the lifetime of an RTT estimate. */
   private static final long ROUND_TRIPS_MILLIS = 1_000;
 
   /** The number of steps in a warm-up. It is small, because each step causes a new selection. */
@@ -44,7 +44,10 @@ public final class Selector {
   /** By how much a round trip may exceed the shortest and still count as near. */
   private static final double ROUND_TRIP_TOLERANCE_SECONDS = 0.005;
 
-  /** Work spills over once less of the near weight is eligible (Envoy: overprovisioning factor). */
+  /**
+   * Traffic spills over when the eligible fraction of the near instances' weight drops below this
+   * value (Envoy: overprovisioning factor).
+   */
   private static final double SPILL_BELOW = 0.7;
 
   private final SelectionPolicy policy;
@@ -88,7 +91,7 @@ public final class Selector {
     if (fit.isEmpty()) {
       return Shares.EMPTY;
     }
-    // The near instances may be the dead ones, and no further ejection could move the calls.
+    // Ignore locality if all instances are ejected, or calls could be stuck on dead near ones.
     Predicate<ServiceEntry> isNear = areAllEjected ? entry -> true : nearness(all, fit);
     double nearShare = nearShare(all, fit, isNear);
     List<ServiceEntry> near = nearShare > 0 ? subset(tier(fit, isNear, true)) : List.of();
@@ -133,7 +136,7 @@ public final class Selector {
     return weighted.isEmpty() ? entries : weighted;
   }
 
-  /** Most steps exclude nothing, and then copy nothing. */
+  /** Filters the list, avoiding a copy in the common case where nothing is excluded. */
   private static List<ServiceEntry> filter(
       List<ServiceEntry> entries, Predicate<ServiceEntry> keep) {
     for (int i = 0; i < entries.size(); i++) {
@@ -181,7 +184,7 @@ public final class Selector {
     };
   }
 
-  /** Each node is looked up once: estimates that change meanwhile must not split a tier. */
+  /** Reads each node's RTT once, so that a concurrent update cannot split a tier. */
   private Predicate<ServiceEntry> byRoundTrip(List<ServiceEntry> all, List<ServiceEntry> fit) {
     Map<String, Double> seconds = new HashMap<>();
     all.forEach(e -> seconds.computeIfAbsent(e.node().name(), context.roundTrips()::seconds));
@@ -200,7 +203,7 @@ public final class Selector {
 
   // Shares.
 
-  /** Returns the part of all work that stays near. */
+  /** Returns the fraction of traffic that goes to near instances. */
   private double nearShare(
       List<ServiceEntry> all, List<ServiceEntry> fit, Predicate<ServiceEntry> isNear) {
     double fitNear = 0;

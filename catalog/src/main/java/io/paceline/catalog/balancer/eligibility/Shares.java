@@ -18,12 +18,10 @@ public final class Shares {
   /** No instances. */
   public static final Shares EMPTY = new Shares(List.of(), new double[0], 0, Long.MAX_VALUE);
 
-  /**
-   * Keys are hashed into 256 pages of 256 slots. Callers agree on a key only if they agree on this.
-   */
+  /** Keys are hashed into 256 pages of 256 slots. All callers must use the same layout. */
   private static final int PAGE = 256;
 
-  /** Up to this many instances, computing a slot's owner is as cheap as remembering it. */
+  /** Up to this many instances, computing a slot's owner is as cheap as caching it. */
   private static final int UNCACHED_MAX = 8;
 
   private final List<ServiceEntry> entries;
@@ -32,7 +30,7 @@ public final class Shares {
   private final int near;
   private final long validUntilEpochMillis;
 
-  /** Computed for the first key, because most callers have none. */
+  /** Computed lazily, because most callers never use a hash key. */
   private volatile @Nullable Slots slots;
 
   /**
@@ -86,7 +84,7 @@ public final class Shares {
     return near;
   }
 
-  /** Returns the part of all work that an instance should get, above 0 and up to 1. */
+  /** Returns the fraction of traffic that an instance should get, in the range (0, 1]. */
   public double share(int index) {
     double below = index == 0 ? 0 : cumulative[index - 1];
     return (cumulative[index] - below) / total();
@@ -138,8 +136,8 @@ public final class Shares {
   /**
    * Returns the instance that a key belongs to: the one with the highest score (rendezvous hashing
    * [1] with weights [2]). Adding or removing an instance moves only its own keys, and all callers
-   * agree without coordination. The scores are those of the key's slot, whose owner is remembered,
-   * so the amortized cost is constant.
+   * agree without coordination. Scores are computed per slot, and each slot's owner is cached, so
+   * the amortized cost is constant.
    *
    * <p>[1] D. Thaler, C. Ravishankar, "Using name-based mappings to increase hit rates", IEEE/ACM
    * Transactions on Networking 6(1), 1998. [2] J. Resch, "New hashing algorithms for data storage",
@@ -179,7 +177,7 @@ public final class Shares {
       int best = 0;
       double bestScore = -1;
       for (int i = 0; i < hashes.length; i++) {
-        // With equal weights, the draws have the order of the scores, and need no logarithm.
+        // With equal weights, draws rank the same as scores, so the logarithm can be skipped.
         double score = uniform ? draw(slotHash, hashes[i]) : score(slotHash, hashes[i], share(i));
         if (score > bestScore) {
           best = i;

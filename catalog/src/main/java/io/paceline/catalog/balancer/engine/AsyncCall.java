@@ -43,7 +43,7 @@ final class AsyncCall<T extends @Nullable Object> {
   private void send(CallAttempt attempt) {
     result.whenComplete((response, failure) -> attempt.close());
     if (result.isDone()) {
-      return; // the caller has cancelled the call
+      return; // the caller has canceled the call
     }
     call.apply(attempt.entry())
         .thenAccept(

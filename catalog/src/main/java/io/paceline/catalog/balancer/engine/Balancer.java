@@ -44,8 +44,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The implementation of a {@link ServiceChooser}, whose Javadoc has the rules. The adapters use it
- * directly: they {@linkplain #choose() choose} an instance, and report each {@link CallAttempt}.
+ * The implementation of a {@link ServiceChooser}, whose Javadoc describes the behavior. The
+ * adapters use it directly: they {@linkplain #choose() choose} an instance, and report each {@link
+ * CallAttempt}.
  *
  * <p>While the service's view is unchanged, a choice without a {@link Routing} costs a few reads
  * and allocates nothing. Thread-safe.
@@ -185,15 +186,12 @@ public final class Balancer {
         .start(this, requireNonNull(routing, "routing"));
   }
 
-  /** Completes at once, unless there is no instance and the catalog expects an answer. */
+  /** Completes immediately, unless the service has no instances and is still loading. */
   public CompletableFuture<Void> loaded() {
     return selection().isEmpty() ? catalog.load(service) : Futures.DONE;
   }
 
-  /**
-   * Begins a call's first attempt. Without an instance, it first waits for a catalog that is
-   * loading.
-   */
+  /** Begins a call's first attempt. If there is no instance, waits for the catalog to load. */
   private CallAttempt awaitAndBegin(Routing routing) throws IOException, InterruptedException {
     Optional<Chosen> chosen = choose(routing);
     if (chosen.isPresent()) {
@@ -239,7 +237,7 @@ public final class Balancer {
     return chosen == null ? Optional.empty() : chosen.with(routing).present;
   }
 
-  /** Returns the error for a call that got no instance. It says why. */
+  /** Returns an exception that explains why no instance is available. */
   public NoInstanceException noInstance() {
     return noInstance(Routing.DEFAULT);
   }
@@ -279,7 +277,7 @@ public final class Balancer {
           throw new TimeoutException(
               noInstance().getMessage() + " (waited " + timeout.toMillis() + " ms)");
         }
-        // The end of a drain and the close of the catalog come without an event.
+        // Poll, because no event fires when a drain ends or the catalog closes.
         changes.tryAcquire(
             Math.min(nanos, TimeUnit.MILLISECONDS.toNanos(100)), TimeUnit.NANOSECONDS);
         chosen = choose();
@@ -342,7 +340,8 @@ public final class Balancer {
     long now = settings.nanoTime.getAsLong();
     Ejection.Change change = chosen.load().end(call, outcome, now);
     if (change == Ejection.Change.RETURNED) {
-      // All were ejected, so the fault was probably a shared one. This one must not get all calls.
+      // All instances were ejected, probably by a shared fault. Readmit them all, so that this one
+      // does not get all the traffic.
       requireNonNull(state)
           .roster
           .candidates(chosen.routing())
@@ -395,7 +394,7 @@ public final class Balancer {
   }
 
   private State state() {
-    // A source stops following a service that is not requested.
+    // Request the service each time, because sources stop watching unused services.
     CatalogSnapshot snapshot = catalog.snapshotFor(service);
     State last = state;
     return last != null
@@ -425,7 +424,7 @@ public final class Balancer {
     Roster roster = isUnchanged ? requireNonNull(before) : new Roster(this, origins, null, before);
     boolean isKept = false;
     if (!isUnchanged && roster.size() == 0) {
-      // A request that may be in vain is better than a certain failure.
+      // Trying the last known instances is better than failing outright.
       List<Origin> kept =
           before != null && before.size() > 0 && before.origin().isUnknownIn(snapshot)
               ? List.of(before.origin())

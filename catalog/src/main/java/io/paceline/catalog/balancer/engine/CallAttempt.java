@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  * observes: it has no timer, and never aborts a request. Thread-safe.
  */
 public final class CallAttempt implements AutoCloseable {
-  /** RFC 9110, 9.2.2. */
+  /** The idempotent HTTP methods (RFC 9110, section 9.2.2). */
   private static final Set<String> IDEMPOTENT_METHODS =
       Set.of("GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE");
 
-  /** Without a limit, one redirect to a dead host would visit and eject every instance. */
+  /** Caps retries, or one redirect to a dead host would end up ejecting every instance. */
   private static final int UNPROVEN_RETRIES_MAX = 3;
 
   /** Limits the search through an exception's causes, which may form a cycle. */
@@ -41,13 +41,13 @@ public final class CallAttempt implements AutoCloseable {
     /** The client has written nothing. A connect failure is retried. */
     UNSENT,
     /** The request may have been sent, but is idempotent. A connect failure is retried. */
-    REPEATABLE,
+    IDEMPOTENT,
     /** The request may have been executed, and is never retried. */
     MAYBE_SENT;
 
     /** Returns the delivery of an HTTP request that is not known to be unsent. */
     public static Delivery ofMethod(String method) {
-      return IDEMPOTENT_METHODS.contains(method) ? REPEATABLE : MAYBE_SENT;
+      return IDEMPOTENT_METHODS.contains(method) ? IDEMPOTENT : MAYBE_SENT;
     }
   }
 
@@ -102,7 +102,7 @@ public final class CallAttempt implements AutoCloseable {
     end(isConnectFailure(failure) ? CallOutcome.CONNECT_FAILURE : CallOutcome.NO_RESPONSE);
     boolean isSafe =
         delivery == Delivery.UNSENT
-            || (delivery == Delivery.REPEATABLE && retries < UNPROVEN_RETRIES_MAX);
+            || (delivery == Delivery.IDEMPOTENT && retries < UNPROVEN_RETRIES_MAX);
     Optional<CallAttempt> next = isSafe ? retry() : Optional.empty();
     if (next.isEmpty() && isConnectFailure(failure) && !LastAttempt.marks(failure)) {
       failure.addSuppressed(new LastAttempt(this));

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * The instances that a call may go to. Thread-safe.
  *
  * @param chosen the selection's instances, in the same order
- * @param turn the position of the round robin. If calls with different filters shared one, each
- *     would skip some instances
+ * @param turn the position of the round robin. Each filter has its own, because a shared position
+ *     would skip instances
  */
 record Candidates(Selection selection, List<Chosen> chosen, AtomicLong turn) implements Loads {
   @Override
@@ -24,7 +24,7 @@ record Candidates(Selection selection, List<Chosen> chosen, AtomicLong turn) imp
     return chosen.get(index).load().cost(nowNanos);
   }
 
-  /** Picks an instance that passes the test, if there is a test. Returns null if none does. */
+  /** Picks an instance that matches the optional predicate, or returns null if none does. */
   @Nullable Chosen pick(
       Picker picker,
       Routing routing,
@@ -59,8 +59,8 @@ record Candidates(Selection selection, List<Chosen> chosen, AtomicLong turn) imp
   }
 
   /**
-   * Lets the round robin go on with the instance that was next, although the indexes have changed.
-   * Otherwise the instances behind one that is ejected again and again would miss their turns.
+   * Resumes the round robin at the same instance after the indexes have changed. Otherwise, the
+   * instances that follow a repeatedly ejected one would be skipped.
    */
   void continueFrom(Candidates last) {
     List<Chosen> before = last.chosen;

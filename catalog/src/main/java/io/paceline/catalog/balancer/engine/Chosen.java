@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * An instance that a {@link ServiceChooser} chose. Calls without a {@link Routing} share one object
- * for each instance. Safe for use by many threads.
+ * for each instance. Thread-safe.
  */
 public final class Chosen {
   /** This object as an optional. It is cached, so that choosing allocates nothing. */

@@ -6,24 +6,21 @@ import static java.util.concurrent.TimeUnit.SECONDS;
  * Whether one caller has ejected one instance (Envoy: outlier detection; Finagle: failure accrual).
  * Not thread-safe.
  *
- * <p>Ejection is only for an instance that does not work at all. One that works badly, for example
- * because it is overloaded, must stay: without it the others would be overloaded too. So failures
- * eject only if there are far more in a row than any instance of the service has recently had, and
- * then recovered from.
+ * <p>Ejection is only for an instance that does not work at all. A degraded or overloaded instance
+ * must stay in rotation, or the others would be overloaded too. An instance is therefore ejected
+ * only if its failure streak is far longer than any streak that an instance of the service has
+ * recently recovered from.
  */
 final class Ejection {
-  /** The failures in a row that eject an instance of a service that otherwise has none. */
+  /** The number of consecutive failures that eject an instance of an otherwise healthy service. */
   private static final int FAILURES_MIN = 5;
 
-  /**
-   * How much longer than the longest harmless run of failures a run must be to eject an instance,
-   * as a factor.
-   */
+  /** The factor by which a failure streak must exceed the longest harmless streak to eject. */
   private static final int RUN_MARGIN = 4;
 
   private static final long NANOS_MIN = SECONDS.toNanos(5);
 
-  /** Short enough that an instance has its share again within 30 s of its recovery. */
+  /** The longest ejection, chosen so that a recovered instance regains its share within 30 s. */
   private static final long NANOS_MAX = SECONDS.toNanos(20);
 
   /** The effect of an outcome on the ejection. */
@@ -50,12 +47,12 @@ final class Ejection {
     return lengthNanos == 0 ? 0 : Math.max(0, lengthNanos - (nowNanos - sinceNanos));
   }
 
-  /** Ends an ejection early. The next one is as long as it would have been. */
+  /** Ends an ejection early, without resetting the backoff. */
   void readmit(long nowNanos) {
     sinceNanos = nowNanos - lengthNanos;
   }
 
-  /** Notes that the instance works. An ejected one is called while all instances are ejected. */
+  /** Records a success. An ejected instance can still get calls if all instances are ejected. */
   Change onWorking(long nowNanos) {
     boolean wasEjected = leftNanos(nowNanos) > 0;
     if (failuresInARow > 0 && lengthNanos == 0) {
@@ -67,21 +64,23 @@ final class Ejection {
   }
 
   /**
-   * Notes a failed call to an instance that responds. Its ejections stay short, because it may only
-   * be overloaded, and because a call that tests it does not have to wait.
+   * Records a failed call to an instance that responds. Its ejections stay short, because it may
+   * only be overloaded, and because a trial call fails fast.
    *
-   * @param outstanding its other calls. A busy instance rejects new calls before it completes these
+   * @param outstanding the number of other in-flight calls, which a busy instance may still
+   *     complete
    */
   Change onError(int outstanding, long nowNanos) {
     if (++failuresInARow < failuresNeeded() + outstanding) {
       return Change.NONE;
     }
-    // When it returns, one more error ejects it again only if neither it nor the service is busy.
+    // After readmission, a single error ejects the instance again, unless it or the service is
+    // busy.
     failuresInARow = FAILURES_MIN;
     return eject(NANOS_MIN, nowNanos);
   }
 
-  /** Notes a call during which the instance responded to nothing. That counts as five failures. */
+  /** Records a call during which the instance was unresponsive. This counts as five failures. */
   Change onSilence(long nowNanos) {
     failuresInARow += FAILURES_MIN;
     return failuresInARow >= failuresNeeded() ? onUnreachable(nowNanos) : Change.NONE;

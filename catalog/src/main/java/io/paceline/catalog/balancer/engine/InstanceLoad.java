@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one caller has observed of one instance: the cost of one more call to it, and whether it is
- * ejected. Safe for use by many threads.
+ * One caller's statistics for one instance: the cost of sending it another call, and whether it is
+ * ejected. Thread-safe.
  */
 final class InstanceLoad {
   /*
@@ -24,7 +24,7 @@ final class InstanceLoad {
    *
    * "Certainly" matters. The strategy takes the lowest cost, so the smallest difference would give
    * all calls to one instance. Therefore a factor is exactly 1 until the difference is too large to
-   * be chance, and instances that are alike simply take turns. No factor is below 1, so an instance
+   * be chance, and similar instances are used round robin. No factor is below 1, so an instance
    * that answers quickly with nonsense is not rewarded.
    *
    * An instance that is avoided gets no calls that could clear it, so it gets trial calls:
@@ -35,28 +35,28 @@ final class InstanceLoad {
    * - Any instance gets a trial 25 s after its last error, its last slow call, or its last call of
    *   any kind. A good response then clears the evidence against it.
    *
-   * In an overload all instances have the same cost, and so take turns. The calls of a faulty one
+   * During overload all costs are equal, which gives round robin. Avoiding a faulty instance
    * would only make the queues of the working ones grow, until their calls time out too.
    *
    * The constants were chosen with the simulator: see docs/explanation/load-balancing.md.
    */
 
-  /** The difference between two error rates that is ignored. */
+  /** Differences in error rate up to this value are ignored. */
   private static final double ERROR_TOLERANCE = 0.01;
 
-  /** How many errors are ignored, so that a single one proves nothing. */
+  /** The number of errors to ignore, so that a single error does not penalize an instance. */
   private static final double ERROR_ALLOWANCE = 1.2;
 
   /**
-   * A call without a response counts as this many errors. An instance that lets calls time out may
-   * be drowning in them, and then one that rejects calls at once is the better choice.
+   * A call without a response counts as this many errors. An instance that times out may be
+   * overwhelmed, so one that fails fast is the better choice.
    */
   private static final double NO_RESPONSE_WEIGHT = 4;
 
-  /** The difference in duration that is ignored: calls may take up to 30 % longer. */
+  /** The latency tolerance: an instance may be up to 30% slower without a penalty. */
   private static final double DURATION_TOLERANCE = Math.log(1.3);
 
-  /** Ignores one long call. No call counts as more than 150 times as long as usual. */
+  /** Allows for one slow outlier. Each sample is capped at 150 times the usual duration. */
   private static final double DURATION_ALLOWANCE = Math.log(150);
 
   /**
@@ -66,21 +66,21 @@ final class InstanceLoad {
   private static final double SILENCE_FACTOR_MAX = 1_000;
 
   /**
-   * A failed call goes on counting as outstanding, for this many mean durations of a call.
+   * A failed call still counts as outstanding for this multiple of the mean call duration.
    * Otherwise an instance that rejects calls at once would look idle, and attract them.
    */
   private static final double ERROR_HOLD = 2;
 
   /**
-   * The longest time for which an instance is avoided without a trial. A trial may cost a request,
-   * so this is as long as the goal allows: even load within 30 s of a fault's end.
+   * The maximum time between trial calls to an avoided instance. A trial may fail a request, so
+   * this is as long as possible while still rebalancing within 30 s of recovery.
    */
   private static final long TRIAL_NANOS = TimeUnit.SECONDS.toNanos(25);
 
-  /** No call is overdue sooner, so that a pause for garbage collection changes nothing. */
+  /** The minimum time before a call is overdue, so that a GC pause does not look like a hang. */
   private static final double OVERDUE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /** Fewer unanswered calls in a row may all be long by chance. */
+  /** The number of consecutive unanswered calls that indicates a hang. Fewer may just be slow. */
   private static final int HUNG_CALLS_MIN = 3;
 
   /** A call to the instance. Calls are numbered from 1 in the order of their start. */
@@ -112,7 +112,7 @@ final class InstanceLoad {
   private final ServiceBaseline baseline;
   private final boolean canEject;
 
-  // Written under the lock, read without: a mix is a slightly wrong cost.
+  // Written under the lock but read without it. An inconsistent read only skews the cost slightly.
   private final RecentMean errors = new RecentMean();
   private final RecentMean durations = new RecentMean();
   private volatile int outstanding;
@@ -159,7 +159,7 @@ final class InstanceLoad {
     return calls * quality * silenceFactor(nowNanos);
   }
 
-  /** A good call that came too early to clear the evidence must not postpone the trial. */
+  /** Measures from the last bad call, so that an early success cannot postpone the trial. */
   private boolean isTrialDue(long evidenceNanos, long nowNanos) {
     return outstanding == 0 && nowNanos - evidenceNanos >= TRIAL_NANOS;
   }
@@ -168,14 +168,14 @@ final class InstanceLoad {
     return Math.max(OVERDUE_NANOS_MIN, 2 * baseline.longNanos());
   }
 
-  /** Returns how many times as often as the service's calls this instance's calls fail. */
+  /** Returns this instance's error rate as a multiple of the service's. */
   private double errorFactor() {
     double excess =
         errors.excessOver(baseline.errors, baseline.age(), ERROR_TOLERANCE, ERROR_ALLOWANCE);
     return 1 + excess / (baseline.errors.mean() + ERROR_TOLERANCE);
   }
 
-  /** Returns how many times as long as the service's calls this instance's calls take. */
+  /** Returns this instance's latency as a multiple of the service's. */
   private double durationFactor() {
     double excess =
         durations.excessOver(
@@ -183,7 +183,7 @@ final class InstanceLoad {
     return excess == 0 ? 1 : Math.exp(excess);
   }
 
-  /** Returns how many times as long as a long call this instance has owed a response. */
+  /** Returns how long the instance has been unresponsive, as a multiple of the tail latency. */
   private double silenceFactor(long nowNanos) {
     if (!isSilent || outstanding == 0) {
       return 1;
@@ -215,8 +215,9 @@ final class InstanceLoad {
   }
 
   /**
-   * Ejects the instance until its next response or trial if it hangs, and returns whether that is
-   * new. The cost alone would not move calls to another zone or datacenter, nor those with a key.
+   * Ejects a hung instance until its next response or trial, and returns whether it was newly
+   * ejected. A higher cost alone would not move calls to another zone or datacenter, or move calls
+   * with a hash key.
    */
   boolean ejectIfHung(long nowNanos) {
     Call unanswered = trial;
@@ -247,13 +248,16 @@ final class InstanceLoad {
     if (outcome.isResponse()) {
       onResponse(call, nowNanos);
     }
-    // The calls that one fault hits together count once.
+    // Ignore calls that began before the last ejection, so that one fault counts only once.
     Change change =
         call.number > lastBegunBeforeEjection ? count(call, outcome, nowNanos) : Change.NONE;
     return resumes && change == Change.NONE ? Change.RESUMED : change;
   }
 
-  /** A call that was overdue when a successful one began is long by nature, and is in no queue. */
+  /**
+   * Stops tracking calls that were already overdue when a successful call began. They are
+   * long-running rather than queued.
+   */
   private void forgetLongCalls(Call successful) {
     Iterator<Call> oldest = running.iterator();
     while (oldest.hasNext() && successful.beganNanos - oldest.next().beganNanos >= overdueNanos()) {
@@ -264,7 +268,7 @@ final class InstanceLoad {
   private void onResponse(Call call, long nowNanos) {
     lastAnswered = Math.max(lastAnswered, call.number);
     lastBegunBeforeResponse = lastBegun;
-    // A call that a later one has overtaken is no sign of silence.
+    // An outstanding call does not suggest a hang if a later call has been answered.
     isSilent = outstanding > 0 && lastAnswered < lastBegun;
     silentSinceNanos = nowNanos;
     isHung = false;
@@ -273,7 +277,7 @@ final class InstanceLoad {
 
   private Change count(Call call, CallOutcome outcome, long nowNanos) {
     if (outcome == CallOutcome.CANCELLED) {
-      // A caller may enforce its timeout by cancelling. The call would have taken at least so long.
+      // The cancellation may be a timeout, so use the elapsed time as a lower bound on latency.
       if (call.number > lastBegunBeforeResponse
           && nowNanos - call.beganNanos > baseline.longNanos()) {
         addDuration(call, nowNanos);
@@ -334,7 +338,7 @@ final class InstanceLoad {
       case SUCCESS, CLIENT_ERROR -> ejection.onWorking(nowNanos);
       case SERVER_ERROR -> ejection.onError(outstanding, nowNanos);
       case CONNECT_FAILURE -> ejection.onUnreachable(nowNanos);
-      // A slow request must not eject one working instance after the other.
+      // A slow request must not eject one healthy instance after another.
       case NO_RESPONSE ->
           attempt <= lastBegunBeforeResponse
               ? ejection.onError(outstanding, nowNanos)

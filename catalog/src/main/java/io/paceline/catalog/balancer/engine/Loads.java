@@ -3,7 +3,7 @@ package io.paceline.catalog.balancer.engine;
 /** The load of the instances among which a strategy chooses, as observed by one caller. */
 @FunctionalInterface
 interface Loads {
-  /** The cost of an instance that is idle, and no worse than the others. None is lower. */
+  /** The minimum cost, for an idle instance that performs no worse than the others. */
   double IDLE = 1;
 
   /** Returns the relative cost of one more call to the instance at this index. */

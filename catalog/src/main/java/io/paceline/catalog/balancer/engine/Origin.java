@@ -37,7 +37,7 @@ record Origin(@Nullable RemoteDatacenter remote, ServiceView view) {
         || (view.isEmpty() && other.isEmpty() && view.freshness().equals(other.freshness()));
   }
 
-  /** Returns whether the source has lost the service. Another source's outage keeps no instance. */
+  /** Returns whether the service is unknown in this origin. Outages elsewhere are ignored. */
   boolean isUnknownIn(CatalogSnapshot snapshot) {
     if (remote == null) {
       return snapshot.service(view.service()).isUnknown();

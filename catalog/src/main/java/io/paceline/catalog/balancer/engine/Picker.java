@@ -71,8 +71,8 @@ final class Picker {
   }
 
   /**
-   * Returns the candidate with the lowest cost, and of several the next in turn. The search ends at
-   * the first idle instance, which usually is the one whose turn it is.
+   * Returns the candidate with the lowest cost, breaking ties in round-robin order. The search ends
+   * at the first idle instance, which usually is the one whose turn it is.
    */
   private static int cheapest(Shares shares, AtomicLong turns, Loads loads, long nowNanos) {
     long turn = turns.getAndIncrement();
@@ -97,7 +97,7 @@ final class Picker {
       }
     }
     if (skipped > 0 && shares.isUniform()) {
-      turns.addAndGet(skipped); // otherwise the neighbour of a bad instance would get two turns
+      turns.addAndGet(skipped); // otherwise the neighbor of a bad instance would get two turns
     }
     return best;
   }

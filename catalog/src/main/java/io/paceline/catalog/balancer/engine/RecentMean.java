@@ -8,7 +8,7 @@ package io.paceline.catalog.balancer.engine;
  * two states, which is only a slightly wrong estimate.
  */
 final class RecentMean {
-  /** How many standard errors a mean must be above another before chance is ruled out. */
+  /** The number of standard errors at which a difference between means is significant. */
   private static final double STANDARD_ERRORS = 2;
 
   private volatile double mean;
@@ -47,11 +47,11 @@ final class RecentMean {
   }
 
   /**
-   * Returns by how much this mean is certainly above the mean of all instances, or 0. This is the
-   * lower end of a confidence interval, so it falls to 0 as the samples age.
+   * Returns the statistically significant excess of this mean over the mean of all instances, or 0.
+   * This is the lower end of a confidence interval, so it falls to 0 as the samples age.
    *
    * @param tolerance a difference between the means that does not matter
-   * @param allowance how much of the samples' sum is excused, so that one outlier proves nothing
+   * @param allowance how much of the samples' sum to ignore, so that one outlier has no effect
    */
   double excessOver(RecentMean all, double age, double tolerance, double allowance) {
     double excess = mean - all.mean - tolerance;

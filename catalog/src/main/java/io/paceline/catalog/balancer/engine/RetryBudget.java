@@ -5,10 +5,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the retries of one caller at one service, so that they cannot multiply the load during an
+ * Limits one caller's retries to one service, so that they cannot multiply the load during an
  * outage (Finagle: retry budget, with its defaults). Each call deposits a fifth of a retry. The
- * balance may be overdrawn by a reserve and decays towards zero, which in the long run allows 10
- * retries a second besides. Safe for use by many threads.
+ * balance may be overdrawn by a reserve and decays towards zero, which in the long run allows an
+ * extra 10 retries per second. Thread-safe.
  */
 final class RetryBudget {
   private static final Logger LOG = LoggerFactory.getLogger(RetryBudget.class);

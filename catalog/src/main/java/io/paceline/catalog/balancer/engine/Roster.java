@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ReferenceEquality") // an entry is replaced only when it has changed
 final class Roster {
-  /** A filter may come from a request header, so the number of remembered ones is limited. */
+  /** Limits the filter cache, because filters may come from request headers. */
   private static final int FILTERS_MAX = 64;
 
   private record Filters(
@@ -47,7 +47,7 @@ final class Roster {
   private final long atNanos;
   private final boolean isOverloaded;
 
-  /** By the name of their origin, and in the order of its view. */
+  /** The instances, keyed by origin name and listed in view order. */
   private final Map<String, List<Chosen>> instances = new HashMap<>();
 
   private final Map<Identity, InstanceLoad> ejected = new HashMap<>();
@@ -63,10 +63,10 @@ final class Roster {
   private final Map<Filters, Candidates> filtered = new ConcurrentHashMap<>();
 
   /**
-   * Takes the loads over from the last roster.
+   * Creates a roster, carrying over the load statistics from the previous one.
    *
    * @param origins in failover order
-   * @param freshness replaces that of the views, if it is not null
+   * @param freshness overrides the views' freshness if not null
    */
   Roster(
       Balancer balancer,
@@ -108,7 +108,7 @@ final class Roster {
     return unfiltered.chosen().size();
   }
 
-  /** Returns whether no ejection has ended, and no drain or warm-up has moved on. */
+  /** Returns whether no ejection has ended, and no drain or warm-up has advanced. */
   boolean isCurrent() {
     return isValid(unfiltered)
         && (validNanos == 0
@@ -148,7 +148,7 @@ final class Roster {
     return instances.getOrDefault(origin.name(), List.of());
   }
 
-  /** Both lists have the same order, so an unchanged instance costs no lookup and no allocation. */
+  /** Merges the two sorted lists, so that unchanged instances need no lookup or allocation. */
   private List<Chosen> carryOver(List<Chosen> before, ServiceView view) {
     List<Chosen> all = new ArrayList<>(view.entries().size());
     int at = 0;
@@ -167,7 +167,7 @@ final class Roster {
     return one == other ? 0 : ServiceView.ORDER.compare(one, other);
   }
 
-  /** An instance keeps its load while it is in the view. One that is critical starts afresh. */
+  /** Carries over an instance's load statistics, unless it is critical or was replaced. */
   private Chosen successor(@Nullable Chosen old, ServiceEntry entry) {
     if (old != null
         && entry.instance().health() != HealthStatus.CRITICAL
@@ -201,9 +201,7 @@ final class Roster {
 
   // Selecting.
 
-  /**
-   * Applies the failover rule without the excluded instances. It is empty if no others are usable.
-   */
+  /** Applies the failover rule, ignoring excluded instances. Returns empty if none are usable. */
   private Optional<Origin> preferred(List<Origin> origins, Predicate<ServiceEntry> isExcluded) {
     Predicate<ServiceEntry> wanted =
         ServiceFilter.atLeast(settings.policy().worstHealth())
@@ -255,9 +253,10 @@ final class Roster {
   }
 
   /**
-   * In an overload, the ejected instances get their turns back, because the others have no room for
-   * their calls. That is pointless for an unreachable one, whose calls are retried at the others.
-   * And they must not displace the working instances, as those of a preferred zone would.
+   * Computes the shares. During overload, ejected instances return to the rotation, because the
+   * others have no spare capacity. Unreachable instances stay out, since their calls would be
+   * retried elsewhere anyway. Ejected instances never displace healthy ones, even in a preferred
+   * zone.
    */
   private Shares shares(List<ServiceEntry> entries, SelectionContext context) {
     Shares working = Selector.select(entries, settings.policy(), context, this::isEjected);

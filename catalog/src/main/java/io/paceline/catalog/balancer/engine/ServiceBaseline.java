@@ -4,9 +4,9 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 /**
- * What is normal for one caller's calls to one service: how long they take, and how many get an
- * error. Each instance is judged against this, so there is no threshold to configure, and trouble
- * that all instances share counts against none. Safe for use by many threads.
+ * The baseline latency and error rate of one service, as seen by one caller. Each instance is
+ * judged against this, so there is no threshold to configure, and a problem shared by all instances
+ * penalizes none of them. Thread-safe.
  */
 final class ServiceBaseline {
   /** The number of calls that are remembered for each instance. */
@@ -40,7 +40,7 @@ final class ServiceBaseline {
     agedAtNanos = nowNanos;
   }
 
-  /** Durations are averaged as logarithms, so that a few very long calls do not decide. */
+  /** Durations are averaged as logarithms, so that a few very long calls do not dominate. */
   static double logOf(long nanos) {
     return Math.log(Math.max(0, nanos) + RESOLUTION_NANOS);
   }
@@ -50,9 +50,10 @@ final class ServiceBaseline {
   }
 
   /**
-   * Returns the clock by which observations fade: their weight falls to 1/e with each unit. A unit
-   * lasts 10 s, or 100 calls for each instance if those take longer. By time alone, a caller that
-   * makes few calls would forget a bad instance before its next turn.
+   * Returns the clock that drives the decay of observations: their weight falls to 1/e with each
+   * unit. A unit lasts 10 s, or 100 calls for each instance if those take longer. With purely
+   * time-based decay, a caller that makes few calls would forget a bad instance before its next
+   * turn.
    */
   double age() {
     return age;
@@ -68,12 +69,12 @@ final class ServiceBaseline {
     return longNanos;
   }
 
-  /** Returns whether no instance has room for the calls of another one. */
+  /** Returns whether the service has no spare capacity. */
   boolean isOverloaded() {
     return overload.isOverloaded();
   }
 
-  /** Returns the most failures in a row after which an instance recently worked again. */
+  /** Returns the longest failure streak that an instance has recently recovered from. */
   synchronized long longestHarmlessRun() {
     return Math.round(longestRun);
   }

@@ -40,7 +40,7 @@ class UnsentCallTest {
 
   @ParameterizedTest
   @Promise("B4")
-  @CsvSource({"UNSENT, 6", "REPEATABLE, 4", "MAYBE_SENT, 1"})
+  @CsvSource({"UNSENT, 6", "IDEMPOTENT, 4", "MAYBE_SENT, 1"})
   void the_delivery_limits_the_attempts_of_a_call_that_cannot_connect(
       Delivery delivery, int expected) {
     List.of("a", "b", "c", "d", "e", "f").forEach(this::register);
