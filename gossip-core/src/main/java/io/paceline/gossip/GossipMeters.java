@@ -58,7 +58,10 @@ public final class GossipMeters implements MeterBinder {
     return List.of();
   }
 
-  /** The meters in one registry. Its gauges keep it reachable. */
+  /**
+   * The meters registered in one registry. The gauges reference this object, which keeps it from
+   * being garbage collected.
+   */
   private final class Binding {
     private final MeterRegistry registry;
     private final Map<Key, Meter> meters = new HashMap<>(); // guarded by this
@@ -77,8 +80,8 @@ public final class GossipMeters implements MeterBinder {
     }
 
     /**
-     * Reads the metrics, and adds or removes meters. A kind of fault appears when it first occurs,
-     * and links and datacenters come and go.
+     * Reads the metrics, and adds or removes meters. A fault counter appears when that fault first
+     * occurs, and links and datacenters come and go.
      */
     synchronized void refresh() {
       List<Metric> metrics = metrics();

@@ -38,14 +38,14 @@ import org.jspecify.annotations.Nullable;
  * cluster. It is thread-safe, and several nodes may run in one JVM. Do not implement this
  * interface: later releases may add methods.
  *
- * <p>Code chained to a future runs on a shared daemon thread unless it names another executor. A
- * method with an invalid argument throws immediately. A future fails if the state of the node
- * prevents the operation, or if the Lamport time (up to 8 more bytes) pushes a message over its
- * size limit.
+ * <p>Callbacks on the returned futures run on a shared daemon thread unless you specify an
+ * executor. Methods throw immediately if an argument is invalid. A future fails if the state of the
+ * node prevents the operation, or if the Lamport time (up to 8 more bytes) pushes a message over
+ * its size limit.
  */
 public interface GossipNode extends AutoCloseable {
   /**
-   * Returns a builder with the defaults: a cluster of one on loopback.
+   * Returns a builder with the defaults: a single-node cluster on loopback.
    *
    * @param node the member's name, which must be unique in the cluster
    */
@@ -69,8 +69,8 @@ public interface GossipNode extends AutoCloseable {
    * seeds are resolved again in the background: every 15 seconds, less often in a large cluster,
    * and every few seconds while none is reached.
    *
-   * <p>If this node was a cluster of one, its catalog is unknown until the joined cluster's catalog
-   * has arrived, or the attempt has failed. Wait for this future, then for {@code
+   * <p>If this node was a single-node cluster, its catalog is unknown until the joined cluster's
+   * catalog has arrived, or the attempt has failed. Wait for this future, then for {@code
    * catalog().ready()}.
    *
    * @throws IllegalArgumentException if a seed is malformed
@@ -111,7 +111,7 @@ public interface GossipNode extends AutoCloseable {
   Subscription listen(MembershipListener listener, Executor executor);
 
   /**
-   * Replaces the local member's tags; peers see them with the next gossip.
+   * Replaces the local member's tags; peers see them after the next gossip round.
    *
    * @throws IllegalArgumentException if they exceed 512 bytes when encoded, or conflict with the
    *     tags required by Consul's pool
@@ -202,9 +202,9 @@ public interface GossipNode extends AutoCloseable {
   CompletableFuture<Void> forceLeave(String name, boolean prune);
 
   /**
-   * Declares that the members that this node reaches are the whole cluster. The node stops waiting
-   * for seeds, former peers and lost peers that do not respond, so its catalog becomes current and
-   * reports their services as absent. It still dials them, and merges with them if they return.
+   * Treats the currently reachable members as the whole cluster. The node stops waiting for seeds,
+   * former peers and lost peers that do not respond, so its catalog becomes current and reports
+   * their services as absent. It still dials them, and merges with them if they return.
    *
    * <p>Call it only if those members are gone. A node cannot distinguish that from a network
    * partition, unless their hosts refuse connections. The call has no effect if the node is not
@@ -237,16 +237,16 @@ public interface GossipNode extends AutoCloseable {
    * this method blocks for a few seconds, and at most for 5 seconds in each of the two steps. An
    * interrupt during the call ends the wait. It is idempotent, and listeners may call it.
    *
-   * <p>After a leave, a restarted node rejoins only if it has seeds. If the seeds lead to no peer,
-   * it tries the peers that it has stored.
+   * <p>After a leave, a restarted node rejoins only if it has seeds. If it finds no peer through
+   * the seeds, it tries its stored peers.
    */
   @Override
   void close();
 
   /**
-   * Stops immediately (Serf: {@code Shutdown}). Unless {@link #leave} came first, peers treat this
-   * as a crash, and declare the node dead if it does not restart in time. Idempotent. The node's
-   * threads have ended when this method returns.
+   * Stops immediately (Serf: {@code Shutdown}). Unless {@link #leave} was called first, peers treat
+   * this as a crash, and declare the node dead if it does not restart in time. Idempotent. The
+   * node's threads have terminated when this method returns.
    */
   void abort();
 
@@ -272,7 +272,7 @@ public interface GossipNode extends AutoCloseable {
     /**
      * Sets the address to listen on, for UDP and TCP: {@code ADDRESS[:PORT]}, {@code PORT} for
      * 127.0.0.1, or {@code :PORT} for all addresses. A host name, an interface or a CIDR block may
-     * stand for the address; port 0 selects a free port. Default: port 7946 on loopback.
+     * be used instead of an address; port 0 selects a free port. Default: port 7946 on loopback.
      */
     public Builder bind(String address) {
       bind = Objects.requireNonNull(address, "address");
@@ -313,7 +313,9 @@ public interface GossipNode extends AutoCloseable {
       return this;
     }
 
-    /** Sets the timing of gossip, which must be the same on all members. Default: {@code LAN}. */
+    /**
+     * Sets the gossip timing profile, which must be the same on all members. Default: {@code LAN}.
+     */
     public Builder profile(GossipProfile profile) {
       config.profile(profile);
       return this;
@@ -326,7 +328,7 @@ public interface GossipNode extends AutoCloseable {
     }
 
     /**
-     * Sets the directory in which known peers and rotated keys survive a restart. It is created if
+     * Sets the directory that stores known peers and rotated keys across restarts. It is created if
      * necessary. Default: nothing is stored.
      */
     public Builder dataDir(Path directory) {
@@ -353,8 +355,8 @@ public interface GossipNode extends AutoCloseable {
     }
 
     /**
-     * Sets how strictly a node with a key encrypts its gossip. Lower it only while you encrypt a
-     * running cluster. Default: {@code REQUIRE}.
+     * Sets how strictly a node with a key encrypts its gossip. Lower it only while enabling
+     * encryption on a running cluster. Default: {@code REQUIRE}.
      */
     public Builder encryption(Encryption encryption) {
       config.encryption(encryption);
@@ -375,11 +377,11 @@ public interface GossipNode extends AutoCloseable {
 
     /**
      * Binds the ports and starts gossiping. The seeds are resolved and joined in the background,
-     * for as long as the node runs; {@code catalog().ready()} completes when the catalog of the
-     * cluster has arrived.
+     * for as long as the node runs; {@code catalog().ready()} completes when the cluster's catalog
+     * has been loaded.
      *
-     * @throws IllegalArgumentException if a setting is invalid or contradicts another; the message
-     *     names them
+     * @throws IllegalArgumentException if a setting is invalid or conflicts with another; the
+     *     message names them
      * @throws IllegalStateException if a required library is missing from the class path
      * @throws java.net.BindException if the port is in use, or this host has no such address
      * @throws IOException if the node cannot listen or its data directory cannot be used

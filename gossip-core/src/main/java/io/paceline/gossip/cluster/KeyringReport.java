@@ -45,18 +45,18 @@ public abstract class KeyringReport {
   public abstract Map<String, String> errors();
 
   /**
-   * Returns how many members have each key, by the key's base64 text. Only a listing fills this
-   * map.
+   * Returns how many members have each key, by the key's base64 text. The map is populated only
+   * when keys are listed.
    */
   public abstract Map<String, Integer> keyCounts();
 
   /**
-   * Returns how many members encrypt with each key, by the key's base64 text. Only a listing fills
-   * this map.
+   * Returns how many members encrypt with each key, by the key's base64 text. The map is populated
+   * only when keys are listed.
    */
   public abstract Map<String, Integer> primaryKeyCounts();
 
-  /** Returns the numbers of members. The keys are omitted, because they are secrets. */
+  /** Returns a summary with member counts. The keys are omitted, because they are secrets. */
   @Override
   public final String toString() {
     return "KeyringReport[responded=%s, errors=%s, unresponsive=%s]"

@@ -77,9 +77,9 @@ public final class Metric {
     return "Metric[name=%s, tags=%s, kind=%s, value=%s]".formatted(name, tags, kind, value);
   }
 
-  /** How a metric behaves. */
+  /** The metric type. */
   public enum Kind {
-    /** A count since the start of the node, which never decreases. */
+    /** A monotonically increasing count since node startup. */
     COUNTER,
     /** A total duration that never decreases, in nanoseconds. */
     COUNTER_NANOS,

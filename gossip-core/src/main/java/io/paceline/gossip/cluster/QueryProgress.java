@@ -59,7 +59,7 @@ public sealed interface QueryProgress {
     /** Returns the response of each member, in order of arrival. */
     public abstract Map<String, Bytes> responses();
 
-    /** Returns the numbers of acks and responses. */
+    /** Returns a summary with the ack and response counts. */
     @Override
     public final String toString() {
       return "Finished[acknowledged=%s, responses=%s]"

@@ -42,8 +42,8 @@ public abstract class QueryRequest {
   public abstract int relayFactor();
 
   /**
-   * Returns how long to wait for responses. If it is absent, the timeout follows from the cluster's
-   * size.
+   * Returns how long to wait for responses. If it is absent, the timeout is derived from the
+   * cluster size.
    */
   public abstract Optional<Duration> timeout();
 

@@ -6,10 +6,10 @@ import java.util.List;
 /**
  * Lists the addresses at which a node may find members of its cluster (HashiCorp: go-discover).
  *
- * <p>A node calls the provider for as long as it runs: at its start, every few seconds while it
- * reaches no seed, and otherwise every 15 seconds, less often in a large cluster. It joins each
- * listed address that belongs to no member. So a list may be incomplete or outdated, and parts of a
- * cluster that started separately merge later.
+ * <p>A node calls the provider for as long as it runs: at startup, every few seconds while no seed
+ * is reachable, and otherwise every 15 seconds, less often in a large cluster. It joins each listed
+ * address that does not belong to a known member. The list may therefore be incomplete or outdated,
+ * and parts of a cluster that started separately merge later.
  *
  * <p>Include the node's own address. A node that finds only that address is the first of its
  * cluster, and is ready. After an empty list or an exception, it waits for a later call.
@@ -25,13 +25,13 @@ public interface SeedProvider {
    * skipped. If the list has more than 1,024 entries, that many are chosen at random.
    *
    * @param self the address that the node advertises, for a provider that publishes it
-   * @throws Exception if the seeds are unknown at the moment. The exception is logged once a
-   *     minute, so its message must contain no secret
+   * @throws Exception if the seeds are currently unavailable. The exception is logged once a
+   *     minute, so its message must not contain secrets
    */
   List<String> seeds(InetSocketAddress self) throws Exception;
 
   /**
-   * Returns the name to use in log lines. It must contain no secret. Default: the name of the
+   * Returns the name to use in log lines. It must not contain secrets. Default: the name of the
    * class.
    */
   default String name() {
@@ -40,9 +40,9 @@ public interface SeedProvider {
 
   /**
    * Returns whether the list may also contain members of other clusters, as a list of a whole
-   * network does. If so, an address that cannot be joined is not an error, and a node that can join
-   * no address is the first of its cluster. Unless it is bound to loopback, such a node needs a key
-   * or a label. Default: false.
+   * network does. If so, an address that cannot be joined is not an error, and a node that cannot
+   * join any address is the first of its cluster. Unless it is bound to loopback, such a node needs
+   * a key or a label. Default: false.
    */
   default boolean listsOtherClusters() {
     return false;

@@ -1,6 +1,4 @@
-/**
- * The types through which a node presents its cluster: members, events, queries, keys and metrics.
- */
+/** The public types that describe a cluster: members, events, queries, keys and metrics. */
 @NullMarked
 package io.paceline.gossip.cluster;
 

@@ -20,14 +20,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Combines the user's tags with the reserved ones that the node sets while it runs, so that
- * changing one kind keeps the other. All share 512 bytes. The names of incomplete services have no
- * bound, so they get the room that the others leave, and never make another change fail.
- * Thread-safe.
+ * changing one kind keeps the other. All tags share a 512-byte limit. The list of incomplete
+ * services is unbounded, so it only gets the remaining space and never causes another tag update to
+ * fail. Thread-safe.
  */
 final class AnnouncedTags {
   private static final Logger LOG = LoggerFactory.getLogger(AnnouncedTags.class);
 
-  /** The most that the msgpack headers of a tag and of the map can add. */
+  /** The maximum overhead of the msgpack headers for one tag and the enclosing map. */
   private static final int HEADER_BYTES = 6;
 
   private final UnaryOperator<Map<String, String>> withFixedTags;
@@ -36,7 +36,7 @@ final class AnnouncedTags {
   private final Map<String, Set<String>> incompleteBySource = new TreeMap<>();
 
   /**
-   * The reserved tags. An empty value means that the tag is absent but still closed to the user.
+   * The reserved tags. An empty value means that the tag is absent but users still cannot set it.
    */
   private Map<String, String> reserved =
       new TreeMap<>(Map.of(CatalogProtocol.INCOMPLETE_TAG, "", CatalogProtocol.RESTART_TAG, ""));

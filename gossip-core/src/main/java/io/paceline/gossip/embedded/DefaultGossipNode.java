@@ -69,8 +69,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The implementation of {@link GossipNode}, with the operations that the agent needs in addition.
- * Thread-safe.
+ * The implementation of {@link GossipNode}, with additional operations for the agent. Thread-safe.
  */
 public final class DefaultGossipNode implements GossipNode {
   private static final Logger LOG = LoggerFactory.getLogger(DefaultGossipNode.class);
@@ -433,10 +432,10 @@ public final class DefaultGossipNode implements GossipNode {
   }
 
   /**
-   * Returns what keeps this node from reaching its peers now: a firewall that blocks UDP or TCP,
-   * and the errors of its seeds while its catalog is not current. It also reports each limit on
-   * memory that is almost reached. The messages are meant for operators, and their wording may
-   * change.
+   * Returns the problems that currently prevent this node from reaching its peers: a firewall that
+   * blocks UDP or TCP, and seed errors while its catalog is not current. It also reports each
+   * memory limit that is almost reached. The messages are meant for operators, and their wording
+   * may change.
    */
   public CompletableFuture<List<String>> problems() {
     return driver.read(engine -> NodeProblems.of(engine, events.seeds(), driver.heap()));
@@ -478,13 +477,13 @@ public final class DefaultGossipNode implements GossipNode {
   }
 
   /**
-   * Announces that this member is about to {@link #abort} and to start again under its name. Peers
-   * do not probe it until it is back or the grace period has passed, so its services stay in the
+   * Announces that this member is about to {@link #abort} and restart under the same name. Peers do
+   * not probe it until it is back or the grace period has passed, so its services stay in the
    * catalog. Serf and Consul members ignore the announcement. The future completes after three
    * gossip intervals, by which time the node has sent the broadcast.
    *
    * <p>This method is meant for an {@linkplain GossipConfig#agent agent}. The services of any other
-   * node end with its process, so peers treat its stop as a crash despite the announcement.
+   * node end with its process, so peers treat its shutdown as a crash despite the announcement.
    *
    * @param grace the grace period, from one second to one minute
    * @throws IllegalArgumentException if the grace period is out of range, or if the member's tags
@@ -562,13 +561,13 @@ public final class DefaultGossipNode implements GossipNode {
           .drainAll()
           .get(TimeUnit.NANOSECONDS.convert(config.leaveTimeout()), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      LOG.debug("{} leaves before its drain is acknowledged", config.node(), e);
+      LOG.debug("{} is leaving before its drain is acknowledged", config.node(), e);
     }
   }
 
   /**
-   * Runs a task on another thread if the caller is the event loop, which can wait neither for its
-   * own broadcasts nor for its own end.
+   * Runs a task on another thread if the caller is the event loop, which cannot block on its own
+   * broadcasts or its own termination.
    */
   private void offLoop(Runnable task) {
     if (driver.isLoopThread()) {

@@ -234,7 +234,10 @@ public abstract class GossipConfig {
     return requireTags(all);
   }
 
-  /** On the module path, the JDK ignores the version in the manifest. */
+  /**
+   * Returns the Paceline version. The module descriptor is checked first, because the JDK ignores
+   * the manifest version on the module path.
+   */
   private static String release() {
     return Optional.ofNullable(GossipConfig.class.getModule().getDescriptor())
         .flatMap(ModuleDescriptor::rawVersion)
@@ -242,7 +245,7 @@ public abstract class GossipConfig {
         .orElse("dev");
   }
 
-  /** Returns the datacenter that the node announces at its start. */
+  /** Returns the datacenter that the node announces at startup. */
   final String datacenter() {
     return CatalogPeer.datacenter(announced(tags(), Map.of()));
   }
@@ -267,7 +270,7 @@ public abstract class GossipConfig {
     return !join().isEmpty() || !seedProviders().isEmpty();
   }
 
-  // ---- the rules ----
+  // ---- validation ----
 
   private void check() {
     Names.requireMember("node name", node());
@@ -409,7 +412,6 @@ public abstract class GossipConfig {
 
     Builder() {}
 
-    /** Replaces the name passed to the preset. */
     public abstract Builder node(String value);
 
     /** Sets the address to listen on. Default: port 7946 on loopback. */
@@ -455,7 +457,6 @@ public abstract class GossipConfig {
      */
     public abstract Builder seedProviders(List<SeedProvider> value);
 
-    /** Replaces all tags. */
     public abstract Builder tags(Map<String, String> value);
 
     /** Adds or replaces one tag. {@link #build} rejects tags of more than 512 bytes in total. */
@@ -491,7 +492,6 @@ public abstract class GossipConfig {
     /** Sets how often the cluster dials a failed member, for tests. */
     public abstract Builder reconnectInterval(Duration value);
 
-    /** Sets {@link GossipConfig#reconnectTimeout()}. */
     public abstract Builder reconnectTimeout(Duration value);
 
     /** Sets a single AES key of 16, 24 or 32 bytes. The array is copied. */
@@ -519,7 +519,7 @@ public abstract class GossipConfig {
 
     /**
      * Sets how strictly a node with keys encrypts its gossip. Default: {@link Encryption#REQUIRE}.
-     * Lower it only while you encrypt a running cluster.
+     * Lower it only while enabling encryption on a running cluster.
      */
     public abstract Builder encryption(Encryption value);
 

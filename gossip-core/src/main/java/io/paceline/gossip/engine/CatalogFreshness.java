@@ -23,7 +23,10 @@ public final class CatalogFreshness {
    */
   static final Duration PAUSE = Duration.ofSeconds(10);
 
-  /** After a search this long, peers may have joined through this node. */
+  /**
+   * If the cluster search takes this long, other peers may have joined through this node in the
+   * meantime.
+   */
   private static final Duration LONG_SEARCH = Duration.ofSeconds(2);
 
   /** Why the catalog is not current. */
@@ -126,8 +129,8 @@ public final class CatalogFreshness {
   }
 
   /**
-   * Returns whether to serve an incomplete catalog. A rejected member never does, so that a rollout
-   * with a wrong key stops.
+   * Returns whether to serve an incomplete catalog. A member that its seeds reject never does,
+   * which halts a rollout that has the wrong key.
    */
   private boolean hasWaitedLongEnough(long nowNanos) {
     return search.isOlderThan(ClusterSearch.TIMEOUT, nowNanos)

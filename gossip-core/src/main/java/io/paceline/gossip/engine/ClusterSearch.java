@@ -15,13 +15,13 @@ final class ClusterSearch {
   enum State {
     /** The node has not begun to gossip, so the timeout is not running yet. */
     NOT_STARTED,
-    /** The first attempts to reach the seeds and the former peers are under way. */
+    /** The first attempts to reach the seeds and the former peers are in progress. */
     JOINING,
     /** The first attempts have failed. */
     RETRYING,
     /** More members reject the node than accept it. */
     REJECTED,
-    /** The members that the node knows count as its whole cluster. */
+    /** The search has finished, and the known members are treated as the whole cluster. */
     OVER
   }
 
@@ -62,7 +62,7 @@ final class ClusterSearch {
   }
 
   /**
-   * Updates the state of a search that is not over, at the end of an input.
+   * Updates a running search after each engine input.
    *
    * @param peersUp how many peers are alive or suspect
    * @param verifying whether new members are waiting for their first ack. The first peers to
@@ -97,12 +97,18 @@ final class ClusterSearch {
     return trying && !timedOut ? State.JOINING : State.RETRYING;
   }
 
-  /** A rollout may start several members with the same wrong key, and they accept each other. */
+  /**
+   * Returns whether rejections outnumber live peers. Having a peer is not enough, because members
+   * rolled out with the same wrong key accept each other.
+   */
   boolean isRejected(int peersUp) {
     return seeds.rejections() > peersUp;
   }
 
-  /** Just any peer is not enough: it may have joined through this node, and be just as isolated. */
+  /**
+   * Returns whether the node has found its cluster. An arbitrary peer is not enough, because it may
+   * have joined through this node and be equally isolated.
+   */
   private boolean hasFoundCluster(long nowNanos, int peersUp) {
     int expected = formerPeers.mayBeRunning();
     return peersUp > 0 && (seeds.leadToPeer(nowNanos) || (expected > 0 && 2 * peersUp >= expected));
@@ -113,9 +119,9 @@ final class ClusterSearch {
   }
 
   /**
-   * Returns whether the ports of the missing members are closed. Silence is not evidence, because a
-   * partition looks the same. A cluster may also run without its seeds, so closed seeds count only
-   * for a node that other members dial.
+   * Returns whether the ports of the missing members are closed. A timeout proves nothing, because
+   * a partition looks the same. A cluster may also run without its seeds, so closed seeds count
+   * only for a node that other members dial.
    */
   private boolean noOtherMemberRuns(int peersUp) {
     if (previous.hadCluster()) {
@@ -126,8 +132,8 @@ final class ClusterSearch {
   }
 
   /**
-   * Returns the errors of the seeds, as clauses to append to a message. It suggests a bootstrap
-   * only if no process runs at a seed, because that would otherwise start a second cluster.
+   * Returns the seed errors, as clauses to append to a message. It suggests a bootstrap only if no
+   * process runs at a seed, because that would otherwise start a second cluster.
    */
   String diagnosis() {
     return seeds.failures().stream().map(failure -> "; " + failure).collect(Collectors.joining())

@@ -16,8 +16,8 @@ import java.util.Map;
  */
 public sealed interface Command {
   /**
-   * Sent directly after the start if the node expects to have peers. Its catalog is then unknown
-   * until the cluster's catalog has arrived. {@link Join} and {@link Rejoin} follow.
+   * Sent right after startup if the node expects to have peers. Its catalog is then unknown until
+   * the cluster's catalog has arrived. {@link Join} and {@link Rejoin} follow.
    */
   record ExpectCluster(boolean hasSeeds, PreviousRun previous) implements Command {}
 
@@ -63,7 +63,7 @@ public sealed interface Command {
   /** Leave gracefully; {@link EngineEvent.LeaveFinished} reports completion. */
   record Leave() implements Command {}
 
-  /** Probe a peer out of turn, unless it is dead or the rate limit is reached. */
+  /** Probe a peer ahead of schedule, unless it is dead or the rate limit is reached. */
   record Probe(String name) implements Command {}
 
   /** Advertise another address. */
@@ -83,8 +83,8 @@ public sealed interface Command {
   record Deregister(String id) implements Command {}
 
   /**
-   * Reserve room for changes of the local node's services, either for all of them or for none. Only
-   * one reservation exists at a time.
+   * Atomically reserve capacity for a batch of local service changes. Only one reservation exists
+   * at a time.
    */
   record Reserve(List<ServiceInstance> registered, List<String> deregistered) implements Command {}
 
@@ -127,7 +127,7 @@ public sealed interface Command {
    * List or change the keys of all members; {@link EngineEvent.KeysOperated} reports the result.
    *
    * @param token the owner's identifier for this operation
-   * @param key empty for a listing
+   * @param key empty when listing keys
    */
   record OperateKeys(long token, KeyOperation operation, Bytes key) implements Command {}
 

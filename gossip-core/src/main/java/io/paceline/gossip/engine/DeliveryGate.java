@@ -4,13 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Holds steps back until the node's listeners have received the catalog. Only one delivery is
- * awaited at a time. Steps that arrive meanwhile may concern a later catalog, so they wait for the
- * next delivery.
+ * Defers actions until the node's listeners have received the current catalog. Only one delivery is
+ * in flight at a time. Actions added in the meantime may depend on a newer catalog, so they wait
+ * for the next delivery.
  */
 final class DeliveryGate {
   /**
-   * Limits the waiting steps. Dropping one is safe: it sends an ack, which the peer requests again.
+   * The maximum number of deferred steps. Dropping one is safe, because it only sends an ack and
+   * the peer retries its request.
    */
   private static final int STEPS_MAX = 16_384;
 

@@ -30,7 +30,6 @@ public abstract class EngineConfig {
         .startTime(Instant.EPOCH);
   }
 
-  /** Returns the local member's name. */
   public abstract String name();
 
   /** Returns the advertised address. */
@@ -42,7 +41,6 @@ public abstract class EngineConfig {
   /** Returns the timing of failure detection and gossip. */
   public abstract SwimConfig swim();
 
-  /** Returns how the Serf layer behaves. */
   public abstract SerfConfig serf();
 
   /** Returns the addresses that members may have. */
@@ -54,10 +52,9 @@ public abstract class EngineConfig {
   /** Returns the catalog epoch of this node's previous run, 0 if unknown. */
   public abstract long lastEpoch();
 
-  /** Returns the wall-clock time of the start. It is used only to limit forged Lamport times. */
+  /** Returns the wall-clock startup time. It is used only to limit forged Lamport times. */
   public abstract Instant startTime();
 
-  /** A builder for {@link EngineConfig}. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
     Builder() {}

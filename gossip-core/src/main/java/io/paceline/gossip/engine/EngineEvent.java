@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /** An event that the engine reports to its owner, in order. */
 public sealed interface EngineEvent {
-  /** Something happened to a member. */
+  /** A membership change occurred. */
   record Membership(MembershipEvent event) implements EngineEvent {}
 
   /** A user event arrived, or was fired here. */
@@ -27,7 +27,7 @@ public sealed interface EngineEvent {
   record SeedTried(String seed, PeerAddress address, Optional<String> error, int pending)
       implements EngineEvent {}
 
-  /** A seed's name resolved to nothing; it will be tried again. */
+  /** A seed's name did not resolve. The lookup will be retried. */
   record SeedUnresolved(String seed) implements EngineEvent {}
 
   /**
@@ -55,7 +55,7 @@ public sealed interface EngineEvent {
   record KeysOperated(long token, KeyResponses responses) implements EngineEvent {}
 
   /**
-   * Another process keeps the local member's name: the node must shut down.
+   * Another process won the name conflict, so this node must shut down.
    *
    * @param winner the address of the other process
    */

@@ -10,9 +10,9 @@ import java.util.Map;
 /**
  * A snapshot of an engine's counters and queue lengths.
  *
- * @param swim what the failure detector counted
- * @param dropped messages of peers that the Serf layer dropped, by reason
- * @param catalog what the service catalog counted
+ * @param swim the failure detector counters
+ * @param dropped peer messages that the Serf layer dropped, by reason
+ * @param catalog the catalog counters
  * @param rejected the worst freshness of the services whose changes are being rejected
  * @param queued queued broadcasts, by queue
  * @param healthScore the local health score (memberlist: awareness); 0 is healthy

@@ -17,7 +17,7 @@ import java.util.Set;
 
 /**
  * One node's gossip: membership, failure detection, events and the service catalog. It is passive:
- * inputs carry the time, and output goes to an {@link Outbox}. One thread owns it.
+ * inputs carry the time, and output goes to an {@link Outbox}. It is confined to one thread.
  *
  * <p>After a pause, the owner must drain its sockets before it calls {@link #onDeadline}. Acks that
  * have already arrived are then read before any member is suspected.
@@ -35,7 +35,7 @@ public interface GossipEngine {
   /** Handles the end of a stream that the engine did not close itself. */
   void onStreamClosed(long nowNanos, StreamId stream, CloseReason reason);
 
-  /** Records that an outgoing stream is in the middle of a large message, and makes progress. */
+  /** Records that an outgoing stream is still making progress on a large message. */
   default void onStreamProgress(StreamId stream) {}
 
   /**
@@ -56,14 +56,14 @@ public interface GossipEngine {
   long nextDeadline();
 
   /**
-   * Returns all members in any status, ordered by name: the same object as long as nothing changed.
+   * Returns all members in any status, ordered by name. The same instance is returned until
+   * something changes.
    */
   List<Member> members();
 
-  /** Returns the local member. */
   Member localMember();
 
-  /** Returns the visible catalog: the same object as long as nothing changed. */
+  /** Returns the visible catalog. The same instance is returned until something changes. */
   CatalogSnapshot catalog();
 
   /** Returns the suspicion history of a member, oldest first. */
@@ -78,7 +78,7 @@ public interface GossipEngine {
   /** Returns the coordinates of this member and of all peers that acked its pings, by name. */
   Map<String, Coordinate> coordinates();
 
-  /** Returns the keys of {@link #coordinates}; the same object while they do not change. */
+  /** Returns the keys of {@link #coordinates}. The same instance is returned until they change. */
   Set<String> membersWithCoordinate();
 
   /**

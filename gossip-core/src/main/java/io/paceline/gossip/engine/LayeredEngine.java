@@ -48,9 +48,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The production engine: SWIM beneath, the Serf layer and the service catalog above it. It decides
- * nothing itself; it hands each input to the layer that it belongs to. The inner classes at the end
- * pass the output of each layer on.
+ * The production engine, which runs the Serf layer and the service catalog on top of SWIM. It only
+ * dispatches each input to the right layer. The inner classes at the end forward each layer's
+ * output.
  */
 public final class LayeredEngine implements GossipEngine {
 
@@ -60,7 +60,7 @@ public final class LayeredEngine implements GossipEngine {
    */
   private static final int PINGS_MAX = 16;
 
-  /** A blocked protocol is reported this often for each peer. */
+  /** The minimum interval between blocked-transport reports for the same peer. */
   private static final long BLOCKED_REPORT_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private static final int BLOCKED_PEERS_MAX = 1_024;
@@ -207,7 +207,10 @@ public final class LayeredEngine implements GossipEngine {
     return accepted;
   }
 
-  /** A member that binds all addresses sends from loopback to a peer that binds only loopback. */
+  /**
+   * Returns whether a ping came from this host. A member that binds all addresses sends from
+   * loopback to a peer that binds only loopback.
+   */
   private static boolean isFromThisHost(PeerAddress from, Ping ping) {
     PeerAddress advertised = ping.source();
     return from.ip().isLoopbackAddress()
@@ -627,7 +630,7 @@ public final class LayeredEngine implements GossipEngine {
         out.fault(
             "catalog limit reached",
             swim.local().address(),
-            "too many acknowledgements of drains wait for slow listeners; dropping one");
+            "too many drain acknowledgments are waiting for slow listeners; dropping one");
       }
     }
 

@@ -4,19 +4,19 @@ import io.paceline.gossip.message.PeerAddress;
 import java.util.List;
 
 /**
- * What a node knows of the cluster that it belonged to before this start.
+ * What a node remembers about its cluster from before the restart.
  *
  * @param peers the former peers, starting with those most likely to be running
  */
 public record PreviousRun(Kind kind, List<Peer> peers) {
-  /** The run of a node without a data directory. */
+  /** The value used when the node has no data directory. */
   public static final PreviousRun UNKNOWN = new PreviousRun(Kind.UNKNOWN, List.of());
 
   /** How the previous run ended. */
   public enum Kind {
     /** No peer is stored, so this may be the first start or a restart. */
     UNKNOWN,
-    /** The node was a member of a cluster, perhaps its last one. */
+    /** The node belonged to a cluster, possibly as its last remaining member. */
     MEMBER,
     /** The node was a member of a cluster, and has left it. */
     LEFT

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Dials the addresses of seeds, and joins through them with a push/pull. A dial waits for the
  * previous one only if that is transferring data, because a connection that was opened while the
- * network was cut hangs until its timeout, and TCP's own retries back off. The halves of a
+ * network was partitioned hangs until its timeout, and TCP's own retries back off. The halves of a
  * partition thus merge within ten seconds after it heals.
  *
  * <p>The address of a member that has failed or left may have been given to a member of another
@@ -37,15 +37,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class SeedDialer {
   /**
-   * The backoff after a failed dial while the seed leads to a peer. It doubles with each failure.
+   * The backoff after a failed dial when a peer is already reachable through the seed. It doubles
+   * with each failure.
    */
   private static final Duration PAUSE = SeedJoiner.REFRESH.minusSeconds(1);
 
   private static final int PAUSE_DOUBLINGS_MAX = 2;
 
   /**
-   * An address that responds but belongs to no member, such as a load balancer's, is dialed this
-   * often.
+   * The redial interval for an address that responds but is not a member's, such as a load
+   * balancer.
    */
   private static final Duration REVISIT = Duration.ofSeconds(60);
 
@@ -62,21 +63,31 @@ final class SeedDialer {
   private static final Duration DNS_CACHED_MAX = Duration.ofSeconds(30);
 
   /**
-   * How long a process must stay alone before it counts as having no cluster of its own to join.
+   * How long a process must have no peers before we assume that it does not belong to another
+   * cluster.
    */
   private static final Duration PAUSE_ALONE_MIN = Duration.ofSeconds(2);
 
   private static final int DIALS_AT_ONCE_MAX = 8;
 
-  /** What the last completed dial has found at an address. */
+  /** The result of the last completed dial to an address. */
   enum Finding {
-    /** There was no dial yet, or no response. A proxy without a backend closes without one. */
+    /**
+     * The address has not been dialed yet or did not respond. This includes a proxy that closes the
+     * connection because it has no backend.
+     */
     SILENCE,
     /** The host has refused the connection, so no member runs there. */
     VACANCY,
-    /** The process knows no other member than this node: it is this node, behind a NAT or proxy. */
+    /**
+     * The remote process lists only this node, so the address leads back to this node through a NAT
+     * or proxy.
+     */
     LOCAL,
-    /** A process responded with an error or in an unreadable way, as one with another key does. */
+    /**
+     * The process sent an error or an unreadable response, for example because it uses a different
+     * key.
+     */
     REJECTION,
     /** The process was joined. */
     PEER
@@ -127,8 +138,8 @@ final class SeedDialer {
   }
 
   /**
-   * Returns whether an address stands for whichever process has that port on this host. No network
-   * lies in between, so it is cheap to dial often, and cannot be reassigned to another cluster.
+   * Returns whether this is a loopback address. Such an address is cheap to dial often and cannot
+   * be reassigned to another cluster.
    */
   static boolean isOnThisHost(PeerAddress address) {
     return address.ip().isLoopbackAddress();
@@ -178,7 +189,7 @@ final class SeedDialer {
     return target == null ? Finding.SILENCE : target.finding;
   }
 
-  /** Forgets addresses that no seed has any more. */
+  /** Removes the addresses that are no longer listed by any seed. */
   void retain(Predicate<PeerAddress> listed) {
     targets.values().removeIf(t -> t.inProgress == 0 && !listed.test(t.address));
   }
@@ -298,7 +309,7 @@ final class SeedDialer {
         switch (failure.reason()) {
           case REFUSED -> Finding.VACANCY;
           case MALFORMED, TOO_LARGE -> Finding.REJECTION;
-          // A dial that times out does not take a rejection back.
+          // A timeout does not clear an earlier rejection.
           default -> target.finding == Finding.REJECTION ? Finding.REJECTION : Finding.SILENCE;
         };
     fail(target, finding, failure.text());

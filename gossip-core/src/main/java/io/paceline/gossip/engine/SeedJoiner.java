@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * complete, and the halves of a partition find each other again.
  *
  * <p>While a seed leads to no peer it is resolved and dialed every {@link #RETRY}. The first few
- * retries come sooner, because nodes that start together, as after a power cut, miss their seeds
+ * retries come sooner, because nodes that start together, as after a power outage, miss their seeds
  * only by a moment. Once it leads to a peer, or lists the local address only, its name is resolved
  * every {@link #REFRESH}, and less often in a large cluster. All waits are jittered, so that many
  * nodes do not dial one seed at once.
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each seed has one timer, so an idle member with a working seed rarely wakes.
  *
  * <p>In a {@linkplain SeedKind#SHARED_LIST shared list}, an address that could not be joined counts
- * as another cluster's. It keeps no node waiting, and is dialed again with the longer pauses.
+ * as another cluster's. It does not delay readiness, and is retried with the longer backoff.
  */
 final class SeedJoiner {
   static final Duration RETRY = Duration.ofSeconds(5);
@@ -56,7 +56,7 @@ final class SeedJoiner {
   private static final int DIALS_MAX = 16;
   private static final int FAILURES_MAX = 3;
 
-  /** One seed as the user named it. */
+  /** The state of one configured seed. */
   private static final class Seed {
     final SeedKind kind;
     final Backoff backoff = Backoff.withoutJitter(FIRST_RETRY, RETRY);
@@ -110,7 +110,6 @@ final class SeedJoiner {
         });
   }
 
-  /** Returns whether {@link #join} has been given a seed. */
   boolean hasSeeds() {
     return !seeds.isEmpty();
   }
@@ -147,7 +146,7 @@ final class SeedJoiner {
     return seeds.values().stream().anyMatch(this::listsLocal);
   }
 
-  /** Returns at how many addresses of the seeds a process rejects this node. */
+  /** Returns the number of seed addresses that reject this node. */
   long rejections() {
     return seeds.values().stream()
         .flatMap(this::findings)
@@ -320,7 +319,7 @@ final class SeedJoiner {
           if (seed.addresses.contains(address)) {
             int pending = (int) seed.addresses.stream().filter(dialer::isAwaited).count();
             seed.trying &= pending > 0;
-            // A rejection is the error that an operator has to see.
+            // Keep a rejection in preference to other errors, because the operator must act on it.
             if (dialer.finding(address) == Finding.REJECTION
                 || findings(seed).noneMatch(Finding.REJECTION::equals)) {
               seed.failure =

@@ -1,6 +1,6 @@
 /**
- * The whole gossip engine: SWIM, the Serf layer and the service catalog put together, still without
- * any input or output of its own. The same engine runs under Netty and under the simulator.
+ * The complete gossip engine, which combines SWIM, the Serf layer and the service catalog. It
+ * performs no I/O itself, so the same engine runs on Netty and in the simulator.
  */
 @NullMarked
 package io.paceline.gossip.engine;

@@ -45,7 +45,7 @@ public final class Cidr {
     return network;
   }
 
-  /** Returns how many leading bits all its addresses share. */
+  /** Returns the prefix length in bits. */
   public int prefix() {
     return prefix;
   }

@@ -3,7 +3,8 @@ package io.paceline.gossip.host;
 import java.io.IOException;
 
 /**
- * A node cannot use its data directory. The message names the directory, the reason and what to do.
+ * Thrown when a node cannot use its data directory. The message names the directory, the reason and
+ * what to do.
  */
 public final class DataDirectoryException extends IOException {
   private static final long serialVersionUID = 1L;

@@ -58,7 +58,7 @@ public final class LocalAddress {
         : parse(text, byDefault.getPort());
   }
 
-  /** Returns this port of 127.0.0.1, whichever address family the JVM prefers. */
+  /** Returns 127.0.0.1 with the given port, regardless of which address family the JVM prefers. */
   @SuppressWarnings("AddressSelection")
   public static InetSocketAddress loopback(int port) {
     return new InetSocketAddress("127.0.0.1", port);

@@ -1,7 +1,4 @@
-/**
- * The host that a node runs on: its IP addresses, blocks of addresses, and the data directory. Not
- * API.
- */
+/** Internal utilities for the local host: IP addresses, CIDR blocks and the data directory. */
 @NullMarked
 package io.paceline.gossip.host;
 

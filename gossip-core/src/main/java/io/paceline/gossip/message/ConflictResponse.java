@@ -4,14 +4,14 @@ import io.paceline.common.collect.OrderedMap;
 import java.util.Map;
 
 /**
- * A member's response to Serf's name conflict query: the member that it knows by that name. "None"
- * is a nil on the wire and an empty {@code Optional} beside this record.
+ * A member's response to Serf's name conflict query: the member that it knows by that name. An
+ * unknown name is nil on the wire and an empty {@code Optional} in Java.
  *
  * @param name the name in question
  * @param address where its owner listens
- * @param tags the owner's
- * @param status Serf's number of its status: 0 none, 1 alive, 2 leaving, 3 left, 4 failed
- * @param versions the owner's
+ * @param tags the owner's tags
+ * @param status Serf's status code: 0 none, 1 alive, 2 leaving, 3 left, 4 failed
+ * @param versions the owner's protocol versions
  */
 public record ConflictResponse(
     String name, PeerAddress address, Map<String, String> tags, int status, Versions versions) {

@@ -5,6 +5,6 @@ import io.paceline.catalog.Bytes;
 /**
  * The payload of Serf's internal key queries.
  *
- * @param key the key that is meant, empty when keys are only listed
+ * @param key the key to operate on, empty when keys are only listed
  */
 public record KeyRequest(Bytes key) {}

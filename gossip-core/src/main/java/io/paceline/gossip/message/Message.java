@@ -4,7 +4,7 @@ import io.paceline.catalog.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A memberlist message: what one part of a packet, or one stream, carries. */
+/** A memberlist message, carried in a packet or on a stream. */
 public sealed interface Message {
   MessageType type();
 
@@ -16,9 +16,10 @@ public sealed interface Message {
    * @param node the intended recipient's name; empty is accepted by any member
    * @param sourceNode the sender's name, empty if unknown
    * @param source where the ack should go
-   * @param target if present, only a process that advertises this address acks. This field is
-   *     Paceline's own; other members ignore it and ack by name alone
-   * @param watch whether the stream of this ping is to stay open after the ack; Paceline's own too
+   * @param target if present, only a process that advertises this address acks. This field is a
+   *     Paceline extension; other members ignore it and ack by name alone
+   * @param watch whether the stream of this ping is to stay open after the ack; also a Paceline
+   *     extension
    */
   record Ping(
       long seqNo,
@@ -28,7 +29,7 @@ public sealed interface Message {
       @Nullable PeerAddress target,
       boolean watch)
       implements Message {
-    /** Creates a ping that opens no watch. */
+    /** Creates a ping that does not open a crash watch. */
     public Ping(
         long seqNo,
         String node,
@@ -38,7 +39,7 @@ public sealed interface Message {
       this(seqNo, node, sourceNode, source, target, false);
     }
 
-    /** Creates a ping without Paceline's own fields. */
+    /** Creates a ping without Paceline's extension fields. */
     public Ping(long seqNo, String node, String sourceNode, @Nullable PeerAddress source) {
       this(seqNo, node, sourceNode, source, null);
     }
@@ -49,9 +50,9 @@ public sealed interface Message {
     }
 
     /**
-     * Returns whether the sender advertises another IP address than the datagram came from.
-     * Addresses of different families are not compared: a host with both sends from the family of
-     * the receiver.
+     * Returns whether the sender advertises an IP address other than the datagram's source.
+     * Addresses of different families are not compared: a dual-stack host uses the receiver's
+     * address family.
      */
     public boolean advertisesOtherIp(PeerAddress from) {
       return source != null
@@ -85,7 +86,8 @@ public sealed interface Message {
   }
 
   /**
-   * The response to a ping. Its last two fields are Paceline's own, and ignored by other members.
+   * The response to a ping. Its last two fields are Paceline extensions, which other
+   * implementations ignore.
    *
    * @param seqNo copied from the ping
    * @param payload Serf's network coordinate, empty over TCP and in forwarded acks
@@ -97,7 +99,7 @@ public sealed interface Message {
   record Ack(long seqNo, Bytes payload, @Nullable PeerAddress seen, long uptimeMillis)
       implements Message {
 
-    /** Creates an ack without Paceline's own fields. */
+    /** Creates an ack without Paceline's extension fields. */
     public Ack(long seqNo, Bytes payload) {
       this(seqNo, payload, null, 0);
     }
@@ -128,7 +130,7 @@ public sealed interface Message {
    * @param node the suspect
    * @param from the suspecting member
    * @param crash whether it is a crash report: the watch of {@code from} broke before its pings
-   *     failed. This field is Paceline's own
+   *     failed. This field is a Paceline extension
    */
   record Suspect(long incarnation, String node, String from, boolean crash) implements Message {
     /** Creates an ordinary suspicion. */
@@ -195,7 +197,7 @@ public sealed interface Message {
   }
 
   /**
-   * Bytes for the layer above: a Serf message, or a catalog message of Paceline.
+   * An opaque payload for the upper layer: a Serf message or a Paceline catalog message.
    *
    * @param body starts with that layer's own type byte
    */

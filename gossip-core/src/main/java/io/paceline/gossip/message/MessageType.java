@@ -19,7 +19,6 @@ public enum MessageType {
     this.code = code;
   }
 
-  /** Returns the type byte. */
   public int code() {
     return code;
   }

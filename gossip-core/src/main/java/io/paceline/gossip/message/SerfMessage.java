@@ -39,7 +39,7 @@ public sealed interface SerfMessage {
   }
 
   /**
-   * A user event on its way through the cluster.
+   * A user event as it is gossiped.
    *
    * @param lTime event clock
    * @param name the event's name
@@ -55,7 +55,7 @@ public sealed interface SerfMessage {
   }
 
   /**
-   * A query on its way through the cluster.
+   * A query as it is gossiped.
    *
    * @param lTime query clock
    * @param id random, unsigned 32 bits
@@ -83,7 +83,7 @@ public sealed interface SerfMessage {
     /** Requests an ack from every member that matches the filters. */
     public static final long FLAG_ACK = 1;
 
-    /** Do not pass the query on. */
+    /** Tells receivers not to rebroadcast the query. */
     public static final long FLAG_NO_BROADCAST = 2;
 
     @Override
@@ -95,15 +95,15 @@ public sealed interface SerfMessage {
   /**
    * A response to a query, sent directly to its originator.
    *
-   * @param lTime the query's
-   * @param id the query's
+   * @param lTime the query's Lamport time
+   * @param id the query's ID
    * @param from the responding member
    * @param flags {@link #FLAG_ACK} for an acknowledgement without payload
    * @param payload the response
    */
   record QueryResponse(long lTime, long id, String from, long flags, Bytes payload)
       implements SerfMessage {
-    /** This is only the acknowledgement. */
+    /** Marks the message as an ack rather than a response. */
     public static final long FLAG_ACK = 1;
 
     @Override

@@ -2,7 +2,7 @@ package io.paceline.gossip.message;
 
 /** The state of a member in SWIM, with memberlist's numbers. */
 public enum SwimState {
-  /** Acks probes, as far as is known. */
+  /** The member is believed to be healthy. */
   ALIVE,
   /** Suspected; declared dead unless it refutes before the suspicion times out. */
   SUSPECT,
@@ -16,7 +16,7 @@ public enum SwimState {
     return ordinal();
   }
 
-  /** Returns whether the member takes part: alive or suspect. */
+  /** Returns whether the member is alive or suspect. */
   public boolean isUp() {
     return this == ALIVE || this == SUSPECT;
   }

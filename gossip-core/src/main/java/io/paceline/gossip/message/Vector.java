@@ -3,8 +3,8 @@ package io.paceline.gossip.message;
 import java.util.Arrays;
 
 /**
- * An immutable sequence of numbers with value equality. It holds them unboxed: a node keeps one for
- * each member that it ever measured.
+ * An immutable sequence of numbers with value equality. The values are unboxed to save memory,
+ * because a node keeps a vector for every member it has measured.
  */
 public final class Vector {
   private final double[] components;
@@ -13,7 +13,7 @@ public final class Vector {
     this.components = components;
   }
 
-  /** Copies the numbers: later changes to the array are not seen. */
+  /** Creates a vector from a copy of the array. */
   public static Vector of(double... components) {
     return new Vector(components.clone());
   }

@@ -13,10 +13,13 @@ public record Versions(
     int delegateMin,
     int delegateMax,
     int delegateCurrent) {
-  /** What a member that announces no vector counts as. No peer accepts it. */
+  /** The placeholder for a member that announces no versions. All peers reject it. */
   public static final Versions UNKNOWN = new Versions(0, 0, 0, 0, 0, 0);
 
-  /** What Paceline announces, the same as the Serf agent: all of memberlist, Serf protocol 5. */
+  /**
+   * The versions that Paceline announces. They match the Serf agent's: every memberlist version,
+   * and Serf protocol 5.
+   */
   public static final Versions SERF = new Versions(1, 5, 2, 2, 5, 5);
 
   /** The lowest {@code protocolMax} of a member that acks pings over TCP. */

@@ -6,7 +6,7 @@ import io.paceline.common.tls.PemTls;
 import io.paceline.gossip.cluster.Metric;
 import java.util.List;
 
-/** The expiry of certificates as metrics, under one name for all their uses. */
+/** Exposes certificate expiry times, using the same metric name for every kind of certificate. */
 public final class CertificateMetrics {
   private static final MetricFamily EXPIRY =
       gauge("paceline.tls.expiry.timestamp.seconds", "When the certificate expires, in Unix time.")

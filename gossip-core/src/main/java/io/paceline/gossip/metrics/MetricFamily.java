@@ -10,8 +10,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * The one declaration of all metrics with the same name. It holds no value: components count in
- * their own fields, and call {@link #of} only when the metrics are read. Immutable.
+ * Declares a group of metrics that share a name. It holds no value: components count in their own
+ * fields, and call {@link #of} only when the metrics are read. Immutable.
  *
  * <p>A family is a constant next to the code that reads its values. {@code
  * docs/reference/metrics.md} is generated from these constants.
@@ -60,7 +60,7 @@ public record MetricFamily(
     return tag(tag, Arrays.stream(values).map(MetricFamily::word).toArray(String[]::new));
   }
 
-  /** Returns a constant as the value of a tag. */
+  /** Converts an enum constant to a tag value. */
   public static String word(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT);
   }

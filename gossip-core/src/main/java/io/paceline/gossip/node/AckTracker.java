@@ -15,10 +15,10 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Connects the engine's acks with the node's callers and listeners. Thread-safe. */
 final class AckTracker {
   /**
-   * The outcome for a node that has not found its cluster or is cut off, and so cannot name the
+   * The outcome for a node that has not found its cluster or is partitioned, and so cannot name the
    * missing members.
    */
-  private static final Acknowledgements CUT_OFF =
+  private static final Acknowledgements ISOLATED =
       Acknowledgements.of(0, List.of("members that are out of reach"));
 
   private final NettyDriver driver;
@@ -31,7 +31,10 @@ final class AckTracker {
     this.catalog = catalog;
   }
 
-  /** Waits for the peers, and for the listeners of this node, which may be callers too. */
+  /**
+   * Waits for peer acks and for local listeners, because this node may also be a client of its own
+   * services.
+   */
   CompletableFuture<Acknowledgements> await() {
     long token = tokens.incrementAndGet();
     CompletableFuture<Acknowledgements> ofPeers = new CompletableFuture<>();
@@ -47,7 +50,7 @@ final class AckTracker {
     CompletableFuture<Acknowledgements> ofPeers = waiting.get(token);
     if (ofPeers != null) {
       boolean knowsMembers = catalog.snapshot().sourceFreshness().isCurrent();
-      ofPeers.complete(knowsMembers ? outcome : outcome.and(CUT_OFF));
+      ofPeers.complete(knowsMembers ? outcome : outcome.and(ISOLATED));
     }
   }
 

@@ -18,20 +18,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows this host's address, for example when DHCP has assigned another one. A node that is bound
- * to a wildcard address advertises the new one; a node that is bound to the address of an interface
+ * Tracks changes to this host's address, such as a new DHCP lease. A node that is bound to a
+ * wildcard address advertises the new one; a node that is bound to the address of an interface
  * listens at the new one, too. Addresses that were configured stay as they are.
  *
  * <p>An address is kept for as long as the host has it. If a wildcard node's address was the one of
  * the default route, the next one must be on the default route too. While a network cable is
- * unplugged, the address of a bridge for containers may be the only one left, and no peer would
- * reach it.
+ * unplugged, the address of a container bridge may be the only one left, and no peer would reach
+ * it.
  */
 public final class AddressMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AddressMonitor.class);
   private static final long INTERVAL_SECONDS = 5;
 
-  /** Moves the node's other listeners. If it fails, it is called again. */
+  /** Rebinds the node's other listening sockets. A failed call is retried. */
   @FunctionalInterface
   public interface OtherListeners {
     void onAddressReplaced(InetAddress lost, InetAddress next) throws IOException;

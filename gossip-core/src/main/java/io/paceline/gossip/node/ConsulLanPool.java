@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * Settings that make a node a client in Consul's LAN pool. Consul's servers then list it as a
+ * Settings that make a node a client in Consul's LAN pool. The Consul servers then list it as a
  * member, register it in their catalog under its name, and update its {@code serfHealth} check from
  * gossip. Services are not included: register them in Consul's catalog separately, on that node.
  *

@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What a node needs of its links to other datacenters, which the module {@code wan} implements. The
- * node binds, starts and closes them together with its own sockets. The default methods describe a
- * node without links.
+ * A node's links to other datacenters, implemented by the {@code wan} module. The node binds,
+ * starts and closes them together with its own sockets. The default methods describe a node without
+ * links.
  */
 public interface DatacenterLinks {
   /** The links of a node that sees only its own datacenter. */
@@ -38,7 +38,7 @@ public interface DatacenterLinks {
   /** Starts the links when the node starts to gossip. */
   default void start() {}
 
-  /** Moves the links' port, if it is bound to the address that this host has lost. */
+  /** Rebinds the WAN port if it is bound to the address that this host has lost. */
   default void onAddressReplaced(InetAddress lost, InetAddress next) throws IOException {}
 
   /** Returns the metrics that the node reports after its own. */

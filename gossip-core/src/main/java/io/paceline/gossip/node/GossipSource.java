@@ -27,7 +27,10 @@ public final class GossipSource implements CatalogSource {
   private final MemorySource published;
   private final NettyDriver driver;
 
-  /** The members whose request waits for the engine's thread, so that its queue stays short. */
+  /**
+   * The members with a probe request already queued. Deduplicating requests keeps the engine's task
+   * queue short.
+   */
   private final Set<String> probesRequested = ConcurrentHashMap.newKeySet();
 
   GossipSource(MemorySource published, NettyDriver driver) {

@@ -35,10 +35,7 @@ public final class JoinTracker {
       }
     }
 
-    /**
-     * Completes the join on another thread than the engine's, because code may be chained to the
-     * result.
-     */
+    /** Completes the join off the engine's thread, because the future may run user callbacks. */
     void finish() {
       if (reached > 0 || lastError.isEmpty()) {
         SharedThreads.complete(result, reached);

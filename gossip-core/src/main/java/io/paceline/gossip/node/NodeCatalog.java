@@ -80,7 +80,10 @@ public final class NodeCatalog implements AutoCloseable {
     return kept.isEmpty() ? CompletableFuture.completedFuture(null) : registry.restore(kept);
   }
 
-  /** The engine publishes the registry's services, the data directory keeps them. */
+  /**
+   * Connects the registry to the engine, which publishes its services, and to the data directory,
+   * which persists them.
+   */
   private final class Owner implements RegistryOwner {
     @Override
     public CatalogFront catalog() {
@@ -116,7 +119,10 @@ public final class NodeCatalog implements AutoCloseable {
     }
   }
 
-  /** The engine holds the encoded records until they are published or released. */
+  /**
+   * A reservation in the engine, which holds the encoded records until they are published or
+   * released.
+   */
   private final class EngineReservation implements RegistryOwner.Reservation {
     @Override
     public CompletableFuture<Void> publish(List<ServiceInstance> latest) {

@@ -76,8 +76,7 @@ public final class NodeEvents implements EngineOwner {
   }
 
   /**
-   * Also passes states and membership events to the links of datacenters. Call it before the engine
-   * starts.
+   * Also passes states and membership events to the WAN links. Call it before the engine starts.
    */
   public void feed(EngineOwner fed) {
     links = fed;
@@ -217,7 +216,7 @@ public final class NodeEvents implements EngineOwner {
     return leftOrClosed.await(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
   }
 
-  /** Adds a listener. Any thread may call this. */
+  /** Adds a listener. Thread-safe. */
   public Subscription listen(MembershipListener listener, Executor executor, NettyDriver driver) {
     ListenerFeed feed =
         new ListenerFeed(
@@ -248,15 +247,12 @@ public final class NodeEvents implements EngineOwner {
     offerNameLost(feed);
   }
 
-  /** Reports the lost name to a listener that was added afterwards. Any thread may call this. */
+  /** Reports a lost name conflict to a listener that was added after it happened. Thread-safe. */
   private void offerNameLost(ListenerFeed feed) {
     nameConflictWinner().ifPresent(feed::offerNameLost);
   }
 
-  /**
-   * Returns the process that keeps the node's name, once this one has lost it. Any thread may call
-   * this.
-   */
+  /** Returns the address of the winner if this node has lost a name conflict. Thread-safe. */
   public Optional<InetSocketAddress> nameConflictWinner() {
     return Optional.ofNullable(nameConflictWinner);
   }

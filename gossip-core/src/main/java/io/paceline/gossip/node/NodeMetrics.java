@@ -25,7 +25,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** Gathers the metrics of a node under their names. Not thread-safe. */
+/** Declares and collects a node's metrics. Not thread-safe. */
 public final class NodeMetrics {
   private static final MetricFamily MEMBERS =
       gauge("paceline.gossip.members", "Members in each status, including this node.")
@@ -39,10 +39,10 @@ public final class NodeMetrics {
           "Local health score, from 0 (healthy) to 7. If it stays above 0, this process"
               + " or its network is slow.");
   private static final MetricFamily QUEUED =
-      gauge("paceline.gossip.queued", "Broadcasts that wait to be sent.")
+      gauge("paceline.gossip.queued", "Broadcasts waiting to be sent.")
           .tag("queue", "membership", "intents", "queries", "events");
   private static final MetricFamily SWIM =
-      counter("paceline.gossip.swim", "Events of the failure detector.")
+      counter("paceline.gossip.swim", "Failure detector events.")
           .tag("event", SwimCounter.values());
   private static final MetricFamily ROUND_TRIP =
       histogram(
@@ -79,7 +79,7 @@ public final class NodeMetrics {
   private static final MetricFamily DROPPED =
       counter(
               "paceline.gossip.dropped",
-              "Messages of the Serf layer (intents, events, queries) that were dropped.")
+              "Serf messages (intents, events, queries) that were dropped.")
           .tag("reason", SerfDrop.values());
   private static final MetricFamily FAULTS =
       counter(
@@ -105,11 +105,11 @@ public final class NodeMetrics {
   private static final MetricFamily HEAP_UTILIZATION =
       gauge(
               "paceline.heap.share.utilization.percent",
-              "How near each share is to its limit. At 100, its largest sender is rejected."
-                  + " What can be evicted does not count, so a cache is always at 0.")
+              "How close each share is to its limit. At 100, its largest sender is rejected."
+                  + " Evictable data does not count, so a cache is always at 0.")
           .tag("share", HeapShare.values());
   private static final MetricFamily CATALOG =
-      counter("paceline.catalog", "Events of the catalog's replication.")
+      counter("paceline.catalog", "Catalog replication events.")
           .tag("event", CatalogCounter.values());
   private static final MetricFamily CHECK_WATCHES_REFUSED =
       counter(

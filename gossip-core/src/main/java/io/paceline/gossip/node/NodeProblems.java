@@ -12,12 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Describes what keeps a node from reaching its peers, and the limits that it is near. */
+/** Describes a node's connectivity problems and any limits that it is close to reaching. */
 public final class NodeProblems {
-  /** A firewall or a wrong key usually concerns all peers, so a few examples are enough. */
+  /** A firewall or a wrong key usually affects all peers, so a few examples are enough. */
   private static final int EXAMPLES_MAX = 3;
 
-  /** The threshold of the alert PacelineLimitAlmostReached. */
+  /** The threshold of the PacelineLimitAlmostReached alert. */
   private static final int ALMOST_FULL_PERCENT = 70;
 
   private static final List<Map.Entry<Reason, String>> MISMATCHES =

@@ -142,7 +142,6 @@ public final class NodeQueries {
     }
   }
 
-  /** A query as its handler sees it. */
   private final class Received implements Query {
     private final ReceivedQuery query;
 

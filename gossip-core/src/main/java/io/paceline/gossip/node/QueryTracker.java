@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * Confined to the engine's thread, except for the handlers.
  */
 final class QueryTracker {
-  /** A running query. */
   private record Running(
       CompletableFuture<Finished> result, @Nullable Consumer<QueryProgress> listener) {}
 
@@ -68,12 +67,12 @@ final class QueryTracker {
     }
   }
 
-  /** Adds a handler, and returns false if the name already has one. Any thread may call this. */
+  /** Adds a handler, and returns false if the name already has one. Thread-safe. */
   boolean addHandler(String name, Consumer<ReceivedQuery> handler) {
     return handlers.putIfAbsent(name, handler) == null;
   }
 
-  /** Removes a handler. Any thread may call this. */
+  /** Removes a handler. Thread-safe. */
   void removeHandler(String name, Consumer<ReceivedQuery> handler) {
     handlers.remove(name, handler);
   }

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 public final class SeedLog {
   /**
    * How long a seed may fail before a warning is logged. A failure is normal for a while: members
-   * start together, and the caches of DNS keep a seed's former addresses, or its absence, for 30 s
-   * in Kubernetes and 10 s more in the JVM.
+   * start together, and DNS caches keep a seed's former addresses, or its absence, for 30 s in
+   * Kubernetes and 10 s more in the JVM.
    */
   private static final Duration WARN_AFTER = Duration.ofSeconds(45);
 

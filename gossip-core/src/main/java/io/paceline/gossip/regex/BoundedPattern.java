@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Compiles regular expressions from remote parties. RE2 matches in time linear to the text, but
- * repetitions can fill the heap or the stack, so their cost is estimated first.
+ * Compiles regular expressions from remote parties. RE2 matches in linear time, but repetitions can
+ * fill the heap or the stack, so their cost is estimated first.
  */
 public final class BoundedPattern {
   /**

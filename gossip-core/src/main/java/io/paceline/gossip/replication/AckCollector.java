@@ -31,7 +31,7 @@ final class AckCollector {
    */
   private static final int REQUESTS_PER_TICK = 128;
 
-  /** The time for the last acks of a pass, before their requests are repeated. */
+  /** How long to wait for outstanding acks after a pass before retrying the requests. */
   private static final long PASS_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private record Wait(long version, long deadlineNanos, Consumer<Acknowledgements> done) {}
@@ -127,7 +127,7 @@ final class AckCollector {
     }
   }
 
-  /** Returns whether the ack of the last request cannot have arrived yet. */
+  /** Returns whether the last request was sent too recently for its ack to have arrived. */
   private boolean isInFlight(long nowNanos, CatalogPeer peer) {
     Long asked = askedNanos.get(peer.name());
     return asked != null && nowNanos - asked <= outbox.roundTripNanos(peer);

@@ -11,8 +11,8 @@ import java.util.Map;
  * Acknowledges the logs of peers that ask for it; see {@link AckCollector}. A copy that is behind
  * is completed first. The ack is sent only when the local readers see the copy.
  *
- * <p>A member without room for the log acknowledges it too, as soon as it has {@linkplain
- * OwnerLog#withholdOutdated hidden the instances} that must get no more calls.
+ * <p>A member that cannot store the log within its limits acknowledges it too, as soon as it has
+ * {@linkplain OwnerLog#withholdOutdated hidden the instances} that must no longer receive requests.
  */
 final class AckResponder {
   /**

@@ -33,10 +33,10 @@ import org.jspecify.annotations.Nullable;
  * whether the owner is alive or suspect in its table, and whether it has room. The comparison ends
  * by itself, since a summary is answered only where one side is ahead.
  *
- * <p>A holder of the key can forge any copy, and only the owner can tell (rule M16). A forgery that
- * is ahead spreads until the owner sees it. Any other difference that two copies cannot resolve is
- * reported to the owner. It responds with a new epoch, or with its state if the epochs are far
- * apart.
+ * <p>Any process with the gossip key can forge any copy, and only the owner can tell (rule M16). A
+ * forgery that is ahead spreads until the owner sees it. Any other difference that two copies
+ * cannot resolve is reported to the owner. It responds with a new epoch, or with its state if the
+ * epochs are far apart.
  */
 final class AntiEntropy {
   private final String localName;
@@ -170,7 +170,7 @@ final class AntiEntropy {
   /**
    * Returns the state from which to request an owner's log. The whole log is requested if the
    * replica is missing or behind its floor, regardless of the peer's floor. It is also requested if
-   * the log was rejected at a limit, because the replica may be full of forged records.
+   * the log was rejected because of a limit, because the replica may be full of forged records.
    */
   private LogState wanted(String owner) {
     OwnerLog log = replicas.log(owner);
@@ -257,7 +257,7 @@ final class AntiEntropy {
   /**
    * Requests the logs in which the sender is ahead, and reports those in which this node is.
    *
-   * @param isComing tells the owners whose logs have been requested already
+   * @param isComing tests whether an owner's log has already been requested
    * @return whether anything was requested, now or already
    */
   boolean onSummary(
@@ -286,7 +286,7 @@ final class AntiEntropy {
     wanted.removeIf(
         theirs -> isComing.test(theirs.owner()) || fetches.isFetching(theirs.owner(), sender));
     if (!wanted.isEmpty()) {
-      // A log that is too large to be received must not always be the first.
+      // Rotate the list, so that an oversized log cannot permanently block the others.
       Collections.rotate(wanted, Math.floorMod(StableHash.mix(nowNanos), wanted.size()));
       request(nowNanos, sender, wanted);
     }
@@ -345,7 +345,7 @@ final class AntiEntropy {
     }
   }
 
-  /** Repeats a request on a stream, without the changes that have arrived since. */
+  /** Retries a truncated request over TCP, omitting the changes that have arrived since. */
   void onTruncated(CatalogPeer sender, Truncated truncated) {
     List<LogState> states = new ArrayList<>();
     for (LogState requested : truncated.logs()) {
@@ -372,7 +372,7 @@ final class AntiEntropy {
       return List.of(); // prevents amplification by forged requests; the next digest retries
     }
     List<LogBlock> blocks = new ArrayList<>();
-    // One message: the streams of a whole catalog would exceed the memory of both sides.
+    // Send a single page, because streaming a whole catalog would exceed both sides' memory.
     long bytesLeft = CatalogLimits.PAGE_BYTES - BlockPacker.HEAD_BYTES;
     for (LogState theirs : requested) {
       OwnerLog log = replicas.log(theirs.owner());
@@ -393,7 +393,7 @@ final class AntiEntropy {
     return replicas.isShown(log) && !log.isBehindFloor() && LogState.of(log).isAheadOf(theirs);
   }
 
-  /** Divides the states of many logs over summaries; a range may be cut between two owners. */
+  /** Splits log states across several summaries. A hash range may be split between two owners. */
   private static final class SummaryPacker {
     private static final int RANGE_BYTES = 17;
 

@@ -15,17 +15,20 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the blocks of logs that peers send, passes new broadcasts on, and requests what a block
- * shows to be missing.
+ * Merges log blocks from peers, forwards new broadcasts, and requests any missing changes that a
+ * block reveals.
  */
 final class BlockReceiver {
 
-  /** How late a missed broadcast may be before it is requested. It gets at least a round trip. */
+  /**
+   * How long to wait for an out-of-order broadcast before requesting it. The wait is at least one
+   * round trip.
+   */
   private static final long GAP_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /**
-   * The longer wait for a log that was rejected at a limit. Such a log keeps its gap, and each
-   * request fetches all of it.
+   * The longer wait for a log that was rejected because of a limit. Such a log keeps its gap, and
+   * each request fetches all of it.
    */
   private static final long REFUSED_GAP_GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -193,7 +196,8 @@ final class BlockReceiver {
    */
   private static final class EarlyBlocks {
     /**
-     * An owner that takes longer to appear may have been cut off, and have changed its log since.
+     * The maximum age of a buffered block. An owner that takes longer to appear may have been
+     * partitioned, and its log may have changed since.
      */
     private static final long AGE_MAX_NANOS = TimeUnit.SECONDS.toNanos(5);
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class CatalogBroadcasts {
   private static final int FAN_OUT = 3;
 
-  /** How many more times a change is sent to as many members. */
+  /** The number of retransmission rounds for a change, each with the same fan-out. */
   private static final int RETRANSMITS = 2;
 
   private static final Duration RETRANSMIT_INTERVAL = Duration.ofMillis(100);
@@ -108,7 +108,7 @@ final class CatalogBroadcasts {
 
   private void onTick(long nowNanos) {
     isTicking = false;
-    // A digest has repaired what the rate limit has held back for this long.
+    // Drop broadcasts older than the digest interval; anti-entropy has delivered them by now.
     long ageMaxNanos = DigestSchedule.INTERVAL.toNanos();
     waiting.removeIf(broadcast -> nowNanos - broadcast.queuedNanos > ageMaxNanos);
     retransmit(nowNanos);
@@ -140,7 +140,8 @@ final class CatalogBroadcasts {
   }
 
   /**
-   * Returns a body to piggyback on a packet to a capable member; empty if there is nothing to send.
+   * Returns a body to piggyback on a packet to a catalog-capable member; empty if there is nothing
+   * to send.
    */
   Bytes piggyback(long nowNanos, int bytesMax) {
     if (waiting.isEmpty() || !budget.hasCredit(nowNanos)) {

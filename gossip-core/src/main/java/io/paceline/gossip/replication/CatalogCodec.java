@@ -30,8 +30,7 @@ import org.jspecify.annotations.Nullable;
  * +------+---------+------+---------------------------+
  * }</pre>
  *
- * <p>Keys of a map that are not known are skipped, and so is what follows the known elements of an
- * array, so that a later version may add to both.
+ * <p>Unknown map keys and extra array elements are skipped for forward compatibility.
  */
 final class CatalogCodec {
   // The kinds of messages.
@@ -183,7 +182,7 @@ final class CatalogCodec {
   }
 
   /**
-   * Returns the message in a body.
+   * Decodes a catalog message.
    *
    * @return null if its version or kind is not known
    */
@@ -204,7 +203,7 @@ final class CatalogCodec {
     return new Parts().read(in, kind).message(kind);
   }
 
-  /** The fields of a message while they are read, in whatever order they come. */
+  /** Collects a message's fields during decoding, because they may arrive in any order. */
   private static final class Parts {
     private String sender = "";
     private List<HashRange> ranges = List.of();

@@ -4,12 +4,11 @@ package io.paceline.gossip.replication;
 public enum CatalogCounter {
   MALFORMED("Messages that were dropped, because they break the protocol."),
   UNKNOWN_KIND("Messages that were dropped, because their version or kind is unknown."),
-  UNKNOWN_SENDER(
-      "Messages that were dropped, because the sender is no known member with a catalog."),
+  UNKNOWN_SENDER("Messages that were dropped, because the sender is not a known Paceline member."),
   UNKNOWN_OWNER("Changes that were dropped, because their owner is neither alive nor suspect."),
   REFUSED(
-      "Changes of peers that were rejected at a limit. The services that they"
-          + " concern are stale meanwhile."),
+      "Peer changes rejected because of a limit. The services that they"
+          + " affect are stale in the meantime."),
   RESERVATIONS_REFUSED(
       "Attempts to change this node's services beyond a limit. A group of changes"
           + " is tried again in smaller groups, so one change may count several times."),

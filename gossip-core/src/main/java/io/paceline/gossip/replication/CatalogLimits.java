@@ -13,7 +13,10 @@ final class CatalogLimits {
   /** The size limit of a service ID or an owner's name, in UTF-8. */
   static final int NAME_BYTES = 255;
 
-  /** The highest epoch or version. It is far from an overflow, whatever a peer claims. */
+  /**
+   * The highest epoch or version. It leaves enough headroom that no value from a peer can cause an
+   * overflow.
+   */
   static final long NUMBER = 1L << 62;
 
   /**
@@ -44,12 +47,12 @@ final class CatalogLimits {
   /** How many datagrams a response may take. A larger one is sent on a stream. */
   static final int PACKETS_PER_ANSWER = 4;
 
-  /** The size of a message on a stream, unless a single log is larger. */
+  /** The maximum size of a message on a stream, unless a single log is larger. */
   static final int STREAM_BYTES = 1 << 20;
 
   /**
-   * The size of the response to a request, unless a single log is larger. A member can decompress
-   * about a fortieth of its heap, so this suits a heap of 16 MiB.
+   * The maximum size of the response to a request, unless a single log is larger. A member can
+   * decompress about a fortieth of its heap, so this suits a heap of 16 MiB.
    */
   static final int PAGE_BYTES = 384 << 10;
 
@@ -80,12 +83,12 @@ final class CatalogLimits {
   /** The total size of the broadcasts that are buffered for unknown owners. */
   static final int EARLY_BYTES = 256 << 10;
 
-  /** The back-off before a log that exceeds its limit is requested again. */
+  /** The backoff before a log that exceeds its limit is requested again. */
   static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /**
-   * How long a rejected log is not requested while it is unchanged and there is no more room. A new
-   * request then helps only if the rejected copy was forged.
+   * How long to wait before requesting a rejected log again if it is unchanged and no memory has
+   * been freed. Such a retry helps only if the rejected copy was forged.
    */
   static final long FUTILE_REFUSAL_NANOS = TimeUnit.MINUTES.toNanos(10);
 

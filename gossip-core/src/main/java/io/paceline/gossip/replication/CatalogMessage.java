@@ -38,11 +38,11 @@ sealed interface CatalogMessage {
     }
   }
 
-  /** What the sender of a summary says of its own catalog. */
+  /** How complete the sender of a summary considers its own catalog. */
   enum Completeness {
     /**
-     * The sender makes no statement, because it has not found its cluster, is cut off from it, or
-     * holds back its own log.
+     * The sender makes no statement, because it has not found its cluster, is partitioned from it,
+     * or holds back its own log.
      */
     UNSTATED,
     /** The sender is still catching up, or is waiting for owners that have just returned. */
@@ -55,14 +55,15 @@ sealed interface CatalogMessage {
   record Request(String sender, List<LogState> logs) implements CatalogMessage {}
 
   /**
-   * Pieces of logs.
+   * Carries blocks of log records.
    *
    * @param broadcast whether the receiver rebroadcasts what is new to it
    */
   record Blocks(List<LogBlock> blocks, boolean broadcast) implements CatalogMessage {}
 
   /**
-   * The sender wants an {@link Ack} when the receiver's readers see its log up to this state.
+   * Requests an {@link Ack} once the sender's log, up to this state, is visible to readers on the
+   * receiver.
    *
    * @param logs the state of the sender's own log; others are ignored
    */

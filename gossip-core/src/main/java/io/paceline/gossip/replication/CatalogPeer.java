@@ -38,8 +38,8 @@ public record CatalogPeer(
   }
 
   /**
-   * Creates a peer with an explicit degree of suspicion, which the member's state alone does not
-   * tell.
+   * Creates a peer with an explicit degree of suspicion, which cannot be derived from the member's
+   * state.
    */
   public static CatalogPeer of(SwimMember member, Map<String, String> tags, Suspicion suspicion) {
     NodeEntry node =

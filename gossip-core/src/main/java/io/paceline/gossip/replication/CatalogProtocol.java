@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replicated service catalog of one node. Inputs come with the time; output goes to the {@link
  * CatalogOutbox}. It learns of members from its caller, and sends only to capable ones, whose tag
- * announces this protocol. One thread owns it.
+ * announces this protocol. It is confined to one thread.
  *
  * <p>Each member is the only writer of one log, which holds its services, and keeps a copy of every
  * other member's log (rule R1). Suppose that A registers a service. The record gets the next
@@ -58,10 +58,13 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class CatalogProtocol {
-  /** The tag that a member announces the catalog with; its value is {@link #VERSION}. */
+  /** The tag that advertises catalog support. Its value is {@link #VERSION}. */
   public static final String TAG = MemberNode.PROTOCOL_TAG;
 
-  /** The tag that lists, with commas, the services of which a member may lack instances. */
+  /**
+   * The tag with a comma-separated list of the services for which a member may be missing
+   * instances.
+   */
   public static final String INCOMPLETE_TAG = "pl_inc";
 
   /** The tag with the Paceline release that a member runs. It is only displayed. */
@@ -212,7 +215,7 @@ public final class CatalogProtocol {
     ackResponder.forget(name);
   }
 
-  /** Records that a member was rejected at a limit, so its services are missing. */
+  /** Records that a member was rejected because of a limit, so its services are missing. */
   public void onMemberRefused(long nowNanos) {
     refusedMembers.onRefused(nowNanos);
   }
@@ -248,7 +251,7 @@ public final class CatalogProtocol {
   /**
    * Registers a service of the local node, or replaces the one with its id.
    *
-   * @throws IllegalArgumentException if it breaks a limit; nothing is changed
+   * @throws IllegalArgumentException if it exceeds a limit; nothing is changed
    */
   public void register(long nowNanos, ServiceInstance instance) {
     if (local.register(instance)) {
@@ -257,9 +260,9 @@ public final class CatalogProtocol {
   }
 
   /**
-   * Sets room aside for changes of the local node, until they are published or released.
+   * Reserves capacity for local changes until they are published or released.
    *
-   * @throws IllegalArgumentException naming the limit that they would break
+   * @throws IllegalArgumentException naming the limit that they would exceed
    */
   public void reserve(List<ServiceInstance> registered, List<String> deregistered) {
     try {
@@ -270,19 +273,20 @@ public final class CatalogProtocol {
     }
   }
 
-  /** Makes the reserved changes; the services are given again, with their latest results. */
+  /**
+   * Publishes the reserved changes. The services are passed again with their latest check results.
+   */
   public void publishReserved(long nowNanos, List<ServiceInstance> latest) {
     if (local.publishReserved(nowNanos, latest)) {
       publication.onLocalChange(nowNanos);
     }
   }
 
-  /** Drops the reserved changes. */
   public void release() {
     local.release();
   }
 
-  /** Removes a service of the local node; false if it was not there. */
+  /** Removes a service of the local node. Returns false if it was not there. */
   public boolean deregister(long nowNanos, String id) {
     boolean removed = local.deregister(nowNanos, id);
     if (removed) {
@@ -316,7 +320,7 @@ public final class CatalogProtocol {
     catchUp.knowsMembers(value);
   }
 
-  /** Records that this node has found members of which its earlier peers do not know yet. */
+  /** Records that this node has found members that its existing peers do not know about yet. */
   public void onClusterFoundLate(long nowNanos) {
     catchUp.onClusterFoundLate(nowNanos);
   }
@@ -372,7 +376,7 @@ public final class CatalogProtocol {
     return body;
   }
 
-  /** Returns the visible catalog: the same object as long as nothing changed. */
+  /** Returns the visible catalog. The same instance is returned until something changes. */
   public CatalogSnapshot snapshot() {
     return view.snapshot();
   }

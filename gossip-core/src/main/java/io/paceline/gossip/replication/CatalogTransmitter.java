@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Sends messages to capable members, and counts them. A message that does not fit in a datagram
- * goes on a stream.
+ * Sends messages to catalog-capable members, and counts them. A message that does not fit in a
+ * datagram goes on a stream.
  */
 final class CatalogTransmitter {
   private final CatalogOutbox outbox;

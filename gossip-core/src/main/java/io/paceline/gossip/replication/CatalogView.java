@@ -91,7 +91,7 @@ final class CatalogView {
     incomplete.onUnconfirmed(nowNanos, member, hidden);
   }
 
-  /** Ends {@link #showUnconfirmed}. */
+  /** Clears the stale marks set by {@link #showUnconfirmed}. */
   void endUnconfirmed(String member) {
     incomplete.endUnconfirmed(member);
   }
@@ -103,7 +103,8 @@ final class CatalogView {
   }
 
   /**
-   * Marks the services that a member's rejected changes concern. Without any, the mark is removed.
+   * Marks the services affected by a member's rejected changes. An empty collection clears the
+   * marks.
    */
   void showRefused(String member, Collection<String> services, Freshness value) {
     incomplete.onRefused(member, services, value);

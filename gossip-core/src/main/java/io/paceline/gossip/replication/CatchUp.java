@@ -16,19 +16,22 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out when this node has all logs of its cluster, after a join, a partition or a pause.
+ * Determines when this node has all logs of its cluster, after a join, a partition or a pause.
  *
  * <p>It asks a random peer for the state of its logs, and waits until the local copies have reached
- * that state; {@link AntiEntropy} transfers them. Equal digests would not do, because in a busy
- * cluster two members are rarely equal. One peer with a complete catalog is enough. If the peers
- * are catching up too, as when they start together, all of them count, or {@link #PARTIAL_PEERS} in
- * a larger cluster. A peer that does not respond is awaited until it is declared dead, because it
- * may only be short of CPU time.
+ * that state; {@link AntiEntropy} transfers them. Waiting for equal digests would not work, because
+ * they rarely match in a busy cluster. One peer with a complete catalog is enough. If the peers are
+ * catching up too, as when they start together, all of them count, or {@link #PARTIAL_PEERS} in a
+ * larger cluster. A peer that does not respond is awaited until it is declared dead, because it may
+ * only be short of CPU time.
  */
 final class CatchUp {
   private static final int PARTIAL_PEERS = 8;
 
-  /** A peer drops requests until it knows this member, so the first retries come soon. */
+  /**
+   * The initial retry delay. It is short because a peer drops requests only until it learns about
+   * this member.
+   */
   private static final Duration FIRST_RETRY = Duration.ofMillis(50);
 
   private static final Duration RETRY = Duration.ofSeconds(1);
@@ -60,7 +63,7 @@ final class CatchUp {
   private final AntiEntropy antiEntropy;
   private final Backoff backoff = Backoff.withoutJitter(FIRST_RETRY, RETRY);
 
-  /** Peers with a partial catalog, all of which has arrived. */
+  /** The peers whose partial catalogs have been fully received. */
   private final List<String> matched = new ArrayList<>();
 
   private State state = State.DONE;
@@ -130,7 +133,7 @@ final class CatchUp {
     }
   }
 
-  /** Starts, or starts again: earlier responses no longer count. */
+  /** Starts or restarts the catch-up, discarding any earlier responses. */
   void begin(long nowNanos) {
     end();
     state = State.ASKING;
@@ -157,7 +160,10 @@ final class CatchUp {
     }
   }
 
-  /** The remaining peers may be unreachable, and a partial catalog may be complete by now. */
+  /**
+   * Asks an earlier peer again, because its partial catalog may be complete by now and the
+   * remaining peers may be unreachable.
+   */
   private void askAgain(long nowNanos) {
     Collections.rotate(matched, 1);
     matched.stream()

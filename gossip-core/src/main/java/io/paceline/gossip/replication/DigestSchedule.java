@@ -8,19 +8,25 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Schedules the next digest. After three quarters of the interval, it is piggybacked on the first
- * packet to a capable member. A large idle cluster thus sends a fifth fewer packets, and its
- * members wake up less often. Without such a packet, the digest is sent separately after about one
- * interval. If the previous digest was piggybacked it waits half an interval longer, because a
+ * packet to a catalog-capable member. A large idle cluster thus sends a fifth fewer packets, and
+ * its members wake up less often. Without such a packet, the digest is sent separately after about
+ * one interval. If the previous digest was piggybacked it waits half an interval longer, because a
  * probe is due in that time.
  */
 final class DigestSchedule {
-  /** A longer interval would delay the repair of a change that every broadcast has missed. */
+  /**
+   * The digest interval. A longer one would delay the repair of a change that every broadcast has
+   * missed.
+   */
   static final Duration INTERVAL = Duration.ofSeconds(2);
 
-  /** How much sooner than usual the next digest follows one that found us behind. */
+  /** The factor by which the interval shrinks after a digest shows that this node is behind. */
   private static final int EXPEDITE_FACTOR = 8;
 
-  /** How much longer than usual the timer takes without a peer, when it only expires old state. */
+  /**
+   * The factor by which the interval grows when there are no peers and the timer only expires old
+   * state.
+   */
   private static final int ALONE_FACTOR = 30;
 
   private final DeadlineQueue timers;
@@ -60,7 +66,7 @@ final class DigestSchedule {
   }
 
   void onSentStandalone(long nowNanos) {
-    // jittered, so that the members' load is not synchronized
+    // Add jitter, so that members do not all send at the same time.
     onSent(nowNanos, random.nextLong(INTERVAL.toNanos() / 2));
   }
 

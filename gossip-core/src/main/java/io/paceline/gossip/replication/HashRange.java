@@ -7,7 +7,7 @@ package io.paceline.gossip.replication;
 record HashRange(long first, long last) {
   static final HashRange ALL = new HashRange(0, -1);
 
-  /** Into how many parts a digest divides a range. */
+  /** The number of parts that a digest divides a range into. */
   static final int PARTS = 32;
 
   boolean isAll() {

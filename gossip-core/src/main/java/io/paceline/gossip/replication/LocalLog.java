@@ -25,7 +25,10 @@ import java.util.Set;
  * owner refutes it as in SWIM: it raises its epoch and publishes all records again.
  */
 final class LocalLog {
-  /** A peer that was unreachable for longer gets the whole log instead of the difference. */
+  /**
+   * How long tombstones are kept. A peer that was unreachable for longer receives the whole log
+   * instead of a delta.
+   */
   static final Duration TOMBSTONE_KEEP = Duration.ofMinutes(10);
 
   private record Tombstone(long version, long atNanos) {}
@@ -41,8 +44,8 @@ final class LocalLog {
   }
 
   /**
-   * Changes that wait to be stored. Meanwhile, the outputs of checks cannot use the room that is
-   * reserved for them.
+   * Changes that are waiting to be persisted. Check output cannot use the capacity reserved for
+   * them.
    */
   private record Reserved(List<Encoded> records, List<String> removals, long bytes) {
     static final Reserved NOTHING = new Reserved(List.of(), List.of(), 0);
@@ -69,7 +72,7 @@ final class LocalLog {
     account.utilization(this::utilization);
   }
 
-  /** Records the size of the log, and of the registry's copy of it. */
+  /** Charges the log, and the registry's copy of it, to the heap account. */
   void charge() {
     account.resize(2 * log.heapBytes());
   }
@@ -142,17 +145,17 @@ final class LocalLog {
    * checks may change this way.
    *
    * @return whether anything changed
-   * @throws IllegalArgumentException if it breaks a limit; nothing is changed
+   * @throws IllegalArgumentException if it exceeds a limit; nothing is changed
    */
   boolean register(ServiceInstance instance) {
     return put(new ProjectedSize().put(instance));
   }
 
   /**
-   * Encodes changes and sets room aside for them, so that {@link #publishReserved} cannot fail.
+   * Encodes changes and reserves capacity for them, so that {@link #publishReserved} cannot fail.
    * Removals count first, then the registrations in their order.
    *
-   * @throws IllegalArgumentException naming the limit that they would break; nothing is reserved
+   * @throws IllegalArgumentException naming the limit that they would exceed; nothing is reserved
    */
   void reserve(List<ServiceInstance> registered, List<String> deregistered) {
     release();
@@ -168,7 +171,7 @@ final class LocalLog {
   }
 
   /**
-   * Makes the reserved changes.
+   * Applies the reserved changes.
    *
    * @param latest the reserved services, with the results that their checks have now
    * @return whether anything changed
@@ -194,7 +197,7 @@ final class LocalLog {
     return true;
   }
 
-  /** What the log would hold after changes that are not made yet. */
+  /** The projected size of the log after the pending changes. */
   private final class ProjectedSize {
     private int services = log.services();
     private long bytes = log.bytes();
@@ -210,13 +213,13 @@ final class LocalLog {
     }
 
     /**
-     * Counts a service and returns its record. Without room for the outputs of its checks, the
-     * record has only their status: a service must not stay healthy because the reason of its
-     * failure is long.
+     * Adds a service to the projection and returns its record. If the check output does not fit,
+     * only the status is kept, so that a long error message cannot leave a failing service marked
+     * healthy.
      */
     Encoded put(ServiceInstance instance) {
       ServiceInstance own = instance.toBuilder().node(node).build();
-      // A change of status needs no memory, and must pass even if the log is above its limit.
+      // A status change needs no memory, and must succeed even if the log is over its limit.
       long heapMax = Math.max(config.localHeapMax(), heapBytes);
       remove(own.id());
       services++;
@@ -278,7 +281,7 @@ final class LocalLog {
     }
   }
 
-  /** Removes a service; false if it was not there. */
+  /** Removes a service. Returns false if it was not there. */
   boolean deregister(long nowNanos, String id) {
     if (!log.contains(id)) {
       return false;
@@ -292,7 +295,7 @@ final class LocalLog {
     return log.instances();
   }
 
-  /** Forgets removals that are old, or too many, and raises the floor to the last of them. */
+  /** Drops expired or excess tombstones, and raises the floor to the last dropped version. */
   void forgetTombstones(long nowNanos) {
     long keep = TOMBSTONE_KEEP.toNanos();
     long floor = log.floor();

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class LogPublisher {
   static final Duration EPOCH_HOLD = Duration.ofSeconds(1);
 
-  /** Local changes that follow each other closer than this share their packets. */
+  /** Local changes within this interval are batched into the same packets. */
   private static final long FLUSH_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /** The minimum time between two new epochs, so that two nodes with one name do not race. */

@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of one owner's log: per service id the record with the highest version. The owner counts
- * every change, so a version names one change, and a removal is a record without a body.
+ * A copy of one owner's log, which holds the latest record for each service ID. Every change gets a
+ * new version, and a removal is a record without a body (a tombstone).
  *
  * <p>Merging is commutative, associative and idempotent: per id the higher version wins; a later
  * generation of the log (see {@link LogId}) replaces an earlier one. Two things keep a replica from
@@ -58,7 +58,7 @@ final class OwnerLog {
    * The IDs of the hidden instances, each with the version of the rejected change that made it
    * outdated.
    */
-  private final Map<String, Long> withheld = new HashMap<>(); // looked up only
+  private final Map<String, Long> withheld = new HashMap<>(); // never iterated
 
   private LogId logId;
   private VersionRanges seen = new VersionRanges();
@@ -75,7 +75,7 @@ final class OwnerLog {
   private Runnable foldWatcher = () -> {};
   private ChangeListener listener = NO_LISTENER;
 
-  /** Creates a log that keeps its records as they are. */
+  /** Creates a log that does not deduplicate its records through a pool. */
   OwnerLog(String owner, LogId logId) {
     this(owner, logId, null);
   }
@@ -122,7 +122,7 @@ final class OwnerLog {
     return seen.upTo() < floor;
   }
 
-  /** Returns the log's heap size, before the savings of its pool. */
+  /** Returns the log's heap size, ignoring the savings from deduplication. */
   long heapBytes() {
     return heapBytes;
   }
@@ -258,7 +258,7 @@ final class OwnerLog {
     return new LogBlock(owner, logId, floor, 0, upTo(), true, List.copyOf(byVersion.values()));
   }
 
-  /** Replaces everything by an empty log of a later generation. */
+  /** Resets this copy to an empty log of a later generation. */
   void restart(LogId newLogId) {
     forgetFold();
     for (CatalogRecord record : List.copyOf(byId.values())) {
@@ -285,7 +285,7 @@ final class OwnerLog {
     for (CatalogRecord record : block.records()) {
       changed |= record.version() > floor && mergeRecord(record);
     }
-    // below the floor the block is silent about forgotten tombstones
+    // Versions below the floor do not count as seen, because their tombstones were dropped.
     return seen.add(Math.max(block.from(), floor), block.to()) || changed;
   }
 
@@ -374,8 +374,8 @@ final class OwnerLog {
   }
 
   /**
-   * Hides the instances that have failed, moved, begun to drain or ended, according to a block for
-   * which there is no room. Their records stay, so this needs no memory.
+   * Hides the instances that a block reports as failed, moved, draining or removed when the block
+   * itself exceeds a limit. The old records are kept, so this needs no memory.
    */
   void withholdOutdated(LogBlock block) {
     boolean later = block.logId().isAfter(logId);
@@ -404,7 +404,7 @@ final class OwnerLog {
     }
   }
 
-  /** Returns whether a call to the old instance may fail, given its latest state. */
+  /** Returns whether a request to the old instance may fail, given its latest state. */
   private static boolean isOutdated(ServiceInstance old, @Nullable ServiceInstance latest) {
     return latest == null
         || (latest.health() == HealthStatus.CRITICAL && old.health() != HealthStatus.CRITICAL)
@@ -437,7 +437,7 @@ final class OwnerLog {
 
   private boolean isNewer(CatalogRecord record) {
     CatalogRecord held = byId.get(record.id());
-    // one version identifies one change; ignore records that violate this
+    // Each version identifies exactly one change. Ignore records that reuse a version.
     return (held == null || held.version() < record.version())
         && !byVersion.containsKey(record.version());
   }
@@ -457,7 +457,7 @@ final class OwnerLog {
     heapBytes += record.heapBytes();
     recordHashes += received.hash();
     tombstones += record.isTombstone() ? 1 : 0;
-    if (record.version() >= withheld.getOrDefault(record.id(), 0L)) { // else the bad news is newer
+    if (record.version() >= withheld.getOrDefault(record.id(), 0L)) { // else keep it hidden
       listener.onChange(before == null ? null : release(before), record.instance());
     }
   }
@@ -479,7 +479,10 @@ final class OwnerLog {
     }
   }
 
-  /** Ends the withholding of a record that is replaced, and returns what was shown of it. */
+  /**
+   * Stops withholding a record that is being replaced. Returns its instance if it was visible, or
+   * null otherwise.
+   */
   private @Nullable ServiceInstance release(CatalogRecord record) {
     return withheld.remove(record.id()) == null ? record.instance() : null;
   }

@@ -39,7 +39,9 @@ final class PageFetches {
     this.onPage = onPage;
   }
 
-  /** Fetches the changes after the given states, except for the logs that are on their way. */
+  /**
+   * Fetches the changes after the given states, except for the logs that are already being fetched.
+   */
   void fetch(CatalogPeer peer, List<LogState> states) {
     List<LogState> wanted =
         states.stream()
@@ -62,7 +64,10 @@ final class PageFetches {
         });
   }
 
-  /** Returns whether a log is on its way, so that it is not worth fetching from the given peer. */
+  /**
+   * Returns whether a log is already being fetched, so that it is not worth fetching from the given
+   * peer.
+   */
   boolean isFetching(String owner, CatalogPeer peer) {
     boolean mayTakeOver = peer.suspicion() == Suspicion.NONE;
     return running.stream()

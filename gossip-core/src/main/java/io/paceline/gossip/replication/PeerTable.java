@@ -61,7 +61,6 @@ final class PeerTable {
     this.random = random;
   }
 
-  /** Adds or replaces a peer. */
   void put(CatalogPeer peer) {
     index = index.without(peer.name()).with(peer);
   }
@@ -75,7 +74,7 @@ final class PeerTable {
     return index.capable.get(name);
   }
 
-  /** Returns all capable members, ordered by name. */
+  /** Returns all catalog-capable members, ordered by name. */
   List<CatalogPeer> allCapable() {
     return index.capable.values();
   }
@@ -89,19 +88,19 @@ final class PeerTable {
     return index.get(name);
   }
 
-  /** Returns the capable member with this address. */
+  /** Returns the catalog-capable member with this address. */
   @Nullable CatalogPeer capableAt(@Nullable PeerAddress address) {
     CatalogPeer peer = address == null ? null : index.byAddress.get(address);
     return peer != null && peer.isCapable() ? peer : null;
   }
 
-  /** Returns a capable member, chosen at random. */
+  /** Returns a catalog-capable member, chosen at random. */
   Optional<CatalogPeer> randomOne() {
     List<CatalogPeer> all = index.capable.values();
     return all.isEmpty() ? Optional.empty() : Optional.of(all.get(random.nextInt(all.size())));
   }
 
-  /** Returns up to {@code wanted} distinct capable members, chosen at random. */
+  /** Returns up to {@code wanted} distinct catalog-capable members, chosen at random. */
   List<CatalogPeer> random(int wanted, List<String> except) {
     return index.capable.random(random, wanted, peer -> !except.contains(peer.name()));
   }

@@ -24,10 +24,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A service instance as a msgpack map with keys of one letter; see docs/reference/wire.md. Parts
- * that have their default value are left out. The node and the id are not in it: they come from the
- * enclosing log, unless it is an external node. Unknown keys are skipped, and survive because a
- * replica keeps and passes on the bytes that it got.
+ * Encodes a service instance as a msgpack map with single-letter keys; see docs/reference/wire.md.
+ * Parts that have their default value are left out. The node and the id are not in it: they come
+ * from the enclosing log, unless it is an external node. Unknown keys are skipped, and survive
+ * because a replica stores and forwards the original bytes.
  */
 public final class RecordCodec {
   private static final FieldNames FIELDS =
@@ -99,7 +99,6 @@ public final class RecordCodec {
     node.id().ifPresent(out::string);
   }
 
-  /** Writes a map of strings. */
   public static void writeMap(MsgpackWriter out, Map<String, String> map) {
     out.mapHeader(map.size());
     map.forEach((key, value) -> out.string(key).string(value));
@@ -128,7 +127,7 @@ public final class RecordCodec {
       Fields fields = new Fields();
       fields.value("i").string(check.id());
       fields.text("n", check.name());
-      // also the default: a record at its limit must have room to become critical
+      // Always write the status, so that a record at its size limit can still become critical.
       fields.value("s").uint64(STATUS_CODES.indexOf(check.status()));
       fields.text("y", check.type());
       fields.text("t", check.notes());
@@ -138,7 +137,7 @@ public final class RecordCodec {
     }
   }
 
-  /** Reads what {@link #encode} wrote, for the log of a node and under an id. */
+  /** Decodes a record written by {@link #encode}, given its owner and service ID. */
   public static ServiceInstance decode(String node, String id, Bytes body)
       throws WireFormatException {
     MsgpackReader in = new MsgpackReader(body.toByteArray());
@@ -224,7 +223,6 @@ public final class RecordCodec {
     }
   }
 
-  /** Reads a map of strings. */
   public static Map<String, String> readMap(MsgpackReader in) throws WireFormatException {
     Map<String, String> map = new LinkedHashMap<>();
     for (int left = in.mapHeader(); left > 0; left--) {

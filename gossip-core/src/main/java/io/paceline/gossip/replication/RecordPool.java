@@ -5,8 +5,9 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.footprint.SharedParts;
 
 /**
- * Shrinks the records of all replicas. Their instances share equal parts, and a body is dropped if
- * it can be encoded again. A body with fields of a later release cannot, so it is kept.
+ * Reduces the memory used by replicated records. Equal parts of instances are shared, and the
+ * encoded body is dropped if it can be recreated. A body with fields from a newer release cannot
+ * be, so it is kept.
  */
 final class RecordPool {
   private final SharedParts parts = new SharedParts();
@@ -33,7 +34,7 @@ final class RecordPool {
     }
   }
 
-  /** Returns how much less the records take than the sum of {@link CatalogRecord#heapBytes}. */
+  /** Returns the bytes saved compared with the sum of {@link CatalogRecord#heapBytes}. */
   long savedBytes() {
     return droppedBodyBytes + parts.savedBytes();
   }

@@ -18,9 +18,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members whose changes were rejected at a limit. The services of those changes are stale until
- * they have been merged or their owner is down. If there are too many to remember, the whole
- * catalog is.
+ * Tracks the members whose changes were rejected because of a limit. The affected services are
+ * stale until the changes are merged or their owner is down. If there are too many services to
+ * track, the whole catalog is marked stale.
  */
 final class RefusedLogs {
   private static final String REASON = "the services of a member exceed a limit of the catalog";
@@ -36,10 +36,10 @@ final class RefusedLogs {
       LogState state, long retryAtNanos, Freshness freshness, Set<String> services) {}
 
   /**
-   * A whole log that did not fit. The instances that it shows as outdated are hidden already, so
-   * the same log is of no use until there is more room.
+   * A failed attempt to store a whole log. Its outdated instances are already hidden, so fetching
+   * it again is pointless until more memory is available.
    *
-   * @param availableBytes the room with which it was tried
+   * @param availableBytes the memory available at the time
    */
   private record Attempt(LogState state, long availableBytes, long expiresAtNanos) {
     boolean covers(long nowNanos, LogState other) {
@@ -50,7 +50,7 @@ final class RefusedLogs {
   }
 
   /** The last attempt for each owner that has a refusal. */
-  private final Map<String, Attempt> attempts = new HashMap<>(); // looked up only
+  private final Map<String, Attempt> attempts = new HashMap<>(); // never iterated
 
   /** The refusals of alive and suspect owners, in the order of their next report. */
   private final Map<String, Refusal> byOwner = new LinkedHashMap<>();
@@ -58,10 +58,10 @@ final class RefusedLogs {
   /**
    * The owners whose rejected services are not tracked by name, so that any service may be missing.
    */
-  private final Set<String> unnamed = new HashSet<>(); // looked up only
+  private final Set<String> unnamed = new HashSet<>(); // never iterated
 
   /** For each owner, the responses that were too large since its log was last merged. */
-  private final Map<String, Integer> oversized = new HashMap<>(); // looked up only
+  private final Map<String, Integer> oversized = new HashMap<>(); // never iterated
 
   /** The first log of the last request, until it is merged or its response was too large. */
   private @Nullable LogState requested;
@@ -187,7 +187,7 @@ final class RefusedLogs {
     return refusal.services.contains(instance.service()) && instance.externalNode().isEmpty();
   }
 
-  /** Starts the back-off again, because the response may be too large to be received at all. */
+  /** Starts the backoff again, because the response may be too large to be received at all. */
   void onRequested(long nowNanos, LogState first) {
     requested = first;
     long retryAtNanos = nowNanos + CatalogLimits.REFUSAL_NANOS;

@@ -6,8 +6,8 @@ import io.paceline.gossip.swim.DeadlineQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the catalog stale while members are rejected at a limit, because any service may be theirs.
- * There is no room to remember them, but each push/pull offers them again.
+ * Keeps the catalog stale while members are being rejected because of a limit, since they could own
+ * any service. Rejected members are not stored, but each push/pull offers them again.
  */
 final class RefusedMembers {
   /**

@@ -34,12 +34,13 @@ final class Replicas {
     /** The block contained something new. */
     CHANGED,
     /**
-     * The block was known already, or belongs to an earlier generation of the log or a far epoch.
+     * The block was known already, or belongs to an earlier generation of the log or an implausibly
+     * distant epoch.
      */
     KNOWN,
     /** The block belongs to a later generation of the log, whose beginning is missing. */
     NEEDS_WHOLE,
-    /** The block's owner is not alive or suspect here, or is not capable. */
+    /** The block's owner is not alive or suspect here, or does not support the catalog. */
     UNKNOWN_OWNER,
     /** The block would exceed a limit. */
     REFUSED
@@ -63,13 +64,13 @@ final class Replicas {
   private final Map<String, OwnerLog> logs = new LinkedHashMap<>();
   private final TreeMap<RingKey, OwnerLog> shown = new TreeMap<>(RingKey.ORDER);
 
-  /** Dead or left owners and when they became so, oldest first. */
+  /** The owners that are dead or have left, with the time of that change, oldest first. */
   private final Map<String, Long> downSince = new LinkedHashMap<>();
 
   private final HeapAccount account;
   private final RecordPool pool = new RecordPool();
 
-  /** The heap size of all logs except the local one, before the savings of the pool. */
+  /** The heap size of all logs except the local one, ignoring the savings from deduplication. */
   private long heapBytes;
 
   /** The part of {@link #heapBytes} that belongs to dead or left owners. */
@@ -122,8 +123,8 @@ final class Replicas {
   }
 
   /**
-   * Returns how near the largest owner is to being rejected, which happens when it holds as much as
-   * remains free.
+   * Returns how close the largest owner is to its limit. An owner is rejected once it uses as much
+   * memory as remains free.
    */
   private double utilization() {
     long largest =
@@ -303,7 +304,7 @@ final class Replicas {
     return changed ? Outcome.CHANGED : Outcome.KNOWN;
   }
 
-  /** Empties a copy, which from now on follows the generation that its owner states. */
+  /** Clears a replica and switches it to the generation reported by its owner. */
   void reset(OwnerLog log, LogId logId) {
     long before = log.heapBytes();
     log.restart(logId);

@@ -10,14 +10,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The folds of the whole hash space and of each of its parts. They are sums, so a change costs the
- * same however many logs there are. Two levels suffice: digests go deeper only from about 50,000
- * owners on.
+ * Maintains the checksums (folds) of the whole hash space and of each of its parts. They are sums,
+ * so a change costs the same however many logs there are. Two levels suffice: digests go deeper
+ * only from about 50,000 owners on.
  */
 final class RunningFolds {
   private final long[] sums = new long[HashRange.PARTS];
 
-  /** Only parts that have had a log; looked up, never iterated. */
+  /** The sums for each part that has ever contained a log. The map is never iterated. */
   private final Map<HashRange, long[]> sumsOfParts = new HashMap<>();
 
   /** The included logs whose folds are currently missing from the sums. */

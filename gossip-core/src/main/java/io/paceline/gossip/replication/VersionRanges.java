@@ -5,7 +5,7 @@ import java.util.TreeMap;
 
 /**
  * Which versions of a log a replica has seen: all up to some version, and a few ranges beyond gaps,
- * since broadcasts overtake each other. A range {@code (from, to]} excludes its start.
+ * since broadcasts can arrive out of order. A range {@code (from, to]} excludes its start.
  */
 final class VersionRanges {
   private final TreeMap<Long, Long> beyond = new TreeMap<>();
@@ -26,7 +26,7 @@ final class VersionRanges {
     return !beyond.isEmpty();
   }
 
-  /** Adds a range; false if all of it was known. */
+  /** Adds a range. Returns false if all of it was known. */
   boolean add(long from, long to) {
     if (from >= to || isKnown(from, to)) {
       return false;

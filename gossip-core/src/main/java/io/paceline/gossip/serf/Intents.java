@@ -78,7 +78,7 @@ final class Intents {
    * Merges a peer's member statuses as the intents that led to them, without rebroadcasting these.
    *
    * <p>A member that has left at the peer and is failed here becomes left; its Lamport time is
-   * raised by one for that purpose. If it is alive here, or appears later, it has rejoined. Serf's
+   * raised by one for that purpose. If it is alive here, or appears later, it has rejoined. Serf
    * agents mark it as leaving instead.
    */
   void merge(long nowNanos, SerfState state) {
@@ -155,9 +155,9 @@ final class Intents {
   }
 
   /**
-   * Takes back leave intents that no leave has followed. A member cannot refute a forged one that
-   * it never receives, and push/pulls do not carry the status. A suspect may have crashed while
-   * leaving.
+   * Reverts leave intents that were not followed by an actual leave. A member cannot refute a
+   * forged one that it never receives, and push/pulls do not carry the status. A suspect may have
+   * crashed while leaving.
    */
   void expireLeaving(long nowNanos) {
     for (String name : List.copyOf(leavingSince.keySet())) {
@@ -238,7 +238,7 @@ final class Intents {
   }
 
   /** Broadcasts the leave intent again, for peers that missed it. */
-  void repeatLeave() {
+  void rebroadcastLeave() {
     if (!leaveBroadcast.isEmpty()) {
       broadcasts.intent(localName, leaveBroadcast);
     }

@@ -4,12 +4,12 @@ import io.paceline.catalog.Bytes;
 import java.util.List;
 
 /**
- * The keyring, as key queries change it. The methods are called on the engine's thread, and a
+ * The keyring operations used by key queries. The methods are called on the engine's thread, and a
  * change takes effect with the next packet.
  */
 public interface KeyManager {
   /**
-   * Adds a key to those that decrypt.
+   * Adds a decryption key.
    *
    * @throws IllegalArgumentException if that is not possible; nothing is changed
    */

@@ -17,7 +17,6 @@ public enum KeyOperation {
     this.queryName = queryName;
   }
 
-  /** Returns the name of the internal query. */
   public String queryName() {
     return queryName;
   }

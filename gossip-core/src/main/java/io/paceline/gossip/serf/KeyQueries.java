@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends and responds to the internal queries that list and change keys. Any process with a key may
- * send them: there is no further authorisation in Serf's protocol.
+ * send them: there is no further authorization in Serf's protocol.
  *
  * <p>A recorded query must not change the keys when it is replayed. So a change has to come from a
  * member, and must be neither older than the last change nor from before this process joined.
@@ -57,7 +57,7 @@ final class KeyQueries {
   /**
    * Starts an operation.
    *
-   * @param key empty for a listing
+   * @param key empty when listing keys
    * @param out called once, when all members have responded or the query times out
    * @throws IllegalArgumentException if too many queries run; nothing is changed
    */

@@ -21,7 +21,10 @@ public record KeyResponses(Map<String, KeyResponse> responses, List<String> unre
     unresponsive = List.copyOf(unresponsive);
   }
 
-  /** Returns how many members have each key, by its base64 text. Only a listing fills this map. */
+  /**
+   * Returns how many members have each key, by its base64 text. The map is populated only when keys
+   * are listed.
+   */
   public Map<String, Integer> keyCounts() {
     Map<String, Integer> counts = new TreeMap<>();
     responses
@@ -31,8 +34,8 @@ public record KeyResponses(Map<String, KeyResponse> responses, List<String> unre
   }
 
   /**
-   * Returns how many members encrypt with each key, by its base64 text. Only a listing fills this
-   * map.
+   * Returns how many members encrypt with each key, by its base64 text. The map is populated only
+   * when keys are listed.
    */
   public Map<String, Integer> primaryKeyCounts() {
     Map<String, Integer> counts = new TreeMap<>();

@@ -1,8 +1,8 @@
 package io.paceline.gossip.serf;
 
 /**
- * Counts messages so that a later one has a higher number than all that its sender had seen
- * (Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System").
+ * A logical clock that gives each message a higher timestamp than any its sender has seen (Lamport,
+ * "Time, Clocks, and the Ordering of Events in a Distributed System").
  */
 final class LamportClock {
   private final LamportLimit limit;

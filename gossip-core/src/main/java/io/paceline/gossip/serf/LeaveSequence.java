@@ -80,7 +80,7 @@ final class LeaveSequence {
   }
 
   private void leaveSwim(long nowNanos) {
-    intents.repeatLeave();
+    intents.rebroadcastLeave();
     swim.leave(nowNanos);
     await(nowNanos, swim::isLeaveSpread, nowNanos + BROADCAST_NANOS, this::linger);
   }

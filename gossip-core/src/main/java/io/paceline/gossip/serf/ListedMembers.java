@@ -7,7 +7,8 @@ import java.util.function.Predicate;
 
 /**
  * Chooses the members whose status a push/pull carries (rule M17). Serf lists all that it
- * remembers, at 75 bytes for each former pod. Here, those that departed long ago take turns.
+ * remembers, at 75 bytes for each former pod. Here, members that departed long ago are included
+ * round-robin.
  */
 final class ListedMembers {
   /**

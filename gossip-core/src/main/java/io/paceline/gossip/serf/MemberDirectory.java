@@ -144,7 +144,7 @@ final class MemberDirectory {
     return byName.random(random, count, wanted);
   }
 
-  /** Returns all members as they are now: the same object as long as nothing changed. */
+  /** Returns all members as they are now. The same instance is returned until something changes. */
   List<Member> members() {
     if (view == null) {
       view = byName.values(MemberEntry::view);

@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
  * LEFT        ALIVE                    –               –               –              –
  * </pre>
  *
- * <p>Serf's agents mark a member as failed if they missed its leave intent, even after a SWIM
- * leave. With six members, that happens about once in a hundred times. Here the SWIM leave is
- * sufficient, and push/pulls correct those agents later. Intents older than the last one that
- * counted never get here.
+ * <p>Serf agents mark a member as failed if they missed its leave intent, even after a SWIM leave.
+ * With six members, that happens about once in a hundred times. Here the SWIM leave is sufficient,
+ * and push/pulls correct those agents later. Intents older than the last one that counted never get
+ * here.
  */
 final class MemberStates {
   private final MemberDirectory directory;
@@ -137,7 +137,6 @@ final class MemberStates {
     }
   }
 
-  /** Applies a join intent. */
   void onJoinIntent(MemberEntry entry, long lTime) {
     directory.put(
         entry.status() == MemberStatus.LEAVING

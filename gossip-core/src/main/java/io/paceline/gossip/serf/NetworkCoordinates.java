@@ -65,7 +65,7 @@ final class NetworkCoordinates {
     peers = peers.without(peer);
   }
 
-  /** Returns the keys of {@link #all}; the same object while they do not change. */
+  /** Returns the keys of {@link #all}. The same instance is returned until they change. */
   Set<String> members() {
     if (members == null) {
       members = all().keySet();

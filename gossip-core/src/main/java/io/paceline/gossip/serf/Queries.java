@@ -196,7 +196,7 @@ final class Queries {
     }
   }
 
-  // ---- from peers ----
+  // ---- incoming queries ----
 
   /** Handles a gossiped query. A new one is rebroadcast unless its flags forbid that. */
   void onQuery(long nowNanos, QueryMessage query, Bytes body) {
@@ -434,7 +434,7 @@ final class Queries {
   }
 
   /**
-   * Remembers the queries of the last 512 Lamport times by their ids, to detect duplicates. Not
+   * Remembers the queries of the last 512 Lamport times by ID, to detect duplicates. Not
    * thread-safe.
    */
   private static final class QueryBuffer {

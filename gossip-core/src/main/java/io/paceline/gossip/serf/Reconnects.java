@@ -21,8 +21,8 @@ import java.util.random.RandomGenerator;
  */
 final class Reconnects {
   /**
-   * The limit on dials per round. A member that is cut off from a large cluster needs to reach only
-   * a few peers.
+   * The limit on dials per round. A member that is partitioned from a large cluster needs to reach
+   * only a few peers.
    */
   private static final int DIALS_MAX = 16;
 

@@ -10,8 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The Serf layer's broadcasts: three queues, served in the order intents, queries, events. What a
- * peer sent is passed on byte for byte. Not thread-safe.
+ * The Serf layer's broadcasts: three queues, served in the order intents, queries, events. Messages
+ * from peers are forwarded unchanged. Not thread-safe.
  */
 final class SerfBroadcasts {
   /** The length limit of a queue, as in Serf. */

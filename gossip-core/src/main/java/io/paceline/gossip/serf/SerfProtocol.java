@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The Serf layer on top of SWIM. It has no clock, socket, thread or randomness of its own; it uses
- * the SWIM layer's timers. One thread owns it.
+ * the SWIM layer's timers. It is confined to one thread.
  *
  * <p>The main parts:
  *
@@ -214,7 +214,7 @@ public final class SerfProtocol {
   /**
    * Lists or changes the keys of all members.
    *
-   * @param key empty for a listing
+   * @param key empty when listing keys
    * @param out called once with the result, like a {@link SerfEvents} method
    * @throws IllegalArgumentException if too many queries run; nothing is changed
    */
@@ -241,14 +241,14 @@ public final class SerfProtocol {
   // ---- accessors ----
 
   /**
-   * Returns all members in any status, ordered by name: the same object as long as nothing changed.
+   * Returns all members in any status, ordered by name. The same instance is returned until
+   * something changes.
    */
   public List<Member> members() {
     directory.refreshLocal(swim.local());
     return directory.members();
   }
 
-  /** Returns the local member. */
   public Member localMember() {
     return directory.refreshLocal(swim.local()).view();
   }

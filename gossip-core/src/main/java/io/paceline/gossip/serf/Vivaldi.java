@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The local member's network coordinate, moved a little by each round trip that was measured, until
  * distances between coordinates predict round trips. Not thread-safe.
  *
- * <p>The algorithm is Vivaldi with a height [1], stabilised by a median filter over the last
+ * <p>The algorithm is Vivaldi with a height [1], stabilized by a median filter over the last
  * samples of each peer and by gravity towards the origin [2], and with an adjustment term for what
  * a Euclidean space cannot express [3]. The constants are Serf's, because all members of a cluster
  * must move by the same rules.
@@ -36,7 +36,7 @@ public final class Vivaldi {
   private static final int ADJUSTMENT_WINDOW = 20;
   private static final double[] NO_VECTOR = new double[DIMENSIONS];
 
-  /** Where every member starts, and where gravity pulls. */
+  /** The initial coordinate of every member, and the point that gravity pulls toward. */
   static final Coordinate ORIGIN =
       new Coordinate(Vector.of(new double[DIMENSIONS]), ERROR_MAX, 0, HEIGHT_MIN);
 
@@ -143,7 +143,7 @@ public final class Vivaldi {
     move(-share * share, ORIGIN);
   }
 
-  /** Moves by a force that acts away from another coordinate. */
+  /** Applies a force that pushes the local coordinate away from another one. */
   private void move(double force, Coordinate other) {
     double distance = euclidean(vector, other.vector());
     if (distance > ZERO) {

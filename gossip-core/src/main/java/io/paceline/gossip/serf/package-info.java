@@ -1,5 +1,5 @@
 /**
- * The Serf layer above SWIM, compatible with Serf's agents: Lamport clocks, join and leave intents,
+ * The Serf layer above SWIM, compatible with Serf agents: Lamport clocks, join and leave intents,
  * user events, queries, network coordinates. Like the SWIM layer it has no clock, socket, thread or
  * randomness of its own; one thread owns it.
  */

@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * datacenters    the pool's state, and the linked datacenters with gateways and exported names
  * keyring        Serf's keyring file, with the changes that operators made
  * key-file-hash  hash of the configured keys that the node was started with
- * key-time       Lamport time of the last change of the keys, so that a replay is rejected
+ * key-time       Lamport time of the last key change, so that a replay is rejected
  * </pre>
  *
  * <p>The keyring and its hash decide which key the node trusts, so they fail closed: see {@link
@@ -60,7 +60,10 @@ final class DataDirectory implements AutoCloseable {
   private static final int SMALL_BYTES_MAX = 64 << 10;
   private static final int PEERS_BYTES_MAX = 1 << 20;
 
-  /** The routes, and the exported names, which take less room in the file than in the heap. */
+  /**
+   * The size limit of the datacenters file. It covers the routes and the exported names, which are
+   * smaller on disk than on the heap.
+   */
   private static final int DATACENTERS_BYTES_MAX =
       (4 << 20) + (int) HeapShare.WAN_TOPICS.bytesUpTo(1 << 30);
 
@@ -171,7 +174,8 @@ final class DataDirectory implements AutoCloseable {
           aside.getFileName());
     }
     try {
-      // If the former name outlasted a failed write, the next start would set our services aside.
+      // Delete the old name first. If it survived a failed write, the next startup would treat our
+      // services as another node's.
       Files.deleteIfExists(node.path());
       node.write(CheckedLines.format(List.of(encoded)));
     } catch (IOException e) { // a full disk does not prevent a start
@@ -189,7 +193,7 @@ final class DataDirectory implements AutoCloseable {
     epoch.write(CheckedLines.format(List.of(Long.toString(value))));
   }
 
-  /** The services that the node registered, by key, with their checks and last results. */
+  /** Returns the services that the node registered, by key, with their checks and last results. */
   Map<String, StoredService> registrations(String nodeName) throws IOException {
     Map<String, StoredService> services = new LinkedHashMap<>();
     readLines(
@@ -229,7 +233,7 @@ final class DataDirectory implements AutoCloseable {
     datacenters.write(CheckedLines.format(lines));
   }
 
-  /** Returns the Lamport time of the last change of the keys, 0 if none is known. */
+  /** Returns the Lamport time of the last key change, 0 if none is known. */
   long keyTime() throws IOException {
     return readLines(keyTime, SMALL_BYTES_MAX, Long::valueOf).stream().findFirst().orElse(0L);
   }
@@ -244,7 +248,7 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * The stored keyring; empty if it is missing or damaged.
+   * Returns the stored keyring, or empty if it is missing or corrupt.
    *
    * @throws DataDirectoryException if another user may have read or written it
    */
@@ -296,13 +300,16 @@ final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** None on a file system without POSIX permissions. */
+  /** Returns a file's permissions, or an empty set on a non-POSIX file system. */
   private static Set<PosixFilePermission> permissions(Path path) throws IOException {
     PosixFileAttributeView view = Files.getFileAttributeView(path, PosixFileAttributeView.class);
     return view == null ? Set.of() : view.readAttributes().permissions();
   }
 
-  /** The hash of the keys configured at the last start; empty if unknown. */
+  /**
+   * Returns the hash of the keys configured at the last startup, or an empty string if it is
+   * unknown.
+   */
   String configuredKeysHash() throws IOException {
     List<String> found = readLines(keyFileHash, SMALL_BYTES_MAX, line -> line);
     return found.isEmpty() ? "" : found.get(0);
@@ -361,7 +368,7 @@ final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** The error for content that must not be trusted. */
+  /** Returns the exception for directory content that cannot be trusted. */
   DataDirectoryException refused(String problem) {
     return refused(directory, problem);
   }

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 final class LatestWriter {
   private static final Logger LOG = LoggerFactory.getLogger(LatestWriter.class);
 
-  /** Writes the present state. */
+  /** Writes the current state. */
   @FunctionalInterface
   interface Write {
     void run() throws IOException;

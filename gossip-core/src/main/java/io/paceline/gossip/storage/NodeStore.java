@@ -107,7 +107,7 @@ public final class NodeStore implements AutoCloseable {
   }
 
   /**
-   * The keys to use, absent if nothing is to be encrypted.
+   * Returns the keys to use, or empty if encryption is disabled.
    *
    * @param configured the primary first; may be empty
    */
@@ -116,8 +116,8 @@ public final class NodeStore implements AutoCloseable {
   }
 
   /**
-   * Writes in the background. If a crash loses the write, the next run learns the epoch from its
-   * peers, like a node without a data directory.
+   * Persists the epoch in the background. If a crash loses the write, the next run learns the epoch
+   * from its peers, like a node without a data directory.
    */
   public void keepEpoch(long latest) {
     epoch = latest;
@@ -168,8 +168,9 @@ public final class NodeStore implements AutoCloseable {
   }
 
   /**
-   * An agent's services run in other processes. What an application registers, in Java or through
-   * an embedded Consul API, ends with it, and its next run may have other services or ports.
+   * Returns whether a service should survive a restart. An agent's services do, because they run in
+   * other processes. Services that an application registers, in Java or through an embedded Consul
+   * API, do not: its next run may have different services or ports.
    */
   private boolean outlivesProcess(StoredService service) {
     return switch (service.origin().kind()) {
@@ -198,22 +199,27 @@ public final class NodeStore implements AutoCloseable {
     }
   }
 
-  /** Writes the members in the background; {@code current} is the state of the catalog. */
+  /**
+   * Writes the members in the background; {@code current} indicates whether the catalog is current.
+   */
   public void keepPeers(List<Member> members, boolean current) {
     cluster = new ClusterView(members, current);
     touchPeers();
   }
 
   /**
-   * Allows the stored peers to be replaced. Until now they had to stay, because the node had not
-   * looked for them.
+   * Allows the stored peer list to be overwritten. It must be preserved until the node starts
+   * looking for those peers.
    */
   public void onGossipStarted() {
     gossiping = true;
     touchPeers();
   }
 
-  /** After a graceful leave, the node rejoins its peers only if it is started with seeds. */
+  /**
+   * Records a graceful leave. After that, the node rejoins its peers only if it is started with
+   * seeds.
+   */
   public void onLeft() {
     left = true;
     touchPeers();
@@ -225,7 +231,10 @@ public final class NodeStore implements AutoCloseable {
     }
   }
 
-  /** A write visits every member, so a larger cluster is written less often. */
+  /**
+   * Returns the delay before the peer list is written. It grows with the cluster size, because each
+   * write visits every member.
+   */
   private long peersDelayMillis() {
     return Math.max(PEERS_DELAY_MILLIS, PEERS_DELAY_MILLIS_PER_MEMBER * membersWritten);
   }

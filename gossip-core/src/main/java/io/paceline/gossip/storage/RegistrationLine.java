@@ -103,7 +103,8 @@ final class RegistrationLine {
   }
 
   /**
-   * Absent for a check from a later version: its service is critical until it is registered again.
+   * Parses a check definition. Returns empty for a check from a newer version, whose service then
+   * stays critical until it is registered again.
    */
   private static Optional<HealthCheck> check(Map<String, String> definition) {
     try {

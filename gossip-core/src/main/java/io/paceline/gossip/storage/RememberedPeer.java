@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A peer as the data directory keeps it, one line each:
+ * A peer as stored in the data directory, one per line:
  *
  * <pre>{@code
  * 10.0.0.5:7946 up web-1
@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param name the peer's name
  * @param address its last known address
  * @param lastSeen when it was last alive, to the second; absent if it may still run. That includes
- *     a peer that failed while this node was cut off, or had not found its cluster
+ *     a peer that failed while this node was partitioned, or had not found its cluster
  */
 record RememberedPeer(String name, PeerAddress address, Optional<Instant> lastSeen) {
   private static final String UP = "up";

@@ -36,7 +36,7 @@ final class RememberedPeers {
 
   private boolean hadPeer;
 
-  /** Whether the unseen peers are of a cluster that the node has left. */
+  /** Whether the unseen peers belong to a cluster that the node has left. */
   private boolean left;
 
   /** Loads the peers of the previous run. */
@@ -59,8 +59,8 @@ final class RememberedPeers {
    * Returns what to store, the most recently seen peers first.
    *
    * @param peers the members without the local one
-   * @param current whether the node's catalog is current. Only then does it believe that a peer
-   *     that it does not reach has failed
+   * @param current whether the node's catalog is current. Only then does it treat an unreachable
+   *     peer as failed
    * @param hasLeft whether the node has left in this run
    */
   StoredPeers remember(List<Member> peers, boolean current, boolean hasLeft, Instant now) {

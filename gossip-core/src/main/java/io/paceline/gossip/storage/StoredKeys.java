@@ -46,7 +46,7 @@ public final class StoredKeys implements KeyManager {
   }
 
   /**
-   * Chooses the keyring of this start and stores it.
+   * Selects the keyring to use at startup and stores it.
    *
    * @param configured the primary first; may be empty
    * @param directory null if nothing is stored
@@ -175,7 +175,10 @@ public final class StoredKeys implements KeyManager {
     change.accept(ring);
   }
 
-  /** A full disk does not prevent a start. */
+  /**
+   * Stores the keyring at startup. Errors are only logged, so that a full disk does not prevent
+   * startup.
+   */
   private void storeAtStart() {
     if (directory == null) {
       return;

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The content of the file {@code peers}: a line for each {@link RememberedPeer}, and a line with
+ * The content of the {@code peers} file: a line for each {@link RememberedPeer}, and a line with
  * one word for each flag that is set.
  *
  * @param last whether the node has had peers, and none of them may still run

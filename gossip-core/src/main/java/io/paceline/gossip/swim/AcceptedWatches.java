@@ -32,7 +32,7 @@ final class AcceptedWatches {
     if (accepted.size() >= SwimLimits.WATCHES_MAX) {
       evict(nowNanos);
     }
-    // A watcher renews its watch, so an old one belongs to a watcher whose host is gone.
+    // Watchers renew their watches, so an expired watch means that the watcher's host is gone.
     DeadlineQueue.Timer expiry =
         core.timers.at(nowNanos + 2 * CrashWatches.RENEWAL_NANOS, now -> close(stream));
     accepted.put(stream, new Accepted(ping.sourceNode(), expiry));

@@ -13,6 +13,6 @@ public interface AdmissionPolicy {
    */
   boolean isAuthenticated();
 
-  /** Returns whether a claim about another member may change what we know of it. */
+  /** Returns whether to accept an alive message about another member. */
   boolean admits(Alive claim);
 }

@@ -96,7 +96,7 @@ public final class BroadcastQueue {
     return broadcast;
   }
 
-  /** Drops what is queued under a key, if anything is. */
+  /** Removes the broadcast queued under a key, if any. */
   void cancel(String key) {
     Broadcast broadcast = byKey.get(key);
     if (broadcast != null) {
@@ -104,7 +104,7 @@ public final class BroadcastQueue {
     }
   }
 
-  /** Returns the largest message that {@link #add} takes. */
+  /** Returns the maximum message size that {@link #add} accepts. */
   public int packetBytesMax() {
     return sizer.packetBytesMax() - PacketBuilder.OVERHEAD_BYTES;
   }

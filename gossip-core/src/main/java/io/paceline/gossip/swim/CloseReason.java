@@ -24,7 +24,6 @@ public enum CloseReason {
     return this == REFUSED || this == CONNECT_FAILED || this == TIMED_OUT || this == IO_ERROR;
   }
 
-  /** Returns a human-readable description. */
   public String text() {
     return text;
   }

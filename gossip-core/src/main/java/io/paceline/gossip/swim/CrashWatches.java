@@ -31,7 +31,7 @@ final class CrashWatches {
 
   /**
    * The process that a watch connects to. A higher incarnation may be a new process on a host that
-   * has lost its power, and then nothing would ever close the old connection.
+   * lost power, and then nothing would ever close the old connection.
    */
   private record Target(PeerAddress address, long incarnation) {}
 

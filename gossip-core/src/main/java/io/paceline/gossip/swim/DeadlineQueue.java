@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  * cache misses of a heap.
  */
 public final class DeadlineQueue {
-  /** What {@link #next} returns while no timer is set. */
+  /** The value that {@link #next} returns when no timer is set. */
   public static final long NONE = Long.MAX_VALUE;
 
   private static final int CAPACITY = 16;
 
-  /** One timer. */
+  /** A handle for a scheduled timer. */
   public final class Timer {
     private final long atNanos;
     private @Nullable Action action;
@@ -35,13 +35,13 @@ public final class DeadlineQueue {
       }
     }
 
-    /** Returns whether the timer has neither run nor been cancelled. */
+    /** Returns whether the timer has neither run nor been canceled. */
     public boolean isPending() {
       return action != null;
     }
   }
 
-  /** What a timer does. */
+  /** The callback that runs when a timer fires. */
   @FunctionalInterface
   public interface Action {
     void run(long nowNanos);

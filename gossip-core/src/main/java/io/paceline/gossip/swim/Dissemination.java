@@ -60,7 +60,7 @@ final class Dissemination {
     queue.cancel(about);
   }
 
-  /** Sends one message, with broadcasts beside it if an alive member has the address. */
+  /** Sends a message, and piggybacks broadcasts on it if the address belongs to an alive member. */
   void sendWithBroadcasts(long nowNanos, PeerAddress to, Message message) {
     SwimMember member = core.table.at(to);
     if (member != null && getsBroadcasts(member)) {
@@ -70,7 +70,7 @@ final class Dissemination {
     }
   }
 
-  /** Sends one message to an alive member, with as many broadcasts as fit beside it. */
+  /** Sends a message to an alive member, piggybacking as many broadcasts as fit. */
   void sendWithBroadcasts(long nowNanos, SwimMember to, Message message) {
     PacketBuilder packet = new PacketBuilder(to, to.address(), core.sizer);
     packet.begin(message);
@@ -116,7 +116,6 @@ final class Dissemination {
         core.config.gossip().retransmitMultiplier(), core.clusterSize());
   }
 
-  /** Returns the number of queued broadcasts. */
   int queued() {
     return queue.size();
   }
@@ -147,8 +146,8 @@ final class Dissemination {
 
   private void gossipToPeers(long nowNanos) {
     gossipRounds(nowNanos, this::isPeerUp);
-    // A member that was falsely declared dead can refute; later it finds out when it pings.
-    // It is an extra target, or alive members would get little gossip after a mass failure.
+    // Gossip to a recently dead member too, so that it can refute a false failure. It is an extra
+    // target, because alive members would otherwise get little gossip after a mass failure.
     long recentNanos = INTERVALS_TO_THE_DEAD * intervalNanos;
     SwimMember dead = core.table.randomDead(nowNanos - recentNanos);
     if (dead != null && core.drawsContact()) {

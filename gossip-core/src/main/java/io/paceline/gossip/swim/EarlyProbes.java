@@ -4,7 +4,7 @@ import io.paceline.gossip.message.SwimState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects a suspect to probe out of turn after a peer has suspected it. Lifeguard shortens a
+ * Selects a suspect to probe ahead of schedule after a peer has suspected it. Lifeguard shortens a
  * suspicion only on independent confirmations. With the regular probe order and six members, about
  * one crash in six stays unconfirmed and is detected seconds later. A healthy suspect also learns
  * of the suspicion sooner, because the ping carries it.

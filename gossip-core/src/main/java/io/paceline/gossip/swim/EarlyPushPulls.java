@@ -21,7 +21,7 @@ final class EarlyPushPulls {
   /** The longest gap between two joins of one burst. */
   private static final int BURST_GOSSIP_INTERVALS = 6;
 
-  /** Joins count as a burst if there is one for this many members, and at least two in all. */
+  /** A burst requires at least one join per this many members, and at least two joins in total. */
   private static final int MEMBERS_PER_JOIN = 25;
 
   private final SwimCore core;
@@ -33,7 +33,9 @@ final class EarlyPushPulls {
   private int joins;
   private long lastJoinNanos;
 
-  /** The cause of the latest push/pull; null if that is a burst of joins. */
+  /**
+   * The member whose ping triggered the latest push/pull, or null if a burst of joins triggered it.
+   */
   private @Nullable String pinger;
 
   private boolean scheduled;
@@ -81,8 +83,8 @@ final class EarlyPushPulls {
   /**
    * Returns whether to postpone the push/pull until the backlog of broadcasts has cleared. In a
    * large cluster, a push/pull costs as much as hundreds of broadcasts, and would have to be
-   * repeated while they are under way. A member to which much of the cluster is new does not wait:
-   * it has just joined or was cut off, so the broadcasts were not sent to it.
+   * repeated while they are in progress. A member to which much of the cluster is new does not
+   * wait: it has just joined or was partitioned, so the broadcasts were not sent to it.
    */
   private boolean awaitsBroadcasts() {
     return gossip.isBacklogged() && !core.isSmallCluster() && joins < core.clusterSize() / 4;

@@ -12,7 +12,7 @@ final class LocalHealth {
   private int score;
   private long messages;
   private long unansweredProbes;
-  private boolean cutOff;
+  private boolean isolated;
 
   LocalHealth(int multiplierMax) {
     this.scoreMax = multiplierMax - 1;
@@ -29,32 +29,32 @@ final class LocalHealth {
 
   /** Records that the target of a probe has acked, or that a peer has sent a nack. */
   void onProbeAnswered() {
-    cutOff = false;
+    isolated = false;
   }
 
   /** Records that neither the target of a probe nor any other peer has responded in time. */
   void onProbeUnanswered(boolean nackWasDue) {
-    cutOff = true;
+    isolated = true;
     unansweredProbes += nackWasDue ? 1 : 0;
   }
 
   /** Returns whether the latest probe went unanswered, so that no peer is known to be reachable. */
-  boolean seemsCutOff() {
-    return cutOff;
+  boolean seemsIsolated() {
+    return isolated;
   }
 
   /**
-   * Returns a test for whether, since this call, messages have arrived and yet a probe went
-   * unanswered. Then the local member probably reads its input late, or was cut off for a part of
-   * that time. A member that is still isolated receives nothing.
+   * Returns a check for local lag. It is true if, since this call, a probe went unanswered even
+   * though other messages arrived. The local member is then probably slow to read its input, or was
+   * partitioned for part of that time. A member that is still isolated receives nothing.
    *
    * @param withLatestProbe whether the probe before this call counts, too
    */
   BooleanSupplier watchForLag(boolean withLatestProbe) {
-    boolean wasCutOff = withLatestProbe && cutOff;
+    boolean wasIsolated = withLatestProbe && isolated;
     long messagesBefore = messages;
     long unansweredBefore = unansweredProbes;
-    return () -> messages > messagesBefore && (wasCutOff || unansweredProbes > unansweredBefore);
+    return () -> messages > messagesBefore && (wasIsolated || unansweredProbes > unansweredBefore);
   }
 
   /** Returns the score, where 0 means healthy. */

@@ -49,7 +49,7 @@ final class LocalNameConflict {
 
   private static final long SECOND_PING_NANOS = Duration.ofSeconds(3).toNanos();
 
-  /** Processes that were started within this time are told apart by their addresses. */
+  /** If two processes started within this time of each other, their addresses break the tie. */
   private static final long SAME_START_MILLIS = 1_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(LocalNameConflict.class);
@@ -124,8 +124,8 @@ final class LocalNameConflict {
   }
 
   /**
-   * Pings the other process. Returns false if nothing was done, because too many pings are under
-   * way.
+   * Pings the other process. Returns false if nothing was done, because too many pings are in
+   * progress.
    */
   private boolean ping(
       long nowNanos, String name, PeerAddress other, ObjLongConsumer<PingResult> outcome) {

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A new suspicion starts a round of pings, which usually ends after one round trip to a small
  * sample. The member is isolated if a round fails, or if a suspect is declared dead before a round
- * has succeeded. It then repeats the rounds until one succeeds. Peers that are declared dead
- * meanwhile still count, so a minority cannot shrink the cluster until it is a majority.
+ * has succeeded. It then retries until a round succeeds. Peers that are declared dead meanwhile
+ * still count, so a minority cannot shrink the cluster until it is a majority.
  *
  * <p>Without a new suspicion, it sends nothing and has no timer.
  */
@@ -32,7 +32,9 @@ public final class MajorityCheck {
   /** A round is over if all but one of this many random peers ack. */
   private static final int SAMPLE = 12;
 
-  /** In a larger cluster, a panel of this many peers stands for all of them. */
+  /**
+   * The maximum number of peers in a round. In a larger cluster, this panel represents all peers.
+   */
   private static final int PANEL = 128;
 
   /**
@@ -106,7 +108,11 @@ public final class MajorityCheck {
     }
   }
 
-  /** A suspicion may reach this member late, but it began at least this long before the death. */
+  /**
+   * Returns whether a majority was confirmed within the minimum suspicion timeout. A suspicion may
+   * reach this member late, but it always starts at least that long before the peer is declared
+   * dead.
+   */
   private boolean hadMajorityWithinSuspicionTimeout(long nowNanos) {
     long timeoutNanos =
         SwimMath.suspicionMinNanos(
@@ -187,7 +193,10 @@ public final class MajorityCheck {
         .toList();
   }
 
-  /** Each round has the same panel, or a large minority would draw a lucky one sooner or later. */
+  /**
+   * Returns the peers to ping. Every round uses the same panel, because with random panels a large
+   * minority would eventually see a majority by chance.
+   */
   private List<PushPullNode> panel() {
     long salt = StableHash.of(core.localName);
     return Stream.concat(core.table.shown().stream().filter(this::isPeerUp), lost.values().stream())
@@ -267,7 +276,10 @@ public final class MajorityCheck {
               });
     }
 
-    /** TCP reaches the peers for which UDP is blocked, and reveals closed ports. */
+    /**
+     * Pings unresponsive peers over TCP, which works where UDP is blocked and also detects closed
+     * ports.
+     */
     private void pingOverTcp(int count) {
       silent.values().stream()
           .filter(voter -> !voter.triedTcp)
@@ -319,8 +331,9 @@ public final class MajorityCheck {
     }
 
     /**
-     * The local member counts too, so half of the peers are enough. One silent peer is always a
-     * crash, even in a cluster of two, where a partition looks the same.
+     * Returns whether a majority is reachable. The local member counts too, so half of the peers
+     * are enough. A single unresponsive peer is always treated as a crash, even in a two-member
+     * cluster, where a partition looks the same.
      */
     private boolean hasMajority() {
       return silent.size() <= 1 || (scope == Scope.PANEL && acks >= silent.size());

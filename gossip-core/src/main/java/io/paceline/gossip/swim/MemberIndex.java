@@ -16,7 +16,10 @@ final class MemberIndex {
   static final MemberIndex EMPTY =
       new MemberIndex(SortedTree.empty(), SortedTree.empty(), SortedTree.empty());
 
-  /** A member and its number in each order of the table, which survives changes of its state. */
+  /**
+   * A member and its slot number in the table's orderings. The number is stable across state
+   * changes.
+   */
   record Slot(int number, SwimMember member) {}
 
   final SortedTree<String, Slot> byName;
@@ -40,7 +43,7 @@ final class MemberIndex {
         replaced == null || replaced.member.address().equals(address)
             ? byAddress
             : addressesWithout(replaced);
-    // The failure of a member must not take its address from a successor.
+    // A failed member must not displace a newer member at the same address.
     Slot owner = addresses.get(address);
     boolean owns =
         owner == null || owner.number == slot.number || slot.member.state() == SwimState.ALIVE;

@@ -1,6 +1,6 @@
 package io.paceline.gossip.swim;
 
-/** The program that a member runs, which its tags tell. */
+/** The kind of software that a member runs, as indicated by its tags. */
 public enum MemberKind {
   /** Serf, Consul, or another program that is built on memberlist. */
   MEMBERLIST,

@@ -25,7 +25,10 @@ public final class MemberSize {
     return of(member.name(), member.meta());
   }
 
-  /** Returns the limit for new members. The last eighth is for known members whose tags grow. */
+  /**
+   * Returns the heap limit for admitting new members. The last eighth is reserved for existing
+   * members whose tags grow.
+   */
   public static long admittedOf(long limitBytes) {
     return limitBytes / 8 * 7;
   }

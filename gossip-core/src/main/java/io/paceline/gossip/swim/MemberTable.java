@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All known members in any state, the local one included, and the order in which they are probed.
- * Holds facts only; what they mean is decided in {@link Membership}. While most members are alive,
- * no operation visits all of them.
+ * It only stores state; the transition rules are in {@link Membership}. While most members are
+ * alive, no operation visits all of them.
  */
 final class MemberTable {
   /** One in this many probes is round-robin, regardless of the last contact. */
@@ -54,15 +54,15 @@ final class MemberTable {
   private final Round probes = new Round();
 
   /**
-   * The members by their last contact, the longest silent first. Each received ping moves its
-   * sender to the end.
+   * The members ordered by last contact, least recent first. Each received ping moves its sender to
+   * the end.
    */
   private final SlotOrder contacts = new SlotOrder();
 
-  /** Members that are dead or have left, in the order in which they became so. */
+  /** Members that are dead or have left, earliest departure first. */
   private final Map<String, Slot> down = new LinkedHashMap<>();
 
-  /** Members as they were declared dead. Outdated entries are dropped when they are drawn. */
+  /** Snapshots of members taken when they were declared dead. Stale entries are removed lazily. */
   private final List<SwimMember> deaths = new ArrayList<>();
 
   /**
@@ -156,7 +156,10 @@ final class MemberTable {
     listener.accept(member);
   }
 
-  /** Gives an alive member its address back, which a forged name may have taken in the index. */
+  /**
+   * Restores an alive member's entry in the address index, which a forged member may have
+   * overwritten.
+   */
   void reclaimAddress(String name, PeerAddress address) {
     SwimMember member = get(name);
     if (member != null && member.state() == SwimState.ALIVE && member.address().equals(address)) {
@@ -331,7 +334,7 @@ final class MemberTable {
     private int[] previous = {END};
     private int[] next = {END};
 
-    /** Makes room for the numbers below the capacity. */
+    /** Grows the arrays to the given capacity. */
     void grow(int capacity) {
       previous = Arrays.copyOf(previous, capacity + 1);
       next = Arrays.copyOf(next, capacity + 1);

@@ -34,8 +34,8 @@ final class Membership {
   private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
 
   /**
-   * Limits the replies to stale suspicions. It is enough for all that cross a refutation in
-   * transit.
+   * The rate limit for replies to stale suspicions. It is high enough to cover all suspicions sent
+   * while a refutation is in flight.
    */
   private static final int STALE_REPLIES_PER_SECOND = 128;
 
@@ -81,7 +81,7 @@ final class Membership {
 
   /**
    * Handles an alive message. A new member has to ack a ping even with a key, because the message
-   * may be a recording (rule M9).
+   * may be a replay (rule M9).
    *
    * @param sender as with {@link #onSuspect}
    */
@@ -112,7 +112,7 @@ final class Membership {
     boolean isLocal = core.isLocal(alive.node());
     boolean moves = known != null && !known.address().equals(alive.address());
 
-    // Most messages repeat what is known.
+    // Fast path: most alive messages contain nothing new.
     if (known != null && !moves && !isLocal) {
       if (known.address().equals(sender) && SwimLimits.isPlausible(alive, Versions.SERF)) {
         known = onFirstHand(known, alive);
@@ -208,8 +208,9 @@ final class Membership {
   }
 
   /**
-   * Applies a claim that a ping has verified, unless the table has changed against it meanwhile. If
-   * another process has taken the name, the next copy of the claim is handled as a conflict.
+   * Applies a claim that a ping has verified, unless a conflicting update has arrived in the
+   * meantime. If another process has taken the name, the next copy of the claim is handled as a
+   * conflict.
    *
    * @param displaced the previous holder of the name, which has not acked at its address
    */
@@ -305,9 +306,9 @@ final class Membership {
   }
 
   /**
-   * Returns whether a peer's claim is to be dropped, because it is in the other half of the
-   * incarnations. The member is then asked, and the sender gets the local entry, so that it asks
-   * too. A Go member does not reply, so a higher incarnation counts for it, as in memberlist.
+   * Returns whether a peer's claim must be dropped because it is in the other half of the
+   * incarnation range. The member is then asked, and the sender gets the local entry, so that it
+   * asks too. A Go member does not reply, so a higher incarnation counts for it, as in memberlist.
    */
   private boolean isUnordered(
       long nowNanos, @Nullable PeerAddress sender, SwimMember known, long claimed) {
@@ -349,7 +350,7 @@ final class Membership {
    */
 
   /**
-   * Returns the living member that a claim conflicts with because their names differ only in case.
+   * Returns the live member that a claim conflicts with because their names differ only in case.
    *
    * @param ignored a member that does not count
    */
@@ -503,15 +504,15 @@ final class Membership {
   }
 
   /**
-   * Declares a suspect dead. A member that seems to be cut off keeps the verdict to itself (rule
-   * M6). If the broadcast arrived, the cut would have healed, and peers would declare a healthy
-   * member dead.
+   * Declares a suspect dead. A member that appears to be isolated does not broadcast this (rule
+   * M6). The broadcast could only arrive after the partition has healed, and peers would then
+   * declare a healthy member dead.
    */
   private void onSuspicionExpired(String node, long nowNanos) {
     SwimMember member = core.table.get(node);
     if (member != null && member.state() == SwimState.SUSPECT) {
       markDeadOrLeft(nowNanos, member, new Dead(member.incarnation(), node, core.localName));
-      if (core.health.seemsCutOff()) {
+      if (core.health.seemsIsolated()) {
         gossip.cancel(node);
       }
     }
@@ -603,8 +604,8 @@ final class Membership {
   }
 
   /**
-   * Returns whether a dead message is deferred, so that the member can refute it. A death that
-   * comes without warning starts a short suspicion (rule M6). When a partition heals, each side
+   * Returns whether a dead message is deferred, so that the member can refute it. A dead message
+   * without a prior suspicion starts a short suspicion (rule M6). When a partition heals, each side
    * still broadcasts that the members of the other are dead.
    */
   private boolean awaitsRefutation(long nowNanos, SwimMember known, Dead dead) {
@@ -672,7 +673,10 @@ final class Membership {
     };
   }
 
-  /** Death overrides alive and suspect of the same or an earlier incarnation, and is final. */
+  /**
+   * Returns whether a dead message overrides the known state. It overrides alive and suspect at the
+   * same or an earlier incarnation.
+   */
   private static boolean deadOverrides(long incarnation, SwimMember known) {
     return incarnation >= known.incarnation() && known.state().isUp();
   }

@@ -25,7 +25,7 @@ final class OutgoingStreams {
   private final SwimOutbox out;
   private final Map<StreamId, Request> open = new HashMap<>();
 
-  /** The peers of the push/pulls that are in the middle of a large member list. */
+  /** The peers whose push/pulls are currently transferring a large member list. */
   private final Map<StreamId, PeerAddress> memberLists = new HashMap<>();
 
   private long next = 1;
@@ -99,7 +99,7 @@ final class OutgoingStreams {
     }
   }
 
-  /** Returns the peers with which a long push/pull is running, as opposed to hanging. */
+  /** Returns the peers with a long push/pull that is still making progress. */
   Collection<PeerAddress> transferringMemberLists() {
     return memberLists.values();
   }

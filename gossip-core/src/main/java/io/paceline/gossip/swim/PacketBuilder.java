@@ -11,7 +11,7 @@ public final class PacketBuilder {
   /** The compound header: its type byte and the count. */
   private static final int COMPOUND_BYTES = 2;
 
-  /** The length of each part in a compound. */
+  /** The size of each part's length prefix in a compound message. */
   private static final int PART_BYTES = 2;
 
   /** The overhead of a compound with one part. */
@@ -79,7 +79,6 @@ public final class PacketBuilder {
     return to;
   }
 
-  /** Returns the messages added so far. */
   public List<Message> parts() {
     return parts;
   }

@@ -9,22 +9,25 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 
 /**
- * Finds out whether UDP or TCP is blocked between the local member and a peer. A firewall that
- * drops one of them does not make the peer fail, since a probe tries both, but messages over the
- * blocked protocol would be lost. memberlist only logs that case.
+ * Detects whether UDP or TCP is blocked between the local member and a peer. A firewall that drops
+ * one of them does not make the peer fail, since a probe tries both, but messages over the blocked
+ * protocol would be lost. memberlist only logs that case.
  *
  * <p>No checks are sent while everything works. A peer is checked after a probe without a direct
  * ack, after a stream that failed, and when it pings over TCP, which shows that it got no ack over
  * UDP. A check is a TCP ping and up to {@value #PINGS} pings over UDP: with 40 % loss, one check in
  * a hundred mistakes the loss for a firewall. TCP counts as blocked only if UDP is acked again
  * after the wait for TCP, because the peer may have stopped meanwhile. A blocked peer is checked
- * again about once per push/pull interval while messages are sent to it. A firewall usually
- * concerns all peers, so each blocked peer triggers checks of others.
+ * again about once per push/pull interval while messages are sent to it. A firewall usually affects
+ * all peers, so each blocked peer triggers checks of others.
  */
 final class PeerPaths {
   static final int PINGS = 5;
 
-  /** Long enough for two retransmissions of the first segment, which TCP sends after 1 and 3 s. */
+  /**
+   * The TCP timeout, in probe intervals. It allows for two SYN retransmissions, which TCP sends
+   * after 1 and 3 s.
+   */
   private static final int TCP_PROBE_INTERVALS = 5;
 
   private static final int PAUSE_PROBE_INTERVALS = 10;

@@ -7,18 +7,18 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The latest round trip to each peer, from a probe or from the handshake of a watch. Every wait for
- * a peer follows it (rule S2). Network coordinates would not do, because they take minutes to
- * converge.
+ * The latest round trip to each peer, from a probe or from the handshake of a watch. All timeouts
+ * for that peer scale with it (rule S2). Network coordinates are unsuitable, because they take
+ * minutes to converge.
  */
 final class PeerRoundTrips {
-  /** A round trip this short lengthens no wait. */
+  /** Round trips this short do not extend any timeout. */
   private static final long NEGLIGIBLE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   /** The round trip that is assumed before the first measurement. */
   private static final long INITIAL_NANOS = TimeUnit.MILLISECONDS.toNanos(60);
 
-  /** A peer that has not been measured gets the median of this many others. */
+  /** The number of peers whose median round trip is used for a peer that has not been measured. */
   private static final int MEDIAN_OF = 9;
 
   private final SwimCore core;
@@ -58,7 +58,10 @@ final class PeerRoundTrips {
     }
   }
 
-  /** Returns the limit, so that a peer cannot stall the probes by acking later and later. */
+  /**
+   * Returns the cap on round-trip estimates, which ensures that a peer cannot stall the probes by
+   * acking later and later.
+   */
   private long longestNanos() {
     return core.config.probe().interval().toNanos();
   }

@@ -223,8 +223,9 @@ final class PingResponder {
   }
 
   /**
-   * Helps a requester that has missed a death. No other member probes the target any more, so its
-   * suspicion would stay unconfirmed, and take six times as long (rule M4).
+   * Confirms the requester's suspicion if the target is already known to be dead. No other member
+   * still probes the target, so the suspicion would otherwise stay unconfirmed and take six times
+   * as long to expire (rule M4).
    */
   private void confirmIfDead(long nowNanos, Task task) {
     SwimMember target = core.table.get(task.request.node());

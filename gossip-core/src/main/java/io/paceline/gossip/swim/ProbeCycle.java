@@ -209,8 +209,8 @@ final class ProbeCycle {
   // ---- inputs ----
 
   /**
-   * Probes a peer that the layer above has reason to doubt. An extra round starts at once. If a
-   * round is running, the peer becomes the target of the next one.
+   * Probes a peer that the layer above suspects of having failed. An extra round starts at once. If
+   * a round is running, the peer becomes the target of the next one.
    */
   void onRequest(long nowNanos, String name) {
     SwimMember target = core.table.get(name);

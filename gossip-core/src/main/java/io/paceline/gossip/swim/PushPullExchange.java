@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  * missed broadcasts.
  *
  * <p>memberlist rejects a whole exchange if a single listed member speaks no common version. We
- * skip that member and merge the rest: one stray node must not cut a cluster in two.
+ * skip that member and merge the rest: one stray node must not partition the cluster.
  */
 final class PushPullExchange {
   private static final int WAIT_PROBE_INTERVALS = 2;
 
-  /** A request for a peer's member list that reveals no member. */
+  /** A request for a peer's member list that does not disclose our own. */
   static final PushPull INSPECTION = new PushPull(false, List.of(), Bytes.EMPTY);
 
   /**

@@ -29,7 +29,6 @@ public abstract class SuspicionEvent {
   /** Returns when the local node recorded the event, by this host's clock. */
   public abstract Instant at();
 
-  /** Returns what happened. */
   public abstract Kind kind();
 
   /** Returns the member's incarnation that the event refers to. */
@@ -38,9 +37,7 @@ public abstract class SuspicionEvent {
   /** Returns the member that reported the event, or empty for a local observation. */
   public abstract Optional<String> by();
 
-  /**
-   * Returns details for people to read, such as the missing acks or the number of confirmations.
-   */
+  /** Returns human-readable details, such as the missing acks or the number of confirmations. */
   public abstract Optional<String> detail();
 
   /** What happened to the member. */

@@ -94,12 +94,12 @@ final class Suspicions {
           core.timers.at(deadlineNanos() - REMINDERS * reminderIntervalNanos, this::onReminderDue);
     }
 
-    /** Returns the least time that a suspect gets to refute. */
+    /** Returns the minimum time that a suspect has to refute. */
     private long refutationNanos() {
       return REMINDERS_MIN * reminderIntervalNanos;
     }
 
-    /** Counts a confirmation; false if it is a duplicate or no more are needed. */
+    /** Counts a confirmation. Returns false if it is a duplicate or no more are needed. */
     boolean confirm(long nowNanos, String accuser) {
       if (confirmations() >= confirmationsExpected || accusers.contains(accuser)) {
         return false;

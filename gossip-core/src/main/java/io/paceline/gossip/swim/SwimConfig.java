@@ -14,12 +14,15 @@ import java.time.Duration;
  */
 public record SwimConfig(
     Probe probe, Suspicion suspicion, Gossip gossip, PushPull pushPull, int membersMax) {
-  /** Twice the largest measured cluster, so that all its members can be replaced at once. */
+  /**
+   * The default member limit. It is twice the size of the largest measured cluster, so that all its
+   * members can be replaced at once.
+   */
   private static final int MEMBERS_MAX = 20_000;
 
   /**
-   * SWIM section 3.1: one member per protocol period, usually the one that has been silent for
-   * longest.
+   * Probe settings (SWIM section 3.1). One member is probed per protocol period, usually the least
+   * recently contacted one.
    *
    * @param interval the protocol period; detection time grows in proportion
    * @param timeout how long the direct ack is awaited before indirect probes start; set it to the
@@ -32,7 +35,7 @@ public record SwimConfig(
       Duration interval, Duration timeout, int indirectChecks, int healthMultiplierMax) {}
 
   /**
-   * SWIM section 4.2 with Lifeguard's dynamic timeout.
+   * Suspicion settings (SWIM section 4.2, with Lifeguard's dynamic timeout).
    *
    * @param multiplier the shortest timeout is multiplier × log10(n) × probe interval
    * @param timeoutMaxMultiplier the longest timeout, without any confirmation, is the shortest
@@ -44,7 +47,7 @@ public record SwimConfig(
    * SWIM section 4.1: broadcasts are piggybacked on probes and sent in gossip packets.
    *
    * @param interval how often gossip packets are sent
-   * @param nodes to how many random members each time
+   * @param nodes the number of random members to send to in each round
    * @param toTheDead how long dead members are kept, so that they can refute
    * @param retransmitMultiplier each broadcast is sent multiplier × ceil(log10(n + 1)) times
    */
@@ -95,27 +98,22 @@ public record SwimConfig(
         MEMBERS_MAX);
   }
 
-  /** Returns a copy with the given probe settings. */
   public SwimConfig withProbe(Probe value) {
     return new SwimConfig(value, suspicion, gossip, pushPull, membersMax);
   }
 
-  /** Returns a copy with the given suspicion settings. */
   public SwimConfig withSuspicion(Suspicion value) {
     return new SwimConfig(probe, value, gossip, pushPull, membersMax);
   }
 
-  /** Returns a copy with the given gossip settings. */
   public SwimConfig withGossip(Gossip value) {
     return new SwimConfig(probe, suspicion, value, pushPull, membersMax);
   }
 
-  /** Returns a copy with the given push/pull settings. */
   public SwimConfig withPushPull(PushPull value) {
     return new SwimConfig(probe, suspicion, gossip, value, membersMax);
   }
 
-  /** Returns a copy with the given limit on members. */
   public SwimConfig withMembersMax(int value) {
     return new SwimConfig(probe, suspicion, gossip, pushPull, value);
   }

@@ -21,7 +21,10 @@ final class SwimCore {
   final AdmissionPolicy admission;
   final MemberTable table;
 
-  /** Limits the members. The Serf layer charges them, because it remembers them for longer. */
+  /**
+   * The heap budget for members. The Serf layer does the accounting, because it retains members
+   * longer.
+   */
   final HeapAccount heap;
 
   final LocalHealth health;

@@ -6,7 +6,7 @@ public enum SwimCounter {
   PROBES_ACKED_INDIRECTLY("Probes that got a late ack, or an ack through another member."),
   PROBES_ACKED_BY_TCP("Probes that were acked only over TCP, because UDP packets were lost."),
   PROBES_FAILED("Probes that got no ack."),
-  PROBES_REQUESTED("Extra probes of a member, because a call to one of its instances failed."),
+  PROBES_REQUESTED("Extra probes of a member, because a request to one of its instances failed."),
   SUSPICIONS_RAISED("Members that became suspect."),
   SUSPICIONS_REFUTED("Suspect members that proved to be alive."),
   WATCHES_OPENED(
@@ -15,7 +15,7 @@ public enum SwimCounter {
   WATCHES_BROKEN(
       "Watches that ended without a leave: the peer crashed, or the network reset"
           + " the connection."),
-  WATCHES_EVICTED("Watches of peers that this node closed, because there were too many."),
+  WATCHES_EVICTED("Incoming watches that this node closed, because there were too many."),
   CRASHES_DISPROVED(
       "Broken watches and crash reports about a member that still acked. A steady"
           + " rate points to a firewall or proxy that resets idle connections."),

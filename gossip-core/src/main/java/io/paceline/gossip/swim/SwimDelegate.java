@@ -22,13 +22,16 @@ public interface SwimDelegate {
   /** Returns whether {@link #fill} has broadcasts that should not wait for the next probe. */
   boolean hasBroadcasts();
 
-  /** Returns what an ack to a direct ping should carry. */
+  /** Returns the payload for the ack of a direct ping. */
   Bytes ackPayload();
 
   /** A direct ping was acked. */
   void onPingAcked(long nowNanos, SwimMember peer, long rttNanos, Bytes payload);
 
-  /** A member is new, or back from dead or left. The local member is reported too, at the start. */
+  /**
+   * Called when a member joins, or rejoins after it was dead or had left. The local member is also
+   * reported, at startup.
+   */
   void onJoined(long nowNanos, SwimMember member);
 
   /**
@@ -40,11 +43,11 @@ public interface SwimDelegate {
   /** A second member independently confirmed a suspicion. Called once per suspicion. */
   default void onSuspicionConfirmed(long nowNanos, SwimMember member) {}
 
-  /** A member is dead or has left; its state tells which. */
+  /** Called when a member is declared dead or leaves. */
   void onDown(long nowNanos, SwimMember member);
 
   /**
-   * Returns whether this layer remembers a member as dead, also after SWIM has purged it. An alive
+   * Returns whether this layer remembers a member as dead, even after SWIM has purged it. An alive
    * message about such a member counts only once it has acked a ping.
    */
   default boolean isRememberedDead(String name) {
@@ -52,7 +55,7 @@ public interface SwimDelegate {
   }
 
   /**
-   * Returns whether a peer has announced a restart that may still be under way. It is not probed.
+   * Returns whether a peer has announced a restart that may still be in progress. It is not probed.
    */
   default boolean isRestarting(long nowNanos, SwimMember peer) {
     return false;
@@ -64,7 +67,8 @@ public interface SwimDelegate {
   }
 
   /**
-   * Another process has the local member's name, and keeps it: this one must shut down.
+   * Called when another process wins a conflict over the local member's name. This node must shut
+   * down.
    *
    * @param winner the address of the other process
    */
@@ -76,9 +80,12 @@ public interface SwimDelegate {
    */
   default void onTransportBlocked(long nowNanos, SwimMember member, Transport transport) {}
 
-  /** A push/pull that the local member opened is over. */
+  /** Called when a push/pull started by the local member finishes. */
   void onPushPullDone(boolean merged);
 
-  /** A new member, or larger tags of a known one, were rejected at a limit. */
+  /**
+   * Called when a new member, or a known member's larger tags, would exceed a limit and is
+   * rejected.
+   */
   default void onMemberRefused(long nowNanos, String name, PeerAddress address) {}
 }

@@ -19,7 +19,7 @@ final class SwimLimits {
   /** How many new names a node without a key verifies per second; see {@link UnverifiedMembers}. */
   static final int UNVERIFIED_MEMBERS_PER_SECOND = 200;
 
-  /** Unverified members that are pinged concurrently. */
+  /** The maximum number of unverified members that are pinged concurrently. */
   static final int UNVERIFIED_MEMBERS_MAX = 4_096;
 
   /** Unverified members per second that are also pinged indirectly and over TCP. */
@@ -31,19 +31,22 @@ final class SwimLimits {
   /** Up to this size, all members may contact the same peer at once (rule M14). */
   static final int SMALL_CLUSTER_MAX = 128;
 
-  /** The rounds of gossip in one interval. On a LAN, they amount to 340 kB/s. */
+  /** The maximum number of gossip rounds per interval. On a LAN, this amounts to 340 kB/s. */
   static final int GOSSIP_ROUNDS_MAX = 16;
 
-  /** Concurrent indirect pings on behalf of peers. */
+  /** The limit on concurrent indirect pings on behalf of peers. */
   static final int INDIRECT_PINGS_MAX = 1_024;
 
-  /** Indirect pings per second whose requester or target is not a member. */
+  /** The limit on indirect pings per second whose requester or target is not a member. */
   static final int NON_MEMBER_INDIRECT_PINGS_PER_SECOND = 16;
 
-  /** Watches that peers hold on the local member. Three are usual, more while members join. */
+  /**
+   * The maximum number of watches that peers may hold on the local member. There are usually three,
+   * and more while members join.
+   */
   static final int WATCHES_MAX = 32;
 
-  /** Checks per second that the crash reports of peers may start. */
+  /** The maximum number of checks per second that peers' crash reports may trigger. */
   static final int CRASH_CHECKS_PER_SECOND = 32;
 
   /** How many crash checks may start at once, as when a host or a rack with many members fails. */
@@ -91,7 +94,7 @@ final class SwimLimits {
     return incarnation > INCARNATION_MAX / 2;
   }
 
-  /** Returns whether a claim to be alive may enter the table. */
+  /** Returns whether an alive message is valid enough to be stored in the member table. */
   static boolean isPlausible(Alive alive, Versions ours) {
     return alive.incarnation() >= 1
         && alive.incarnation() <= INCARNATION_MAX

@@ -11,7 +11,7 @@ import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
 
 /**
- * What is known of a member at one moment. Immutable: a change replaces it.
+ * An immutable snapshot of a member's SWIM state.
  *
  * @param shown its entry in a push/pull; its incarnation is the highest that any accepted message
  *     carried

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The SWIM engine: membership and failure detection compatible with memberlist, with Lifeguard. It
  * has no clock, socket, thread or randomness of its own: each input carries the time, output goes
- * to a {@link SwimOutbox}, and the layer above is a {@link SwimDelegate}. One thread owns it.
+ * to a {@link SwimOutbox}, and the layer above is a {@link SwimDelegate}. It is confined to one
+ * thread.
  *
  * <p>The main parts:
  *
@@ -186,19 +187,18 @@ public final class SwimProtocol implements SwimView {
     streams.onClosed(nowNanos, stream, reason);
   }
 
-  /** Records that an outgoing stream is in the middle of a large message, and makes progress. */
+  /** Records that an outgoing stream is still making progress on a large message. */
   public void onStreamProgress(StreamId stream) {
     streams.onProgress(stream);
   }
 
-  /** Returns whether a long push/pull with a peer is running, as opposed to hanging. */
+  /** Returns whether a long push/pull with a peer is still making progress. */
   public boolean isTransferring(PeerAddress peer) {
     return streams.transferringMemberLists().contains(peer);
   }
 
   /**
-   * Ends an input to any layer: adjusts the watches, and arms the timers that send the broadcasts
-   * that it has queued.
+   * Runs after each input to any layer. It updates the watches and schedules any queued broadcasts.
    */
   public void afterInput(long nowNanos) {
     watches.reconcile(nowNanos);
@@ -266,7 +266,7 @@ public final class SwimProtocol implements SwimView {
     local.updateMeta(nowNanos, meta);
   }
 
-  /** Probes a peer out of turn, at a limited rate. */
+  /** Probes a peer ahead of schedule, at a limited rate. */
   public void probe(long nowNanos, String name) {
     probes.onRequest(nowNanos, name);
   }
@@ -298,7 +298,6 @@ public final class SwimProtocol implements SwimView {
     local.leave(nowNanos);
   }
 
-  /** Returns whether {@link #leave} was called. */
   public boolean isLeaving() {
     return local.isLeaving();
   }
@@ -313,13 +312,13 @@ public final class SwimProtocol implements SwimView {
     core.out.packet(to, List.of(new UserMessage(body)), false);
   }
 
-  /** Sends one message of the layer above over a stream, without expecting a response. */
+  /** Sends one message from the upper layer over a stream, without expecting a response. */
   public void sendUserReliable(PeerAddress to, Bytes body) {
     streams.send(to, new UserMessage(body));
   }
 
   /**
-   * Sends one message of the layer above over a stream. The callback gets the response and the
+   * Sends one message from the upper layer over a stream. The callback gets the response and the
    * time, or an empty body if the stream ends without a response.
    */
   public void exchangeUser(PeerAddress to, Bytes body, ObjLongConsumer<Bytes> response) {
@@ -331,7 +330,10 @@ public final class SwimProtocol implements SwimView {
         (failure, now) -> response.accept(Bytes.EMPTY, now));
   }
 
-  /** Ends a peer's stream with a response of the layer above, or without one if it is empty. */
+  /**
+   * Sends the upper layer's response on a peer's stream and closes it. An empty body closes the
+   * stream without a response.
+   */
   public void replyToUser(StreamId stream, Bytes body) {
     if (body.isEmpty()) {
       core.out.closeStream(stream);

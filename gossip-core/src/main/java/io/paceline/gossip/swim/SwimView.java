@@ -17,7 +17,7 @@ public interface SwimView {
    * Pings a former member by its name at its last address, over UDP and TCP. The ping names no
    * other member, and another process that has the address by now does not ack it.
    *
-   * @return false if nothing was done, because another ping of that name is under way
+   * @return false if nothing was done, because another ping of that name is in progress
    */
   boolean pingFormer(
       long nowNanos, String name, PeerAddress address, ObjLongConsumer<PingResult> outcome);
@@ -32,7 +32,7 @@ public interface SwimView {
   boolean isLeaveSpread();
 
   /**
-   * Sends one message of the layer above as a datagram, best effort; over TCP if UDP is blocked.
+   * Sends one message from the upper layer as a datagram, best effort; over TCP if UDP is blocked.
    */
   void sendUser(PeerAddress to, Bytes body);
 

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * </ul>
  */
 final class TcpFallbackOutbox implements SwimOutbox {
-  /** Concurrent user messages to one peer; further ones are dropped. */
+  /** The limit on concurrent user messages to one peer; further ones are dropped. */
   static final int STREAMS_PER_PEER_MAX = 32;
 
   private final SwimOutbox out;

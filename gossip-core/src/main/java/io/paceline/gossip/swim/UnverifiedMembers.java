@@ -17,12 +17,12 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names from alive messages that have yet to ack a ping. Without a key a non-member can invent
+ * Tracks newly announced members that have yet to ack a ping. Without a key a non-member can invent
  * thousands of members; each would be probed and gossiped to, and real failures would be noticed
- * late. So an unverified name is in no table or formula, and is neither broadcast nor shown. With
- * its first ack it becomes a member; without one it is forgotten. With a key, the ping keeps a
- * recorded message from bringing back a former member (rule M9). A member that was declared dead
- * returns the same way (rule M9).
+ * late. So an unverified name does not enter the member table or count toward the cluster size, and
+ * is neither broadcast nor shown. With its first ack it becomes a member; without one it is
+ * forgotten. With a key, the ping keeps a replayed message from bringing back a former member (rule
+ * M9). A member that was declared dead returns the same way (rule M9).
  *
  * <p>It is pinged as in a probe, several times: directly, then indirectly and over TCP. The second
  * stage is rate-limited, so that a non-member cannot cause more packets than it sends.
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class UnverifiedMembers {
   private static final int ATTEMPTS_MAX = 3;
 
-  /** Receives a claim that its owner confirmed. */
+  /** Receives an alive message once the member has acked the verification ping. */
   @FunctionalInterface
   interface Confirmed {
     void accept(long nowNanos, Alive claim);
@@ -56,7 +56,7 @@ final class UnverifiedMembers {
     }
   }
 
-  /** What the candidates with one name share. */
+  /** The state shared by all candidates with the same name. */
   private static final class Name {
     private int candidates;
     private @Nullable Dead leave;
@@ -103,7 +103,7 @@ final class UnverifiedMembers {
     return asked.isEmpty();
   }
 
-  /** Holds a leave back if its name is being verified, and returns whether it is. */
+  /** Defers a leave if the member is still being verified, and returns whether it was deferred. */
   boolean holdBack(Dead leave) {
     Name name = byName.get(leave.node());
     if (name != null && (name.leave == null || leave.incarnation() > name.leave.incarnation())) {

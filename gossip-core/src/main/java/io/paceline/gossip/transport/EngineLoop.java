@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one place where inputs reach the engine. An exception is a bug: it is counted and logged, and
+ * The single entry point for engine inputs. An exception is a bug: it is counted and logged, and
  * the next input is handled. At the end of each batch the loop publishes changed state, notifies
  * the owner, flushes datagrams and sets the timer. A step that fails does not skip the others.
  *
@@ -50,7 +50,7 @@ final class EngineLoop {
   }
 
   /**
-   * Takes an engine over and starts it.
+   * Takes ownership of an engine and starts it.
    *
    * @param flush sends the datagrams of a batch
    */
@@ -67,7 +67,7 @@ final class EngineLoop {
   }
 
   /**
-   * Stops; later commands fail for this reason.
+   * Stops the loop. Later commands fail with the given reason.
    *
    * @param reason a human-readable description
    */
@@ -76,9 +76,7 @@ final class EngineLoop {
     stop();
   }
 
-  /**
-   * Returns the exception with which a command fails after {@link #stop}. Any thread may call this.
-   */
+  /** Returns the exception with which a command fails after {@link #stop}. Thread-safe. */
   IllegalStateException stopped() {
     return new IllegalStateException(stopReason);
   }
@@ -144,7 +142,7 @@ final class EngineLoop {
     return question.apply(running());
   }
 
-  /** Returns the last published state, or null before the start. Any thread may call this. */
+  /** Returns the last published state, or null before the start. Thread-safe. */
   @Nullable NodeState state() {
     return published;
   }

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one timer of an engine, set again after every batch of inputs. Confined to the event loop.
+ * The engine's only timer, rescheduled after every batch of inputs. Confined to the event loop.
  *
  * <p>A timer that fires late means that this process was paused: garbage collection, a suspended
  * machine or a busy host. Acks may be waiting in the socket. If the engine handled the deadline
@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Netty's loop alternates between one pass over the sockets and the tasks that are due, and a
  * task that is scheduled by a task runs only after the next pass. A round of draining is such a
- * task; it is repeated until a pass brought no datagram. {@link #ROUNDS_MAX} bounds it: a flood
- * must not postpone deadlines indefinitely.
+ * task; it is repeated until a pass reads no datagram. {@link #ROUNDS_MAX} bounds it: a flood must
+ * not postpone deadlines indefinitely.
  */
 public final class EngineTimer {
   /** A longer delay than this indicates a pause. */
@@ -43,7 +43,7 @@ public final class EngineTimer {
   }
 
   /**
-   * Sets the timer to the engine's next deadline. An earlier one is cancelled, because the timeout
+   * Sets the timer to the engine's next deadline. An earlier one is canceled, because the timeout
    * of each acked ping would otherwise wake an idle member.
    */
   public void arm() {

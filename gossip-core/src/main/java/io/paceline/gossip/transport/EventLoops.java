@@ -30,11 +30,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The two threads of a driver. The engine loop owns the engine and both listening sockets. The
- * stream loop moves and decodes what streams carry, so that a push/pull of some megabytes never
- * delays an ack; at most one of them is decoded at a time, which is also the bound on its work.
+ * stream loop handles TCP I/O and decoding, so that a multi-megabyte push/pull never delays an ack.
+ * It decodes one message at a time, which bounds its work.
  */
 public final class EventLoops implements AutoCloseable {
-  /** How Netty waits for sockets. */
+  /** The Netty transport type. */
   enum Io {
     EPOLL,
     NIO;
@@ -140,14 +140,14 @@ public final class EventLoops implements AutoCloseable {
   }
 
   /**
-   * Ends both threads, closing every channel, and waits until they are gone. Call it once, after
+   * Shuts down both threads, closes every channel, and waits for termination. Call it once, after
    * the listening sockets are closed.
    */
   @Override
   public void close() {
     engineGroup.shutdownGracefully(0, SHUTDOWN_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-    // As a task: streams that were accepted before wait in the loop's queue to be registered, and
-    // a loop that is shutting down would reject each of them with a warning.
+    // Shut down from a task, so that streams already queued for registration go first. A loop that
+    // is shutting down would reject each of them with a warning.
     streams()
         .execute(
             () ->

@@ -77,7 +77,7 @@ public final class Faults {
   /**
    * Counts and logs a fault.
    *
-   * @param kind a constant of the code
+   * @param kind a constant string
    * @param peer the peer involved
    * @param detail may contain text from the peer
    */
@@ -98,7 +98,10 @@ public final class Faults {
     }
   }
 
-  /** Returns the peer with which a kind was last logged, if that was in the last two minutes. */
+  /**
+   * Returns the peer from the last logged fault of this kind, if it was logged in the last two
+   * minutes.
+   */
   Optional<String> recentPeer(String kind, long nowNanos) {
     return Optional.ofNullable(kinds.get(kind)).flatMap(counted -> counted.recentPeer(nowNanos));
   }
@@ -108,7 +111,7 @@ public final class Faults {
     kinds.computeIfAbsent(kind, k -> new Kind()).increment();
   }
 
-  /** From now on, a kind is counted but not logged. */
+  /** Suppresses logging for a kind of fault. It is still counted. */
   void expect(String kind) {
     expected.add(kind);
   }
@@ -116,7 +119,7 @@ public final class Faults {
   /**
    * Counts a bug that an input triggered. The input is dropped, and the next one is handled.
    *
-   * @param where a constant of the code
+   * @param where a constant string
    */
   public void bug(String where, Throwable thrown) {
     Kind counted = kinds.computeIfAbsent("bug: " + where, k -> new Kind());

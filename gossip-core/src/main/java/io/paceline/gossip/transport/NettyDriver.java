@@ -41,9 +41,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link GossipEngine} on real sockets and real time. It knows nothing of the protocol: it
- * moves messages and hands them over. Bind it, then start it with an engine; from then on one event
- * loop owns that engine. Thread-safe.
+ * Runs a {@link GossipEngine} on real sockets and real time. It only transports messages and
+ * contains no protocol logic. Bind it, then start it with an engine; from then on one event loop
+ * owns that engine. Thread-safe.
  *
  * <pre>
  * datagram -> PacketHandler -> EngineLoop -> engine -> PacketSender -> one flush per batch
@@ -88,7 +88,7 @@ public final class NettyDriver implements AutoCloseable {
       Supplier<InetSocketAddress> bound,
       HeapBudget heap) {}
 
-  /** Makes an engine. */
+  /** Creates an engine. */
   @FunctionalInterface
   public interface EngineFactory {
     GossipEngine engine(Outbox out, MessageSizer sizer);
@@ -138,7 +138,7 @@ public final class NettyDriver implements AutoCloseable {
             faults,
             SeedResolver.TIME_LIMIT);
     if (settings.seedProviders().kinds().containsValue(SeedKind.SHARED_LIST)) {
-      // The members of other clusters find this node as it finds them, and try to join it.
+      // Members of other clusters also discover this node, so failed joins are expected.
       OF_OTHER_CLUSTERS.forEach(reason -> faults.expect(PeerStream.malformed(reason)));
     }
   }
@@ -292,7 +292,6 @@ public final class NettyDriver implements AutoCloseable {
     routing = value;
   }
 
-  /** Returns whether {@link #close} has been called. */
   public boolean isClosed() {
     return closed;
   }
@@ -306,12 +305,12 @@ public final class NettyDriver implements AutoCloseable {
     return new Shared(settings, loops, faults, this::isMember, this::address, heap);
   }
 
-  /** Returns traffic received and sent since the start. */
+  /** Returns traffic received and sent since startup. */
   public TrafficCounters.Totals traffic() {
     return traffic;
   }
 
-  /** Returns how often each kind of fault happened, of peers and of our own, ordered by kind. */
+  /** Returns the fault counts, both remote and local, ordered by kind. */
   public Map<String, Long> faults() {
     return faults.counts();
   }
@@ -352,7 +351,9 @@ public final class NettyDriver implements AutoCloseable {
     return known.addresses().contains(address);
   }
 
-  /** Built at the first lookup after a change of the members, not for each connection. */
+  /**
+   * A cache of member IP addresses. It is rebuilt on the first lookup after a membership change.
+   */
   private record MemberAddresses(List<Member> members, Set<InetAddress> addresses) {
     static MemberAddresses of(List<Member> members) {
       return new MemberAddresses(
@@ -369,7 +370,7 @@ public final class NettyDriver implements AutoCloseable {
   }
 
   /**
-   * Stops the engine, on its own thread; the driver is still to be closed.
+   * Stops the engine from its own thread. The driver must still be closed.
    *
    * @param reason what later commands fail with
    */
@@ -377,7 +378,7 @@ public final class NettyDriver implements AutoCloseable {
     engineLoop.stopBecause(reason);
   }
 
-  /** Stops at once. Idempotent; no thread of the driver is left when it returns. */
+  /** Stops the driver immediately and waits for its threads to terminate. Idempotent. */
   @Override
   public synchronized void close() {
     if (!closed) {

@@ -13,8 +13,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Reads datagrams and hands their messages to the engine, in place: no queue and no other thread.
- * All datagrams that one pass of the loop reads are one batch.
+ * Reads datagrams and passes their messages directly to the engine on the same thread. The
+ * datagrams read in one event loop iteration form one batch.
  */
 final class PacketHandler extends ChannelInboundHandlerAdapter {
 

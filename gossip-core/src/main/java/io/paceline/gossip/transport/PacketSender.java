@@ -11,8 +11,8 @@ import io.paceline.gossip.wire.PacketCodec;
 import java.util.List;
 
 /**
- * Writes datagrams to the listening socket, so that they carry the port that peers know. Nothing
- * leaves before {@link #flush}. Confined to the engine's event loop.
+ * Writes datagrams to the listening socket, so that they carry the port that peers know. Nothing is
+ * sent until {@link #flush}. Confined to the engine's event loop.
  */
 final class PacketSender {
 
@@ -51,7 +51,7 @@ final class PacketSender {
     }
   }
 
-  /** Sends from another socket from now on. */
+  /** Flushes pending datagrams and switches to another socket. */
   void use(Channel next) {
     flush();
     channel = next;

@@ -37,13 +37,19 @@ import org.slf4j.LoggerFactory;
 final class PeerStream extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(PeerStream.class);
 
-  /** A peer sends immediately after connecting; a silent connection only occupies a slot. */
+  /**
+   * The timeout for the first byte. Peers send immediately after connecting, and an idle connection
+   * would waste a slot.
+   */
   private static final Duration FIRST_BYTE_TIMEOUT = Duration.ofSeconds(2);
 
-  /** The bytes that restart the timeout. A peer that sends or reads less cannot hold a slot. */
+  /**
+   * The number of bytes that must be transferred to reset the timeout, so that a very slow peer
+   * cannot hold a slot.
+   */
   static final int PROGRESS_BYTES = 16 << 10;
 
-  /** What all streams of a driver have in common. */
+  /** The state shared by all of a driver's streams. */
   record Shared(
       StreamCodec codec,
       StreamLimits limits,
@@ -55,15 +61,15 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Called on the stream loop. */
+  /** Receives stream events on the stream loop. */
   interface Listener {
     /** Receives a message. {@link PeerStream#release} follows once the message is handled. */
     void onMessage(PeerStream stream, Message message);
 
-    /** The stream has moved {@link #PROGRESS_BYTES} since the last call. */
+    /** The stream has transferred {@link #PROGRESS_BYTES} since the last call. */
     void onProgress(PeerStream stream);
 
-    /** The stream ended, possibly on request. */
+    /** Called when the stream closes, including when it was closed locally. */
     void onClosed(PeerStream stream, CloseReason reason);
   }
 
@@ -219,7 +225,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     return held;
   }
 
-  /** Takes or gives back memory until this much is held; false if there is too little. */
+  /** Resizes this stream's memory reservation. Returns false if not enough memory is available. */
   private boolean hold(long bytes) {
     boolean taken = shared.limits().takeBytes(peer, bytes - bytesHeld);
     if (taken) {
@@ -270,7 +276,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Sends the one answer, then closes unless the stream is kept. */
+  /** Sends the response, then closes the stream unless it is being kept open. */
   void reply(Message message) {
     ChannelHandlerContext ctx = context;
     if (ctx == null || !ctx.channel().isActive()) {
@@ -285,7 +291,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Closes once the first message, if it is ours to send, is on its way. */
+  /** Closes the stream after any pending initial message has been written. */
   void close() {
     closing = true;
     ChannelHandlerContext ctx = context;

@@ -16,8 +16,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The streams that the engine knows of. A peer's stream becomes known with its first message: until
- * then it costs the engine nothing. Confined to the engine's event loop, except where noted.
+ * Tracks the engine's open streams. An incoming stream is registered only when its first message
+ * arrives, so it costs the engine nothing until then. Confined to the engine's event loop, except
+ * where noted.
  */
 final class PeerStreams implements PeerStream.Listener {
   private final EngineLoop engineLoop;
@@ -67,7 +68,7 @@ final class PeerStreams implements PeerStream.Listener {
     PeerStream stream = kept.contains(id) ? open.get(id) : open.remove(id);
     if (stream != null) {
       shared.traffic().sent().message(message.type());
-      // When a join returns, the seed already lists the new member.
+      // Reply after publishing, so that the seed lists the new member before its join returns.
       engineLoop.afterPublish(() -> loops.streams().execute(() -> stream.reply(message)));
     }
   }

@@ -14,7 +14,7 @@ import java.util.Map;
  * @param defaultPort the port of the entries that have none
  */
 public record SeedProviders(Map<String, SeedProvider> byName, int defaultPort) {
-  /** The absence of providers, so that every seed is a host. */
+  /** An empty set of providers. Every seed is then treated as a host. */
   public static final SeedProviders NONE = of(List.of(), PeerAddress.DEFAULT_PORT);
 
   /** Indexes the providers by name. Providers with equal names are numbered. */
@@ -27,7 +27,7 @@ public record SeedProviders(Map<String, SeedProvider> byName, int defaultPort) {
     return new SeedProviders(OrderedMap.copyOf(byName), defaultPort);
   }
 
-  /** Returns what the engine must know of each provider. */
+  /** Returns each provider's seed kind, by name. */
   public Map<String, SeedKind> kinds() {
     Map<String, SeedKind> kinds = new LinkedHashMap<>();
     byName.forEach(

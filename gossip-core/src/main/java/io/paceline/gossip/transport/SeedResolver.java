@@ -35,9 +35,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Asks the provider of a seed for its entries, and looks up their addresses. It has threads of its
  * own, because providers block, and so does the JVM's resolver. A seed occupies one thread at most,
- * so one that hangs delays no other. The threads end when there is nothing to look up. The JVM
- * itself caches what it found for 30 seconds, unless {@code networkaddress.cache.ttl} says
- * otherwise.
+ * so a hung lookup does not delay the others. Idle threads exit. The JVM itself caches DNS results
+ * for 30 seconds, unless {@code networkaddress.cache.ttl} says otherwise.
  */
 public final class SeedResolver implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SeedResolver.class);
@@ -50,7 +49,7 @@ public final class SeedResolver implements AutoCloseable {
   private static final long IDLE_SECONDS = 5;
 
   /**
-   * What was found for a seed.
+   * The result of resolving a seed.
    *
    * @param others addresses that lead to other processes
    * @param local whether there is also one that leads back to this process. It need not be the
@@ -151,7 +150,7 @@ public final class SeedResolver implements AutoCloseable {
         threads.execute(lookup);
       } catch (RejectedExecutionException e) {
         if (!threads.isShutdown()) {
-          faults.count("too many pending lookups of seeds", DisplayText.excerpt(seed), "");
+          faults.count("too many pending seed lookups", DisplayText.excerpt(seed), "");
         }
         return CompletableFuture.completedFuture(Found.NOTHING);
       }
@@ -223,7 +222,7 @@ public final class SeedResolver implements AutoCloseable {
     return new Found(limited(seed, others), local);
   }
 
-  /** Returns a random part of a long list, so that every element is chosen eventually. */
+  /** Returns a random sample of a long list, so that every element is chosen eventually. */
   private <T> List<T> limited(String seed, List<T> all) {
     if (all.size() <= ADDRESSES_MAX) {
       return all;

@@ -120,7 +120,6 @@ record Sockets(Channel packets, Channel server, InetSocketAddress address) {
     server.close().awaitUninterruptibly();
   }
 
-  /** Starts reading. */
   void read() {
     packets.config().setAutoRead(true);
     server.config().setAutoRead(true);

@@ -18,10 +18,10 @@ import java.util.function.Predicate;
  * non-members with many addresses cannot block push/pulls.
  */
 final class StreamLimits {
-  /** Concurrent incoming streams. memberlist drops the 128th push/pull as well. */
+  /** The limit on concurrent incoming streams. memberlist drops the 128th push/pull as well. */
   static final int STREAMS_MAX = 128;
 
-  /** Concurrent streams from one address that belongs to no member. */
+  /** The limit on concurrent streams from a single non-member address. */
   static final int STREAMS_PER_NON_MEMBER_MAX = 8;
 
   /** The slots reserved for members and this host. */
@@ -37,15 +37,14 @@ final class StreamLimits {
 
   /**
    * @param known whether an address is this host's own or a member's
-   * @param heap what the messages of all streams, both ways, may take while they are received,
-   *     handled or sent
+   * @param heap the memory budget for all stream messages that are being received, handled or sent
    */
   StreamLimits(Predicate<InetAddress> known, HeapAccount heap) {
     this.known = known;
     this.memory = new FairBudget<>(heap);
   }
 
-  /** Acquires a slot for an incoming stream; false if none is available. */
+  /** Acquires a slot for an incoming stream. Returns false if none is available. */
   boolean open(InetAddress address) {
     ByteBuffer key = ByteBuffer.wrap(address.getAddress());
     boolean withinNonMemberLimit =
@@ -58,12 +57,12 @@ final class StreamLimits {
     return true;
   }
 
-  /** Gives back what {@link #open} took. */
+  /** Releases a slot acquired by {@link #open}. */
   void close(InetAddress address) {
     streams = streams.plus(ByteBuffer.wrap(address.getAddress()), -1);
   }
 
-  /** Takes memory; false, and nothing taken, if there is too little left. */
+  /** Reserves memory. Returns false and reserves nothing if not enough is available. */
   boolean takeBytes(PeerAddress peer, long count) {
     return memory.take(peer.host(), count);
   }

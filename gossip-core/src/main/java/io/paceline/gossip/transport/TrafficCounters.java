@@ -4,7 +4,7 @@ import io.paceline.gossip.message.MessageType;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts the messages, datagrams and bytes of one direction. Safe for any thread. */
+/** Counts messages, datagrams and bytes in one direction. Thread-safe. */
 public final class TrafficCounters {
   private final AtomicLongArray messages = new AtomicLongArray(MessageType.values().length);
   private final LongAdder packets = new LongAdder();
@@ -34,7 +34,6 @@ public final class TrafficCounters {
     return messages.get(type.ordinal());
   }
 
-  /** Returns the number of datagrams. */
   public long packets() {
     return packets.sum();
   }

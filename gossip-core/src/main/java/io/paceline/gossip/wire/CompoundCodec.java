@@ -5,19 +5,19 @@ import io.paceline.gossip.wire.WireFormatException.Reason;
 import java.util.List;
 
 /**
- * Several messages in one datagram.
+ * Encodes and decodes compound messages, which pack several messages into one datagram.
  *
  * <pre>07 | count 1 | count x length 2 | parts</pre>
  */
 final class CompoundCodec {
-  /** The type byte in front of a compound. */
+  /** The type byte that precedes a compound. */
   static final int TYPE = 7;
 
   private static final int LENGTH_BYTES = 2;
 
   private CompoundCodec() {}
 
-  /** Takes the parts of a compound, one by one. */
+  /** Receives each part of a compound message. */
   interface PartReader {
     void read(byte[] in, int offset, int length);
   }
@@ -51,11 +51,11 @@ final class CompoundCodec {
   }
 
   /**
-   * Hands out the parts, in order, as far as their bytes are there.
+   * Passes each complete part to the reader, in order.
    *
-   * @param in behind the type byte
-   * @throws WireFormatException if the lengths are cut off, or, after all complete parts were
-   *     handed out, if a part is
+   * @param in positioned after the type byte
+   * @throws WireFormatException if the length table or a part is truncated. Complete parts before a
+   *     truncated one are still delivered
    */
   static void read(MsgpackReader in, PartReader parts) throws WireFormatException {
     int count = in.rawByte();
@@ -65,7 +65,7 @@ final class CompoundCodec {
       int length = ((in.array()[at] & 0xff) << 8) | (in.array()[at + 1] & 0xff);
       if (length > in.remaining()) {
         throw new WireFormatException(
-            Reason.TRUNCATED, (count - i) + " of " + count + " parts are cut off");
+            Reason.TRUNCATED, (count - i) + " of " + count + " parts are truncated");
       }
       parts.read(in.array(), in.require(length), length);
     }

@@ -3,13 +3,13 @@ package io.paceline.gossip.wire;
 import io.paceline.gossip.wire.WireFormatException.Reason;
 
 /**
- * The compressed envelope: a map of the algorithm, of which there is one, and the bytes. Without
- * its type byte. Not thread-safe.
+ * Encodes and decodes the compression envelope, a map with the algorithm (always LZW) and the
+ * compressed bytes. Not thread-safe.
  *
  * <pre>09 | {Algo: 0, Buf: LZW of a complete message}</pre>
  */
 final class Compression {
-  /** The type byte in front of an envelope. */
+  /** The type byte that precedes an envelope. */
   static final int TYPE = 9;
 
   private static final int ALGORITHM_LZW = 0;

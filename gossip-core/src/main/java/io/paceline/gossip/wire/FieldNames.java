@@ -4,12 +4,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * The field names that a decoder knows, so that reading one from a map costs no allocation: the
- * bytes are looked up and the one {@link String} of that name is returned, ready for a {@code
- * switch}. Immutable.
+ * A lookup table of a decoder's field names. It maps bytes to a canonical {@link String}, so that a
+ * decoder can {@code switch} on a map key without allocating. Immutable.
  */
 public final class FieldNames {
-  /** What an unknown name is read as. */
+  /** The value returned for an unknown field name. */
   public static final String UNKNOWN = "";
 
   private final byte[][] keys;
@@ -22,7 +21,7 @@ public final class FieldNames {
   }
 
   public static FieldNames of(String... names) {
-    // A quarter full at most, so that the search for an unknown name ends after a step or two.
+    // Keep the table at most a quarter full, so that a miss takes only one or two probes.
     FieldNames table = new FieldNames(Integer.highestOneBit(Math.max(1, names.length)) * 8);
     for (String name : names) {
       table.add(name);

@@ -3,7 +3,7 @@ package io.paceline.gossip.wire;
 import io.paceline.catalog.Bytes;
 import javax.crypto.spec.SecretKeySpec;
 
-/** One AES key, in the form that the cipher takes. Never printed. */
+/** An AES key and its JCE key spec. The key material is never printed. */
 record GossipKey(Bytes bytes, SecretKeySpec spec) {
   static GossipKey of(Bytes bytes) {
     if (!isSize(bytes.size())) {
@@ -13,7 +13,7 @@ record GossipKey(Bytes bytes, SecretKeySpec spec) {
     return new GossipKey(bytes, new SecretKeySpec(bytes.toByteArray(), "AES"));
   }
 
-  /** Returns whether AES has keys of so many bytes: AES-128, AES-192 and AES-256. */
+  /** Returns whether this is a valid key length for AES-128, AES-192 or AES-256. */
   static boolean isSize(int bytes) {
     return bytes == 16 || bytes == 24 || bytes == 32;
   }

@@ -7,7 +7,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.HexFormat;
 
-/** Names gossip keys in logs and tables without showing them. */
+/** Computes fingerprints that identify gossip keys in logs and tables without revealing them. */
 public final class KeyFingerprint {
   private static final int DIGITS = 12;
 

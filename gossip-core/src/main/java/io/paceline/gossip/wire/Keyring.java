@@ -6,10 +6,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 
 /**
- * The keys of a cluster, in order. The first is the primary: everything is encrypted with it.
- * Received blocks are tried with each key in turn, so that a new key can be installed everywhere,
- * then used everywhere, then the old one removed everywhere, without a gap. There is always a
- * primary. It does not load or store itself.
+ * A cluster's encryption keys, held in memory. The first is the primary key, which always exists
+ * and encrypts all messages. Decryption tries each key in order, so keys can be rotated without
+ * downtime: install the new key everywhere, make it primary, then remove the old one.
  *
  * <p>Thread-safe: a change replaces the list as a whole.
  */
@@ -21,7 +20,7 @@ public final class Keyring {
   }
 
   /**
-   * Creates a ring of these keys, the primary first; repeated ones count once.
+   * Creates a keyring with the first key as primary. Duplicates are ignored.
    *
    * @throws IllegalArgumentException if there is none, there are too many or one has a bad length
    */
@@ -63,7 +62,7 @@ public final class Keyring {
   }
 
   /**
-   * Makes a key of the ring the primary.
+   * Makes an installed key the primary key.
    *
    * @throws IllegalArgumentException if the ring does not have it; nothing has changed
    */

@@ -6,9 +6,9 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * The text of Serf's keyring file: a JSON array of keys in base64, the primary first. One key
- * alone, as {@code serf keygen} prints it, is read as well. It does not touch the file system, and
- * its errors tell where the text is wrong but never quote it.
+ * Parses and formats Serf's keyring file, a JSON array of base64 keys with the primary first. A
+ * single key, as printed by {@code serf keygen}, is also accepted. This class does no file I/O. Its
+ * error messages give the position of a problem but never quote the text.
  */
 public final class KeyringFile {
   private static final int UNICODE_ESCAPE_DIGITS = 4;
@@ -23,7 +23,7 @@ public final class KeyringFile {
   /**
    * Reads a keyring.
    *
-   * @throws IllegalArgumentException if the text is not one
+   * @throws IllegalArgumentException if the text is not a valid keyring
    */
   public static Keyring parse(String text) {
     boolean array = text.indexOf('[') >= 0; // no character of base64
@@ -67,7 +67,7 @@ public final class KeyringFile {
     try {
       key = Base64.getDecoder().decode(base64);
     } catch (IllegalArgumentException e) {
-      // without the cause, which quotes a character of the key
+      // Omit the cause, because its message quotes a character of the key.
       throw invalidKey(number, "cannot be decoded");
     }
     if (!GossipKey.isSize(key.length)) {

@@ -5,14 +5,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * The name of a cluster, put in front of what its members send, so that two clusters that meet do
- * not mix. An empty label means none, and no header. It is also authenticated by every sealed
- * block, even where the header is not sent. Immutable.
+ * The cluster name, which prefixes outgoing traffic so that two clusters cannot merge by accident.
+ * An empty label has no header. Every encrypted block authenticates the label, even when the header
+ * is not sent. Immutable.
  *
  * <pre>f4 | length 1 | label</pre>
  */
 final class Label {
-  /** The type byte in front of a label. */
+  /** The type byte that precedes a label. */
   static final int TYPE = 244;
 
   private static final int HEADER_BYTES = 2;
@@ -32,12 +32,12 @@ final class Label {
     return new Label(text);
   }
 
-  /** Returns what a sealed block authenticates. */
+  /** Returns the associated data for AES-GCM. */
   byte[] associated() {
     return text;
   }
 
-  /** Bytes of the header, 0 without a label. */
+  /** Returns the header size, or 0 if there is no label. */
   int headerBytes() {
     return text.length == 0 ? 0 : HEADER_BYTES + text.length;
   }

@@ -10,7 +10,7 @@ import java.util.Arrays;
  * codes grow from 9 to 12 bits when it reaches the next power of two, not one earlier as in TIFF.
  */
 final class Lzw {
-  /** Forget all strings and start again with 9 bits. */
+  /** The code that clears the dictionary and resets the code width to 9 bits. */
   static final int CLEAR = 256;
 
   /** The code that marks the end of the data. */
@@ -22,7 +22,7 @@ final class Lzw {
 
   private Lzw() {}
 
-  /** Compresses into exactly the bytes that Go's encoder makes. Reusable; not thread-safe. */
+  /** An encoder whose output is byte-identical to Go's. Reusable; not thread-safe. */
   static final class Encoder {
     private static final int CODE_MASK = CODES - 1;
 
@@ -30,8 +30,8 @@ final class Lzw {
     private static final int COUNTER_MAX = CODES - 1;
 
     /**
-     * Known strings: code of all but the last byte (12 bits), last byte (8), code of the string
-     * (12). An empty slot is 0, which no string has, because codes of strings are above 0.
+     * The dictionary. Each entry packs the prefix code (12 bits), the last byte (8 bits) and the
+     * string's own code (12 bits). String codes are never 0, so 0 marks an empty slot.
      */
     private int[] table = {};
 
@@ -100,8 +100,8 @@ final class Lzw {
     }
 
     /**
-     * Returns the slot of the string that extends the code's by a byte, or the empty one where it
-     * goes.
+     * Returns the slot for a prefix code plus one byte, or the empty slot where it should be
+     * inserted.
      */
     private int find(int code, int next) {
       int key = (code << 8) | next;
@@ -112,7 +112,10 @@ final class Lzw {
       return slot;
     }
 
-    /** Counts one code; false if that cleared the table, so that the string gets no number. */
+    /**
+     * Advances the code counter. Returns false if that cleared the table, in which case the string
+     * gets no code.
+     */
     private boolean count() {
       counter++;
       if (counter == 1 << width) {
@@ -170,7 +173,7 @@ final class Lzw {
     private int counter;
     private int width;
 
-    /** The string of the code before, or -1 if the next one makes no string. */
+    /** The start of the previous code's string, or -1 if the next code adds no dictionary entry. */
     private int previousStart;
 
     private int previousLength;
@@ -186,7 +189,7 @@ final class Lzw {
     private int limit;
 
     /**
-     * Returns how much was produced since the last {@link #forget}, also by a decoding that failed.
+     * Returns the number of bytes produced since the last {@link #forget}, even if decoding failed.
      */
     int produced() {
       return size;
@@ -215,7 +218,7 @@ final class Lzw {
       }
     }
 
-    /** Takes one code; false at the end. */
+    /** Decodes one code. Returns false at the end of the data. */
     private boolean step() throws WireFormatException {
       int code = nextCode();
       switch (code) {

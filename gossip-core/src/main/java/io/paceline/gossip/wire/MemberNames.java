@@ -6,13 +6,14 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Reads names of members, which {@link Names#isValidMember} defines. The Go peers accept any bytes;
- * control and format characters are rejected here because names end up in logs, pages and DNS.
+ * Reads member names and validates them against {@link Names#isValidMember}. The Go peers accept
+ * any bytes; control and format characters are rejected here because names end up in logs, pages
+ * and DNS.
  */
 final class MemberNames {
   private MemberNames() {}
 
-  /** Reads a name that must be there. */
+  /** Reads a required name. */
   static String read(MsgpackReader in) throws WireFormatException {
     return required(readOptional(in));
   }

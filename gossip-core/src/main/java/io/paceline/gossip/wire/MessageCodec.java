@@ -18,10 +18,10 @@ import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One message of a datagram: its type byte and a msgpack map, or for a user message the bare bytes
- * of the layer above. What follows the map is ignored, as the Go peers do. They also accept an
- * array of the values in declaration order instead of the map. No peer sends one, and it is
- * rejected here. Keys are written in order. Stateless.
+ * Encodes and decodes a single datagram message: its type byte and a msgpack map, or for a user
+ * message the bare bytes from the upper layer. Trailing bytes are ignored, as the Go peers do. They
+ * also accept an array of the values in declaration order instead of the map. No peer sends one,
+ * and it is rejected here. Keys are written in order. Stateless.
  */
 public final class MessageCodec {
 
@@ -47,8 +47,8 @@ public final class MessageCodec {
   private MessageCodec() {}
 
   /**
-   * Returns exactly the bytes that a message takes in a datagram, type byte included, before any
-   * wrapper.
+   * Returns a message's exact encoded size in a datagram, including the type byte but excluding any
+   * wrappers.
    *
    * @throws IllegalArgumentException for messages that only streams carry
    */

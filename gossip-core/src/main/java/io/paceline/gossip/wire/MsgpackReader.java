@@ -8,11 +8,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * A cursor over received msgpack, in the old and in the new form of the specification. It accepts
- * any width of integer where the value fits, and nil for the zero value of any type, as the Go
- * peers do. It reads the given array in place and copies what it returns. A length is trusted only
- * if that many bytes are there, so that callers may size collections by the counts they get. Every
- * read passes through {@link #require}. Not thread-safe.
+ * A cursor over received msgpack, supporting both the old and the new specification. It accepts any
+ * width of integer where the value fits, and nil for the zero value of any type, as the Go peers
+ * do. It reads the given array in place and copies what it returns. A length is trusted only if
+ * that many bytes remain, so that callers may size collections by the counts they get. Every read
+ * passes through {@link #require}. Not thread-safe.
  */
 public final class MsgpackReader {
   private static final long UINT32_MAX = 0xffff_ffffL;
@@ -33,7 +33,6 @@ public final class MsgpackReader {
     this.end = offset + length;
   }
 
-  /** Returns the number of unread bytes. */
   public int remaining() {
     return end - at;
   }
@@ -50,23 +49,23 @@ public final class MsgpackReader {
     return missingBytes;
   }
 
-  /** Goes back to where {@link #position} was. */
+  /** Rewinds to an index previously returned by {@link #position}. */
   void rewind(int position) {
     at = position;
   }
 
-  /** Takes one plain byte, which is not msgpack: a type or version byte in front of a value. */
+  /** Reads a raw, non-msgpack byte, such as a type or version prefix. */
   public int rawByte() throws WireFormatException {
     return in[require(1)] & 0xff;
   }
 
-  /** Takes that many plain bytes, which are not msgpack: a body behind a header. */
+  /** Reads raw, non-msgpack bytes, such as a body that follows a header. */
   public Bytes rawBytes(int length) throws WireFormatException {
     int start = require(length);
     return Bytes.wrap(Arrays.copyOfRange(in, start, start + length));
   }
 
-  /** Takes a nil if that is what comes next. */
+  /** Consumes the next value if it is nil, and returns whether it was. */
   public boolean tryNil() throws WireFormatException {
     boolean nil = (in[require(1)] & 0xff) == NIL;
     if (!nil) {
@@ -75,7 +74,10 @@ public final class MsgpackReader {
     return nil;
   }
 
-  /** Reads an unsigned integer of 64 bits: those above {@link Long#MAX_VALUE} come out negative. */
+  /**
+   * Reads an unsigned 64-bit integer. Values above {@link Long#MAX_VALUE} are returned as negative
+   * numbers.
+   */
   public long uint64() throws WireFormatException {
     int first = rawByte();
     if (first == NIL) {
@@ -91,7 +93,7 @@ public final class MsgpackReader {
     return value;
   }
 
-  /** Reads an unsigned integer of 32 bits. */
+  /** Reads an unsigned 32-bit integer. */
   public long uint32() throws WireFormatException {
     return uint(UINT32_MAX);
   }
@@ -180,7 +182,7 @@ public final class MsgpackReader {
     return length;
   }
 
-  /** Returns the array that is read. */
+  /** Returns the backing array. */
   byte[] array() {
     return in;
   }
@@ -193,7 +195,7 @@ public final class MsgpackReader {
     return names.find(in, require(length), length);
   }
 
-  /** Reads the number of map entries; at least two bytes remain for each. */
+  /** Reads a map's entry count, and checks that at least two bytes remain per entry. */
   public int mapHeader() throws WireFormatException {
     int first = rawByte();
     if (first == NIL) {
@@ -219,7 +221,7 @@ public final class MsgpackReader {
     return count;
   }
 
-  /** Reads the number of array values; at least one byte remains for each. */
+  /** Reads an array's length, and checks that at least one byte remains per element. */
   public int arrayHeader() throws WireFormatException {
     int first = rawByte();
     if (first == NIL) {
@@ -230,7 +232,10 @@ public final class MsgpackReader {
     return count;
   }
 
-  /** Limits the elements of all arrays that are read from now on. Each may become an object. */
+  /**
+   * Limits the total number of array elements read from now on, because each may allocate an
+   * object.
+   */
   public void limitElements(int max) {
     elementsLeft = max;
   }

@@ -3,9 +3,9 @@ package io.paceline.gossip.wire;
 import io.paceline.gossip.wire.WireFormatException.Reason;
 
 /**
- * Finds where msgpack values end while their bytes still arrive. It remembers how many values it
- * waits for, so that each byte is scanned once, however the input is split. It does not check what
- * the values are or how deep they nest: the reader does, once all are there.
+ * Finds the end of msgpack values incrementally, as bytes arrive. It tracks the number of
+ * outstanding values, so each byte is scanned once however the input is split. Types and nesting
+ * depth are validated later, by the reader.
  */
 final class MsgpackScanner {
   private long awaited;

@@ -33,12 +33,11 @@ public final class MsgpackWriter {
     this.counting = counting;
   }
 
-  /** Creates a writer that keeps nothing, to learn the size that an encoding would have. */
+  /** Creates a writer that discards its output and only measures the encoded size. */
   static MsgpackWriter counting() {
     return new MsgpackWriter(new byte[0], true);
   }
 
-  /** Returns the number of bytes written so far. */
   public int size() {
     return size;
   }
@@ -58,12 +57,12 @@ public final class MsgpackWriter {
     return out;
   }
 
-  /** Forgets what was written and keeps the memory. */
+  /** Clears the output but keeps the buffer for reuse. */
   void reset() {
     size = 0;
   }
 
-  /** Writes a plain byte, which is not msgpack: a type or version byte in front of a value. */
+  /** Writes a raw, non-msgpack byte, such as a type or version prefix. */
   public MsgpackWriter rawByte(int value) {
     int start = grow(1);
     if (!counting) {
@@ -72,7 +71,7 @@ public final class MsgpackWriter {
     return this;
   }
 
-  /** Writes plain bytes, which are not msgpack: a body behind a header. */
+  /** Writes raw, non-msgpack bytes, such as a body that follows a header. */
   public MsgpackWriter rawBytes(Bytes value) {
     int start = grow(value.size());
     if (!counting) {
@@ -149,12 +148,12 @@ public final class MsgpackWriter {
     return rawHeader(value.length).rawBytes(value, 0, value.length);
   }
 
-  /** Writes the head of a map; as many keys and values must follow. */
+  /** Writes a map header. The caller must then write that many key-value pairs. */
   public MsgpackWriter mapHeader(int entries) {
     return entries <= FIXCOUNT_MAX ? rawByte(FIXMAP | entries) : wideHeader(MAP16, entries);
   }
 
-  /** Writes the head of an array; as many values must follow. */
+  /** Writes an array header. The caller must then write that many values. */
   public MsgpackWriter arrayHeader(int values) {
     return values <= FIXCOUNT_MAX ? rawByte(FIXARRAY | values) : wideHeader(ARRAY16, values);
   }
@@ -193,12 +192,12 @@ public final class MsgpackWriter {
     return this;
   }
 
-  /** Leaves room for {@link #put} and returns where. */
+  /** Reserves bytes for a later {@link #put} and returns their offset. */
   int reserve(int bytes) {
     return grow(bytes);
   }
 
-  /** Fills in what was reserved. */
+  /** Writes a big-endian value into previously reserved bytes. */
   void put(int index, long value, int bytes) {
     for (int i = 0; i < bytes; i++) {
       out[index + i] = (byte) (value >>> (8 * (bytes - 1 - i)));

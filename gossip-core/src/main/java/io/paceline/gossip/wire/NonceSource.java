@@ -3,12 +3,11 @@ package io.paceline.gossip.wire;
 import java.security.SecureRandom;
 
 /**
- * Where the nonces of sealed blocks come from. A nonce must never be reused under one key: that
- * would reveal the key's authentication secret. Tests inject fixed ones.
+ * Supplies AES-GCM nonces. A nonce must never be reused under one key: that would reveal the key's
+ * authentication secret. Tests inject fixed ones.
  */
 @FunctionalInterface
 public interface NonceSource {
-  /** Fills the array. */
   void fill(byte[] nonce);
 
   /** Random nonces, which are safe for up to 2^32 blocks under one key (NIST SP 800-38D, 8.3). */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes and decodes datagrams. From the inside out: messages, compound, compression, checksum,
- * encryption, label. It holds scratch memory, so it belongs to one thread.
+ * encryption, label. Not thread-safe, because it reuses scratch buffers.
  *
  * <pre>[label] [sealed block of] [0c crc] [09 compressed] [07 compound of] messages</pre>
  */
@@ -107,8 +107,8 @@ public final class PacketCodec {
   }
 
   /**
-   * Decodes the messages of a received datagram, in order, as far as they can be read. The array is
-   * only read, and nothing of the result refers to it.
+   * Decodes the readable messages in a datagram, in order. The array is neither modified nor
+   * retained.
    *
    * @param problems receives the error of each skipped part
    * @throws WireFormatException if no part of the datagram can be read
@@ -130,7 +130,7 @@ public final class PacketCodec {
     }
     int start = label.skip(packet, offset, length);
     if (start < 0) {
-      throw new WireFormatException(Reason.TRUNCATED, "label is cut off");
+      throw new WireFormatException(Reason.TRUNCATED, "label is truncated");
     }
     return start;
   }
@@ -207,7 +207,7 @@ public final class PacketCodec {
       }
     }
 
-    /** Takes the type byte of a wrapper. */
+    /** Consumes a wrapper's type byte and enforces the nesting limit. */
     private static MsgpackReader inside(MsgpackReader reader, int nesting)
         throws WireFormatException {
       if (nesting == WireLimits.NESTING) {
@@ -248,7 +248,7 @@ public final class PacketCodec {
       }
     }
 
-    /** Returns whether one more part may be read. Too many are reported once, then passed over. */
+    /** Returns whether one more part may be read. Excess parts are reported once, then skipped. */
     private boolean takePart() throws WireFormatException {
       partsLeft--;
       if (partsLeft == -1) {

@@ -10,9 +10,9 @@ import javax.crypto.spec.GCMParameterSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Seals and opens blocks with AES-GCM. All peers send version 1; version 0, which pads the plain
- * text to full AES blocks first (PKCS #7), is only read, unless a test asks for it. The cipher is
- * reused; not thread-safe.
+ * Encrypts (seals) and decrypts (opens) blocks with AES-GCM. All peers send version 1; version 0,
+ * which pads the plain text to full AES blocks first (PKCS #7), is only read, unless a test asks
+ * for it. The cipher is reused; not thread-safe.
  *
  * <pre>version 1 | nonce 12 | cipher text | tag 16</pre>
  */
@@ -22,7 +22,7 @@ final class SealedBlock {
 
   static final int VERSION_PADDED = 0;
 
-  /** What sealing adds in version 1. */
+  /** The encryption overhead in version 1. */
   static final int OVERHEAD_BYTES = 29;
 
   private static final int NONCE_BYTES = 12;
@@ -109,7 +109,7 @@ final class SealedBlock {
     throw undecryptable("none of " + keys.size() + " keys decrypts the message");
   }
 
-  /** Returns the plain text, or null if the key does not fit. */
+  /** Returns the plaintext, or null if the key is wrong. */
   private byte @Nullable [] decrypt(
       byte[] in, int offset, int length, GossipKey key, GCMParameterSpec nonce, byte[] associated) {
     try {

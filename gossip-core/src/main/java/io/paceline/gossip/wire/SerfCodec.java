@@ -174,7 +174,7 @@ public final class SerfCodec {
     return types;
   }
 
-  /** Takes the first byte of a payload, which must be the expected one. */
+  /** Reads a payload's first byte and checks that it has the expected value. */
   private static void expect(MsgpackReader in, int code) throws WireFormatException {
     int found = in.rawByte();
     if (found != code) {
@@ -362,7 +362,7 @@ public final class SerfCodec {
   // ---- relays ----
 
   /*
-   * A message to pass on: a header map, and behind it a complete Serf message.
+   * A message to pass on: a header map, followed by a complete Serf message.
    *
    * {DestAddr: {IP, Port, Zone}, DestName} | type | body
    */
@@ -774,15 +774,14 @@ public final class SerfCodec {
     return out.toBytes();
   }
 
-  /** Writes the tags as a plain map. */
   private static void writeTags(MsgpackWriter out, Map<String, String> tags) {
     out.mapHeader(tags.size());
     tags.forEach((name, value) -> out.string(name).string(value));
   }
 
   /**
-   * Decodes a member's meta as its tags; one that is not in the form of tags is the text of its
-   * role.
+   * Decodes a member's metadata into tags. Metadata without the tag marker is treated as a legacy
+   * role name.
    */
   public static Map<String, String> decodeTags(Bytes meta) throws WireFormatException {
     if (meta.isEmpty() || meta.at(0) != TAGS) {

@@ -9,7 +9,7 @@ import java.net.UnknownHostException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes the fields that several messages share, each with its rule. */
+/** Reads, validates and writes the fields that several messages share. */
 final class SharedFields {
   /** The version vector of nearly every peer, shared to avoid an allocation per message. */
   private static final byte[] SERF_VERSIONS = {1, 5, 2, 2, 5, 5};
@@ -100,7 +100,7 @@ final class SharedFields {
         + (source == null || source.port() == 0 ? 0 : 1);
   }
 
-  /** SourceAddr, SourceNode and SourcePort, each omitted when empty. */
+  /** Writes SourceAddr, SourceNode and SourcePort, each omitted when empty. */
   static void writeSource(MsgpackWriter out, String node, @Nullable PeerAddress source) {
     if (source != null) {
       writeIp(out, "SourceAddr", source);

@@ -6,15 +6,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes one direction of a stream: one message, compressed if that is on, encrypted
- * if there is a keyring. The side that opened the stream puts the label in front; the answer
- * carries none, but both authenticate it. It holds scratch memory, so it and its decoders belong to
- * one thread.
+ * Encodes and decodes one direction of a stream: a single message, optionally compressed and
+ * encrypted. Only the side that opened the stream sends the label, but both sides authenticate it.
+ * The codec reuses scratch buffers, so it and its decoders must stay on one thread.
  *
  * <pre>[label] [0a length 4, sealed block of] [09 compressed] message</pre>
  */
 public final class StreamCodec {
-  /** The type byte in front of a sealed block. */
+  /** The type byte that precedes a sealed block. */
   static final int SEALED_TYPE = 10;
 
   static final int SEALED_HEADER_BYTES = 5;
@@ -96,7 +95,7 @@ public final class StreamCodec {
     }
   }
 
-  /** Returns what the block authenticates: the five bytes in front of it, then the label. */
+  /** Returns the AES-GCM associated data: the five-byte block header followed by the label. */
   private byte[] associated(byte[] stream, int header) {
     byte[] text = label.associated();
     byte[] associated = new byte[SEALED_HEADER_BYTES + text.length];
@@ -105,7 +104,7 @@ public final class StreamCodec {
     return associated;
   }
 
-  /** Creates a decoder for one stream; bad entries of a push/pull are left out without notice. */
+  /** Creates a decoder for one stream that silently skips invalid push/pull entries. */
   public StreamDecoder decoder(boolean fromOpener) {
     return decoder(fromOpener, problem -> {});
   }
@@ -144,10 +143,7 @@ public final class StreamCodec {
         in, header + SEALED_HEADER_BYTES, length, keyring.snapshot(), associated(in, header));
   }
 
-  /**
-   * Returns a reader at the type byte of the message, behind the compressed envelope if there is
-   * one.
-   */
+  /** Returns a reader positioned at the message's type byte, decompressing first if necessary. */
   MsgpackReader decompressed(byte[] in, int offset, int length, int limit)
       throws WireFormatException {
     if (length == 0) {

@@ -8,12 +8,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the bytes of one side of one stream until they make a message. It keeps no more than
- * were received, whatever lengths they announce, looks at each byte once while it waits, and
- * decrypts, decompresses and reads when the last one is there. Not thread-safe.
+ * Buffers incoming stream bytes until they form a complete message. The buffer grows with the bytes
+ * received, not with the lengths they declare. Each byte is scanned once, and the message is
+ * decrypted, decompressed and parsed only when it is complete. Not thread-safe.
  */
 public final class StreamDecoder {
-  /** The longest label and the header of a sealed block, in front of what has a limit. */
+  /**
+   * The maximum size of the label and encryption header, which do not count toward the message size
+   * limit.
+   */
   private static final int FRAMING_BYTES =
       2 + WireLimits.LABEL_BYTES + StreamCodec.SEALED_HEADER_BYTES;
 
@@ -27,7 +30,7 @@ public final class StreamDecoder {
   private byte[] buffer = {};
   private int size;
 
-  /** Where the part behind the label starts, or -1 while the label is not complete. */
+  /** The offset of the first byte after the label, or -1 while the label is incomplete. */
   private int start = -1;
 
   /** Set once it is known that the stream is not encrypted. */
@@ -43,13 +46,13 @@ public final class StreamDecoder {
     this.problems = problems;
   }
 
-  /** Takes the next bytes, without a memory budget. */
+  /** Appends received bytes, without a memory budget. */
   public @Nullable Message feed(byte[] bytes) throws WireFormatException {
     return feed(bytes, Long.MAX_VALUE);
   }
 
   /**
-   * Takes the next bytes, which are copied.
+   * Appends a copy of the received bytes.
    *
    * @param memory the memory budget for decompression, if lower than the fixed limit
    * @return the message once it is complete, else null; null for all that follows it
@@ -162,7 +165,7 @@ public final class StreamDecoder {
     return StreamMessageCodec.read(body, problems);
   }
 
-  /** Returns the members that a message announces. The reader stays where it is. */
+  /** Returns the member count that a message declares, without advancing the reader. */
   private static int nodes(MsgpackReader body) throws WireFormatException {
     int start = body.position();
     int nodes =
@@ -204,7 +207,10 @@ public final class StreamDecoder {
       this.start = start;
     }
 
-    /** Returns whether the message is complete; the array holds at least what it held before. */
+    /**
+     * Returns whether the message is complete. The array must still contain the bytes from earlier
+     * calls.
+     */
     boolean isComplete(byte[] in, int end) throws WireFormatException {
       while (awaited != Awaited.NOTHING && pass(in, end)) {}
       return awaited == Awaited.NOTHING;

@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One message of a stream. A ping, an ack and an error have the same form as in a datagram; a user
- * message says its length first, since nothing else ends it.
+ * Encodes and decodes a single stream message. Pings, acks and errors have the same format as in a
+ * datagram. A user message is length-prefixed, because nothing else marks its end.
  */
 final class StreamMessageCodec {
   private static final FieldNames FIELDS = FieldNames.of("Error", "UserMsgLen");
@@ -50,7 +50,7 @@ final class StreamMessageCodec {
     out.rawBytes(message.body());
   }
 
-  /** Reads one message; what follows it is ignored. */
+  /** Reads one message and ignores any trailing bytes. */
   static Message read(MsgpackReader in, Consumer<WireFormatException> problems)
       throws WireFormatException {
     return switch (type(in.rawByte())) {
@@ -64,7 +64,7 @@ final class StreamMessageCodec {
     };
   }
 
-  /** Returns the type of a message that may go by stream. */
+  /** Returns the message type for a code, rejecting types that are not allowed on a stream. */
   static MessageType type(int code) throws WireFormatException {
     MessageType type = MessageCodec.type(code);
     return switch (type) {
@@ -106,7 +106,7 @@ final class StreamMessageCodec {
    * {Join, Nodes, UserStateLen} | Nodes x {Addr, … Vsn} | user state
    */
 
-  /** What comes first and says how much follows. */
+  /** The push/pull header, which declares the member count and the user state size. */
   record PushPullHeader(boolean join, int nodes, int userStateBytes) {}
 
   private static void writePushPull(MsgpackWriter out, PushPull state) {

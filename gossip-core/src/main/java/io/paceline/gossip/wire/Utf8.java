@@ -56,7 +56,7 @@ final class Utf8 {
     }
   }
 
-  /** Reads strictly: malformed sequences are refused, not replaced. */
+  /** Decodes UTF-8 strictly, rejecting malformed sequences instead of replacing them. */
   static String decode(byte[] bytes, int offset, int length) throws CharacterCodingException {
     return StandardCharsets.UTF_8
         .newDecoder()

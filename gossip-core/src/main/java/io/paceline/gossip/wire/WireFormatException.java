@@ -1,9 +1,9 @@
 package io.paceline.gossip.wire;
 
 /**
- * Received bytes that break the protocol. It is the sender's fault, never ours, and nothing was
- * changed by reading them. It has no stack trace, because remote parties control how many are
- * thrown, and its text never quotes received bytes.
+ * Thrown when received bytes violate the protocol. It always indicates a sender error, and no state
+ * has changed. It has no stack trace, because remote parties control how often it is thrown, and
+ * its message never quotes received bytes.
  */
 public final class WireFormatException extends Exception {
   private static final long serialVersionUID = 1;
@@ -15,20 +15,19 @@ public final class WireFormatException extends Exception {
     this.reason = reason;
   }
 
-  /** Returns the kind of fault, by which faults are counted. */
+  /** Returns the category under which this fault is counted. */
   public Reason reason() {
     return reason;
   }
 
-  /** The kinds of fault. */
   public enum Reason {
-    /** The bytes end too early. */
+    /** The input ends unexpectedly. */
     TRUNCATED,
-    /** Nothing where a message should be: an empty datagram, compound part or envelope. */
+    /** A datagram, compound part or envelope is empty. */
     EMPTY,
     /** Not msgpack, not the expected type, or a number that does not fit its field. */
     MALFORMED,
-    /** Readable, but against a rule: a bad name, address, meta or version vector. */
+    /** The message is well-formed, but has an invalid name, address, metadata or version vector. */
     INVALID_VALUE,
     /** A type byte that is unknown, or not valid in this position. */
     UNKNOWN_TYPE,
@@ -36,17 +35,17 @@ public final class WireFormatException extends Exception {
     TOO_DEEP,
     /** More bytes, parts or entries than {@link WireLimits} allows. */
     TOO_LARGE,
-    /** The CRC differs. */
+    /** The CRC does not match. */
     BAD_CHECKSUM,
-    /** A label other than ours, or none where we have one. */
+    /** The label is missing or does not match ours. */
     BAD_LABEL,
-    /** The compressed bytes are not what the algorithm produces. */
+    /** The compressed data is corrupt. */
     BAD_COMPRESSION,
-    /** No key of the ring decrypts it, or the sealed block is malformed. */
+    /** No key in the keyring decrypts the message, or the encrypted block is malformed. */
     UNDECRYPTABLE,
-    /** Plain although we have a keyring. */
+    /** The message is unencrypted, but this node requires encryption. */
     NOT_ENCRYPTED,
-    /** Encrypted although we have no keyring. */
+    /** The message is encrypted, but this node has no keyring. */
     UNEXPECTED_ENCRYPTION
   }
 }

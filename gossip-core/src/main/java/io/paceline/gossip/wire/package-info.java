@@ -1,7 +1,7 @@
 /**
- * Encodes and decodes messages: msgpack, compound, compression, checksum, encryption, label. It
- * knows nothing of sockets or of the engine. Whatever is wrong with received bytes becomes a {@link
- * io.paceline.gossip.wire.WireFormatException}; whatever a sender can make grow has its bound in
+ * Encodes and decodes messages: msgpack, compound, compression, checksum, encryption, label. It is
+ * independent of sockets and the engine. Invalid input causes a {@link
+ * io.paceline.gossip.wire.WireFormatException}; every size that a sender controls is bounded by
  * {@link io.paceline.gossip.wire.WireLimits}.
  */
 @NullMarked

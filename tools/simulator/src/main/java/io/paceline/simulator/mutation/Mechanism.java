@@ -104,7 +104,7 @@ public enum Mechanism {
       case REFUTABLE_DEATHS ->
           List.of(
               in("Membership", "awaitsRefutation", doesNothing()),
-              in("Membership", "onSuspicionExpired", getsZeroFrom("seemsCutOff")));
+              in("Membership", "onSuspicionExpired", getsZeroFrom("seemsIsolated")));
     };
   }
 
