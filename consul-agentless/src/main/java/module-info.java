@@ -2,7 +2,7 @@
  * Reads and writes Consul's catalog without a Consul agent. Start with {@link
  * io.paceline.consul.ConsulServers}.
  */
-// Our other modules are compiled later.
+// The targets of the qualified exports are compiled after this module.
 @SuppressWarnings("module")
 module io.paceline.consul {
   requires static java.compiler; // for @Generated
@@ -24,7 +24,7 @@ module io.paceline.consul {
   exports io.paceline.consul.config;
   exports io.paceline.consul.status;
 
-  // Not API.
+  // Internal packages, exported only to other Paceline modules.
   exports io.paceline.consul.agent to
       io.paceline;
   exports io.paceline.consul.client to

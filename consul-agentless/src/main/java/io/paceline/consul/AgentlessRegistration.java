@@ -6,17 +6,17 @@ import io.paceline.consul.status.ConsulException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Registers this process's services directly with the Consul servers, on a node of its own. The
- * node is created with the first service. An instance is written again whenever the catalog loses
- * it, until it is deregistered (Consul: anti-entropy). Unreachable servers only delay
+ * Registers this process's services directly with the Consul servers, under its own node. The node
+ * is created with the first service. An instance is re-registered whenever it goes missing from the
+ * catalog, until it is deregistered (Consul: anti-entropy). Unreachable servers only delay
  * registrations.
  *
  * <p>The process renews a session while it runs. If it is killed, the session ends, and its
- * instances count as critical. For servers that do not mark them by themselves, each registration
- * also marks and removes the nodes of killed peers, if its token may write them.
+ * instances count as critical. Older servers do not mark them critical, so each registration also
+ * marks and later removes the nodes of killed peers, if its token has write permission for them.
  *
- * <p>Thread-safe. Only {@link #close} blocks. Futures complete on shared threads, so code that is
- * chained to them may block.
+ * <p>Thread-safe. Only {@link #close} blocks. Futures complete on shared threads, so chained
+ * callbacks may block.
  */
 public final class AgentlessRegistration implements AutoCloseable {
   private final NodeRegistration registration;
@@ -26,7 +26,7 @@ public final class AgentlessRegistration implements AutoCloseable {
   }
 
   /**
-   * Starts a registration that has no services yet. Close it before the servers.
+   * Starts a registration that has no services yet. Close it before closing {@code servers}.
    *
    * @param node the name of this process, which appears in Consul as {@code paceline-NODE}. It must
    *     be unique in the datacenter, and stay the same after a restart
@@ -51,7 +51,7 @@ public final class AgentlessRegistration implements AutoCloseable {
     return registration.register(instance);
   }
 
-  /** Deregisters the instance with the given ID. The future tells whether it was registered. */
+  /** Deregisters the instance with the given ID. The result indicates whether it was registered. */
   public CompletableFuture<Boolean> deregister(String id) {
     return registration.deregister(id);
   }

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client for the Consul servers of one datacenter, shared by a catalog and registrations. It
- * picks a server at random and keeps using it. If a request fails in a way that another server
- * might not, the client fails over to a server that has not failed recently. Thread-safe.
+ * picks a server at random and keeps using it. If a request fails but might succeed elsewhere, the
+ * client fails over to a server that has not failed recently. Thread-safe.
  */
 public final class ConsulServers implements AutoCloseable {
   private final ConsulCatalogConfig reads;
@@ -42,7 +42,7 @@ public final class ConsulServers implements AutoCloseable {
   }
 
   /**
-   * Returns Consul's catalog, which answers from memory. The first call starts its blocking
+   * Returns Consul's catalog, which serves lookups from memory. The first call starts its blocking
    * queries. It is {@linkplain ServiceCatalog#ready ready} when a server has responded.
    *
    * <p>The catalog follows the services that are watched or were recently looked up. Any other
@@ -70,7 +70,7 @@ public final class ConsulServers implements AutoCloseable {
         connection, RegistrationConfig.builder(node, advertise).sessionTtl(sessionTtl).build());
   }
 
-  /** Closes the catalog, and aborts the requests in progress. */
+  /** Closes the catalog, and aborts in-flight requests. */
   @Override
   public void close() {
     connection.close();

@@ -1,4 +1,4 @@
-/** Consul's catalog without a Consul agent. */
+/** Service registration and discovery with Consul, without a local Consul agent. */
 @NullMarked
 package io.paceline.consul;
 

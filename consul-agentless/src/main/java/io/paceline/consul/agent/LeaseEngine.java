@@ -32,21 +32,22 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Keeps the instances of this process registered at one of several agents. It belongs to the
- * driver's thread.
+ * Keeps the instances of this process registered with one of several agents. It is confined to the
+ * driver thread.
  *
- * <p>Each instance has a <em>lease</em>: after registering it, the engine always has a renewal open
- * at the agent. The agent removes the instance when that connection closes, and fails the renewal
+ * <p>Each instance has a <em>lease</em>: after registering it, the engine always keeps a renewal
+ * request open. The agent removes the instance when that connection closes, and fails the renewal
  * when it is about to stop. After a failure, the {@link ServerMonitor} selects another agent. The
- * instance is registered there, and is deregistered at the former agent only when the members have
- * acknowledged that. So a caller sees it twice for a moment, but never misses it.
+ * instance is registered there, and is deregistered from the previous agent only after the members
+ * have acknowledged the new registration. Clients therefore briefly see the instance twice, but it
+ * is never missing.
  */
 final class LeaseEngine {
   private static final Logger log = LoggerFactory.getLogger(LeaseEngine.class);
 
   /**
    * How long the agent holds a renewal before it responds. It is short, so that the engine fails
-   * over from a frozen agent before the lease expires after 15 s.
+   * over from a hung agent before the lease expires after 15 s.
    */
   private static final Duration HOLD = Duration.ofSeconds(5);
 
@@ -68,7 +69,7 @@ final class LeaseEngine {
     monitor.probe();
   }
 
-  /** Sets the instances that this process should have at the agent. Any others are deregistered. */
+  /** Sets the instances to keep registered with the agent. Any others are deregistered. */
   void update(List<ServiceInstance> instances) {
     Map<String, ServiceInstance> wanted = new HashMap<>();
     for (ServiceInstance instance : instances) {
@@ -78,7 +79,7 @@ final class LeaseEngine {
     List.copyOf(leases.values()).forEach(lease -> lease.want(wanted.get(lease.id)));
   }
 
-  /** Completes when an agent has accepted or refused each change so far. */
+  /** Completes when an agent has accepted or rejected every change made so far. */
   Pending<Done> settled() {
     Pending<Done> settled = new Pending<>();
     settled.onCancel(() -> awaitingSettled.remove(settled));
@@ -116,7 +117,7 @@ final class LeaseEngine {
     List.copyOf(leases.values()).forEach(Lease::followSelectedAgent);
   }
 
-  /** One instance. It has at most one request in progress, which {@link #next} chooses. */
+  /** The lease of one instance. At most one request is in flight; {@link #next} chooses it. */
   private final class Lease {
     private final String id;
     private final Alarm retry = new Alarm(agents.driver(), this::next);
@@ -128,7 +129,7 @@ final class LeaseEngine {
 
     private @Nullable ServiceInstance wanted; // null if it is to be removed
     private ConsulAddress agent = monitor.server();
-    private boolean registered; // whether that agent has what is wanted
+    private boolean registered; // whether that agent has the desired state
     private boolean refused;
     private boolean releasing;
     private @Nullable ServiceInstance sending; // null unless the request is a registration
@@ -143,7 +144,7 @@ final class LeaseEngine {
         wanted = instance;
         registered = false;
         refused = false;
-        // The agent could execute an aborted write after the next one.
+        // Never abort a write: the agent could still apply it after the next one.
         if (sending == null && !releasing) {
           next();
         }
@@ -201,10 +202,10 @@ final class LeaseEngine {
     }
 
     /**
-     * Deregisters the instance at its former agents, once the members know its new one. If the
-     * token is not allowed to wait for the members, the instance is deregistered immediately. This
-     * method does not wait for the former agents, because one that is frozen would delay the
-     * renewal.
+     * Deregisters the instance from its previous agents once the members know about the new
+     * registration. If the token is not allowed to wait for the members, the instance is
+     * deregistered immediately. This method does not wait for the previous agents, because a hung
+     * one would delay the renewal.
      */
     private Pending<Done> move() {
       return awaitMembers(agent)
@@ -228,7 +229,7 @@ final class LeaseEngine {
 
     private Pending<Done> release() {
       List<Pending<ConsulResponse>> all = holders.stream().map(this::deregister).toList();
-      // After a failure, the instance stays at that agent until its lease ends.
+      // If deregistration fails, the instance stays on that agent until its lease expires.
       Pending<Done> released =
           Pending.forEach(all, one -> one.handle(ok -> Pending.done(), e -> Pending.done()));
       return released.thenRun(

@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects a process that is not a member to Paceline's agents. Their catalog is read by the engine
- * that reads Consul's, and a {@link LeaseEngine} registers the local services. Thread-safe.
+ * Connects a non-member process to Paceline agents. Their catalog is read by the same engine as the
+ * Consul catalog, and a {@link LeaseEngine} registers the local services. Thread-safe.
  */
 public final class RemoteAgents implements AutoCloseable {
   static final Acknowledgements NOT_ACKNOWLEDGED = Acknowledgements.of(0, List.of("the agent"));
@@ -37,7 +37,7 @@ public final class RemoteAgents implements AutoCloseable {
 
   private volatile boolean active;
 
-  // These belong to the driver's thread. A process that only reads has no engine.
+  // Confined to the driver thread. A read-only process has no engine.
   private @Nullable LeaseEngine engine;
   private boolean hasLeft;
 
@@ -45,7 +45,7 @@ public final class RemoteAgents implements AutoCloseable {
    * Starts reading, without waiting for an agent. Nothing is registered before {@link #register}.
    *
    * @param local the services of this process
-   * @param address the address for instances that have none; empty for that of the agent's node
+   * @param address the address for instances that have none; empty to use the agent's node address
    */
   public RemoteAgents(ClientConfig config, Cluster local, String address) {
     this.agents = ServerGroup.of(ServerKind.AGENT, config);
@@ -124,8 +124,8 @@ public final class RemoteAgents implements AutoCloseable {
   }
 
   /**
-   * Drains the local services, and then removes them from the agent. The catalog still answers
-   * afterwards.
+   * Drains the local services, and then removes them from the agent. The catalog remains readable
+   * afterward.
    *
    * @return a future that completes within five seconds, and never fails
    */
@@ -148,8 +148,8 @@ public final class RemoteAgents implements AutoCloseable {
   }
 
   /**
-   * Runs work on the driver's thread. The result completes on a shared thread, with the fallback if
-   * the work fails or is late.
+   * Runs work on the driver thread. The result completes on a shared thread, with the fallback if
+   * the work fails or times out.
    */
   private <T> CompletableFuture<T> await(Duration limit, T fallback, Supplier<Pending<T>> work) {
     return SharedThreads.completeAfter(limit, agents.submit(work), fallback)
@@ -157,7 +157,7 @@ public final class RemoteAgents implements AutoCloseable {
             (result, failure) -> failure == null ? result : fallback, SharedThreads.EXECUTOR);
   }
 
-  /** Closes the connections. Unless {@link #leave} came first, the agent sees a crash. */
+  /** Closes the connections. Without a prior {@link #leave}, the agent treats this as a crash. */
   @Override
   public void close() {
     active = false;

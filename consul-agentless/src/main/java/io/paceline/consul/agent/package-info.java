@@ -1,4 +1,4 @@
-/** Uses Paceline's agents for a process that is not a member: it reads and registers there. */
+/** Lets a non-member process discover and register services through Paceline agents. */
 @NullMarked
 package io.paceline.consul.agent;
 

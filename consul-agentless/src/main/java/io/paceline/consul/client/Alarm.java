@@ -3,7 +3,7 @@ package io.paceline.consul.client;
 import io.paceline.catalog.Subscription;
 import org.jspecify.annotations.Nullable;
 
-/** A one-shot timer that can be rescheduled. It belongs to the driver's thread. */
+/** A one-shot timer that can be rescheduled. It is confined to the driver thread. */
 public final class Alarm {
   private final ConsulDriver driver;
   private final Runnable task;

@@ -4,7 +4,8 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * A response body that fails with {@link BodyTooLargeException} beyond a limit. Not thread-safe.
+ * A response body that throws {@link BodyTooLargeException} if it exceeds a size limit. Not
+ * thread-safe.
  */
 final class BoundedInput extends InputStream {
   private final InputStream body;

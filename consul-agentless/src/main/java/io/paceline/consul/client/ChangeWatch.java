@@ -12,13 +12,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repeats a stale blocking query, so that an engine learns of a change without polling. A response
- * is only a hint: it may be outdated or repeat the previous one, and a frozen server sends none.
- * The engine must therefore confirm a change before it acts.
+ * Runs a stale blocking query in a loop, so that an engine learns of a change without polling. A
+ * response is only a hint: it may be outdated or repeat the previous one, and a hung server sends
+ * none. The engine must therefore confirm a change before it acts.
  *
- * <p>The watch has no probe. It stays with the server that gets this process's other requests, and
- * starts over when they fail over or recover. So each renewal of a session also tests the watch's
- * server. This class belongs to the driver's thread.
+ * <p>The watch has no probe. It uses the same server as this process's other requests, and starts
+ * over when they fail over or recover. Each session renewal therefore also tests the watch's
+ * server. This class is confined to the driver thread.
  */
 public final class ChangeWatch implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ChangeWatch.class);
@@ -45,7 +45,7 @@ public final class ChangeWatch implements AutoCloseable {
   private boolean closed;
 
   /**
-   * Starts watching the path below {@code /v1}. A server holds a query for at most {@code waitMax}.
+   * Starts watching a path under {@code /v1}. A server holds a query for at most {@code waitMax}.
    */
   public ChangeWatch(ServerGroup servers, List<String> path, Duration waitMax, Listener listener) {
     this.servers = servers;

@@ -14,13 +14,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The connections to one server for one kind of request. An exchange takes the most recently used
- * connection that can carry it, so that the others expire. If the pool is at its limit, the
- * exchange waits for at most the connect timeout. The pool belongs to the transport's event loop.
+ * connection that is available, so that the others time out. If the pool is at its limit, the
+ * exchange waits for at most the connect timeout. The pool is confined to the transport's event
+ * loop.
  */
 final class ConnectionPool {
   /**
-   * The idle timeout of a spare connection, which counts against a limit that other processes may
-   * share. It outlasts the pause between two blocking queries.
+   * The idle timeout for spare connections, which count against a limit that other processes may
+   * share. It is longer than the pause between two blocking queries.
    */
   private static final Duration SPARE_IDLE_MAX = Duration.ofSeconds(3);
 
@@ -81,7 +82,9 @@ final class ConnectionPool {
         });
   }
 
-  /** Reuses a connection that has become idle. Only the last one in use stays open for long. */
+  /**
+   * Returns an idle connection to the pool. Only the last active one gets the long idle timeout.
+   */
   void onIdle(ServerConnection connection) {
     connections.remove(connection);
     boolean spare = !connections.stream().allMatch(ServerConnection::isIdle);
@@ -91,7 +94,7 @@ final class ConnectionPool {
     serveWaiting();
   }
 
-  /** Removes a connection, and sends the exchanges again that it has left unanswered. */
+  /** Removes a closed connection and resends its unanswered requests. */
   void onClosed(ServerConnection connection, List<Exchange> unanswered) {
     connections.remove(connection);
     unanswered.forEach(this::send);

@@ -7,24 +7,21 @@ import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
 /**
- * Everything that the engines for Consul need from the outside world: requests, time, timers and
- * random numbers. The engines use nothing else, so a simulation can run them in virtual time and
- * repeat a run from its seed.
+ * Provides the Consul engines with requests, time, timers and random numbers. The engines use
+ * nothing else, so a simulation can run them in virtual time and replay a run from its seed.
  *
- * <p>A driver has one thread, which runs all tasks, timers and results in turn. The engines' state
- * belongs to that thread and needs no locks, and no task may block. Other threads may only call
- * {@link #execute} and {@link #nanoTime}.
+ * <p>A driver has one thread, which runs all tasks, timers and callbacks sequentially. The engines'
+ * state is confined to that thread and needs no locks, and no task may block. Other threads may
+ * only call {@link #execute} and {@link #nanoTime}.
  */
 public interface ConsulDriver extends Executor, AutoCloseable {
-  /** Returns the time of a monotonic clock. Only differences have a meaning. */
+  /** Returns the monotonic time in nanoseconds. Only differences are meaningful. */
   long nanoTime();
 
   /** Returns the source of all jitter and of all random choices. */
   RandomGenerator random();
 
-  /**
-   * Runs the task on the driver's thread after all queued tasks, and never on the caller's stack.
-   */
+  /** Runs the task on the driver thread after all queued tasks, and never on the caller's stack. */
   @Override
   void execute(Runnable task);
 
@@ -32,9 +29,9 @@ public interface ConsulDriver extends Executor, AutoCloseable {
   Subscription schedule(long delayNanos, Runnable task);
 
   /**
-   * Sends one request to one server. The result is the response, whatever its status. It arrives in
-   * a later task, within the request's deadline. Without a complete response, it fails as {@code
-   * UNREACHABLE}, {@code BAD_RESPONSE} or {@code OVERLOADED}.
+   * Sends one request to one server. The result is the response, regardless of its status. It
+   * arrives in a later task, within the request's deadline. Without a complete response, it fails
+   * as {@code UNREACHABLE}, {@code BAD_RESPONSE} or {@code OVERLOADED}.
    */
   Pending<ConsulResponse> send(ConsulAddress server, ConsulRequest request);
 

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * One request to Consul's HTTP API, without the server that it goes to.
+ * One request to Consul's HTTP API, independent of the target server.
  *
  * @param method the HTTP method
  * @param segments the path after {@code /v1}, unescaped
@@ -100,7 +100,7 @@ public record ConsulRequest(
     return query.containsKey("index");
   }
 
-  /** Returns the index that the request waits to be exceeded, or 0 if a server responds at once. */
+  /** Returns the index that the query blocks on, or 0 for a non-blocking request. */
   long index() {
     return Long.parseLong(query.getOrDefault("index", "0"));
   }
@@ -121,7 +121,7 @@ public record ConsulRequest(
     return GoDuration.parse(query.getOrDefault("wait", "0s")).orElseThrow();
   }
 
-  /** Returns this blocking query as a read that does not wait. */
+  /** Returns a non-blocking copy of this query. */
   ConsulRequest nonBlocking(Duration timeout) {
     Map<String, String> fewer = new LinkedHashMap<>(query);
     fewer.remove("index");
@@ -146,7 +146,7 @@ public record ConsulRequest(
     if (isBlocking()) {
       return Pool.WATCHES;
     }
-    // The renewal of a lease waits too. Its process is no agent, and so forwards nothing.
+    // Lease renewals also block. Only non-agents send them, so this pool is otherwise unused.
     return query.containsKey("wait") ? Pool.FORWARDED : Pool.CONTROL;
   }
 

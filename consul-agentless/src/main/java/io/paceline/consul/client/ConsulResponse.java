@@ -20,13 +20,13 @@ import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A complete response of a Consul server. The body stays as compressed as it arrived, and is
- * decompressed while it is read, up to a limit. Immutable.
+ * A complete response from a Consul server. The body is stored as received, and is decompressed
+ * while it is read, up to a size limit. Immutable.
  */
 public final class ConsulResponse {
   private static final Gson GSON = new Gson();
 
-  /** How many times larger than the usual limit a body may be if it is parsed as a stream. */
+  /** The multiplier applied to the body size limit when a response is parsed as a stream. */
   private static final long STREAM_FACTOR = 4;
 
   private static final int ERROR_BYTES_MAX = 4_096;
@@ -57,7 +57,7 @@ public final class ConsulResponse {
    * @param knownLeader whether the server knew a leader; trust it for stale reads only
    * @param lastContactMillis how long ago the server heard from the leader
    * @param filteredByAcls whether ACLs filtered the results
-   * @param defaultDeny whether ACLs deny what no rule allows
+   * @param defaultDeny whether the default ACL policy is deny
    * @param retryAfterSeconds when to retry
    */
   public record Headers(

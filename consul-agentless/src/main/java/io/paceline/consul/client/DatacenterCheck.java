@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds a client's requests back until a server has confirmed its datacenter. A process that
- * assumes another datacenter would report that Consul's services do not exist. With this check, it
- * writes nothing, and those services stay unknown. It belongs to the driver's thread.
+ * Holds a client's requests back until a server has confirmed its datacenter. A process that is
+ * configured with the wrong datacenter would report that Consul's services do not exist. With this
+ * check, it writes nothing, and those services stay unknown. It is confined to the driver thread.
  */
 public final class DatacenterCheck {
   private static final Logger log = LoggerFactory.getLogger(DatacenterCheck.class);
@@ -30,7 +30,7 @@ public final class DatacenterCheck {
     this.onMismatch = onMismatch;
   }
 
-  /** Returns the request for a server's datacenter. It needs neither a token nor a leader. */
+  /** Returns a request that asks a server for its datacenter. It needs no token or leader. */
   public static ConsulRequest request(Duration deadline) {
     return ConsulRequest.get(deadline, "catalog", "datacenters").with(WireRequest.Reuse.PIPELINED);
   }
@@ -48,7 +48,7 @@ public final class DatacenterCheck {
 
   /** Returns the error message for a mismatch. */
   public static String mismatch(String own, String ofServers) {
-    return "this member's datacenter is %s, but that of the Consul servers is %s"
+    return "this member's datacenter is %s, but the Consul servers are in %s"
         .formatted(own, ofServers);
   }
 

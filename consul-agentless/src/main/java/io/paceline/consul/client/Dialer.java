@@ -85,7 +85,7 @@ final class Dialer {
   }
 
   /**
-   * Connects to a server. Call it on the event loop, where the future completes too. Cancelling the
+   * Connects to a server. Call it on the event loop, where the future completes too. Canceling the
    * future closes the socket.
    */
   CompletableFuture<Channel> dial(ConsulAddress server) {
@@ -217,10 +217,11 @@ final class Dialer {
   /** Prepares a socket, and handles its errors until the connection is in use. */
   private static final class Setup extends ChannelInboundHandlerAdapter {
     /**
-     * Keepalive probes start after 10 s and fail after another 5 s. A blocking query is silent for
-     * minutes. If only its connection is dead, as after a change of this host's address, nothing
-     * else reveals that, and its result counts as current meanwhile. So the sum must stay below the
-     * 20 s in which a dead instance is removed. A platform that lacks an option ignores it.
+     * Enables TCP keepalive: probes start after 10 s and fail after another 5 s. A blocking query
+     * can be idle for minutes. Only keepalive detects that its connection is dead, for example
+     * after this host's address changes, and until then its result is treated as current. The total
+     * must therefore stay below the 20 s allowed for removing a dead instance. Unsupported options
+     * are ignored.
      */
     @Override
     public void handlerAdded(ChannelHandlerContext context) {

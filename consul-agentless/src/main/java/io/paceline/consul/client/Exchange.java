@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request on its way through the transport, from the wait for a connection to the last byte of
- * the response. It ends exactly once. It belongs to the transport's event loop.
+ * An in-flight request, from acquiring a connection to reading the last byte of the response. It
+ * completes exactly once. It is confined to the transport's event loop.
  */
 final class Exchange {
   /** Receives the response on the event loop. It must not block. */
@@ -25,7 +25,7 @@ final class Exchange {
     /** Receives the status and the headers. Throwing an exception rejects the response. */
     void onHead(HttpResponse head, Exchange exchange) throws IOException;
 
-    /** Receives a part of the body, which is valid only during the call. Throwing rejects it. */
+    /** Receives a body chunk, which is valid only during the call. Throw to reject the response. */
     void onContent(ByteBuf part, Exchange exchange) throws IOException;
 
     void onEnd();
@@ -93,7 +93,7 @@ final class Exchange {
     connection = sending;
   }
 
-  /** Stops or resumes reading the response. TCP then slows the server down. */
+  /** Pauses or resumes reading the response, which applies TCP backpressure to the server. */
   void setReading(boolean reading) {
     if (connection != null && !ended) {
       connection.setReading(reading);

@@ -32,12 +32,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An asynchronous HTTP/1.1 client for Consul's servers, on one event loop of Netty (ADR 126). It
- * sends one request to one server. It never retries a failed request, follows a redirect, keeps a
- * cookie, obeys the JVM's proxy settings or logs a header.
+ * An asynchronous HTTP/1.1 client for the Consul servers, on a single Netty event loop (ADR 126).
+ * It sends one request to one server. It never retries a failed request, follows a redirect, keeps
+ * a cookie, obeys the JVM's proxy settings or logs a header.
  *
  * <p>Each request becomes an {@link Exchange}. The {@link ConnectionPool} of its server gives it a
- * {@link ServerConnection}, which the {@link Dialer} opens if none can carry it. The connection
+ * {@link ServerConnection}, which the {@link Dialer} opens if none is available. The connection
  * passes the response to the exchange's receiver. A failure, a timeout or a cancellation closes the
  * connection, because HTTP/1.1 has no other way to abort a request.
  *
@@ -60,7 +60,7 @@ public final class HttpTransport implements AutoCloseable {
   private final Dialer dialer;
   private boolean closed; // guarded by this
 
-  // owned by the event loop
+  // Confined to the event loop.
   private final Map<Route, ConnectionPool> pools = new HashMap<>();
   private final AtomicBoolean pipelining = new AtomicBoolean(true);
   private final Set<Exchange> exchanges = new LinkedHashSet<>();
@@ -80,10 +80,10 @@ public final class HttpTransport implements AutoCloseable {
   }
 
   /**
-   * Sends a request and buffers the response. Cancelling the future aborts the request.
+   * Sends a request and buffers the response. Canceling the future aborts the request.
    *
-   * @return the response, whatever its status; completed on the event loop. It fails with {@link
-   *     ConsulException} if there is no complete response
+   * @return the response, regardless of its status; completed on the event loop. It fails with
+   *     {@link ConsulException} if there is no complete response
    */
   public CompletableFuture<ConsulResponse> fetch(ConsulAddress server, ConsulRequest request) {
     Buffer buffer = new Buffer();
@@ -98,7 +98,7 @@ public final class HttpTransport implements AutoCloseable {
     return buffer.response;
   }
 
-  /** Sends a request whose response is read while it arrives. */
+  /** Sends a request and streams the response. */
   StreamedResponse open(ConsulAddress server, WireRequest request) {
     StreamedResponse response = new StreamedResponse(this, server, request);
     start(response.exchange());
@@ -146,7 +146,7 @@ public final class HttpTransport implements AutoCloseable {
         .send(exchange);
   }
 
-  /** Fails the requests in progress, closes all connections, and waits for the thread's end. */
+  /** Fails in-flight requests, closes all connections, and waits for the thread to exit. */
   @Override
   public void close() {
     synchronized (this) {
@@ -157,7 +157,7 @@ public final class HttpTransport implements AutoCloseable {
     thread.join(CLOSE_MAX);
   }
 
-  /** Collects a body as it is on the wire. It is decompressed only while it is parsed. */
+  /** Buffers the raw response body. Decompression is deferred until it is parsed. */
   private final class Buffer implements Exchange.Receiver {
     final CompletableFuture<ConsulResponse> response = new CompletableFuture<>();
     private final ByteArrayOutputStream body = new ByteArrayOutputStream();

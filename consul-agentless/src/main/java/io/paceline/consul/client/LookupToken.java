@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The agent token of a Consul client is often a node identity, which sees no instance on any
  * other node. Consul then uses the DNS, default or anonymous token for lookups. Other installations
- * give those no rights at all. So the choice is the first token that can see the servers' own
- * instances. It belongs to the driver's thread.
+ * grant those tokens no permissions. This class therefore picks the first token that can see the
+ * servers' own instances. It is confined to the driver thread.
  */
 final class LookupToken {
   private static final Set<String> APIS = Set.of("catalog", "health", "internal", "query");
@@ -69,7 +69,7 @@ final class LookupToken {
   private Pending<ConsulToken> firstThatSees(
       Iterator<ConsulToken> tokens, Function<ConsulRequest, Pending<ConsulResponse>> server) {
     if (!tokens.hasNext()) {
-      // An operator may still grant the rights.
+      // Retry later, because an operator may still grant the permissions.
       retryAt = clock.getAsLong() + RETRY.toNanos();
       return Pending.of(ConsulToken.NONE);
     }

@@ -13,10 +13,10 @@ import org.slf4j.LoggerFactory;
  * ConsulDriver}. It has one consumer: call one of {@link #then}, {@link #map}, {@link #recover} and
  * {@link #onResult}, once. Not thread-safe.
  *
- * <p>It differs from a {@code CompletableFuture} in what an engine needs. Cancelling the end of a
- * chain aborts the request that is in progress, and none of the remaining steps runs. A failure is
- * always a {@link ConsulException}, which a step may throw. Any other exception of a step is a bug:
- * it is logged, and fails the chain so that the engine retries.
+ * <p>Unlike with a {@code CompletableFuture}, canceling the end of a chain aborts the request that
+ * is in progress, and none of the remaining steps runs. A failure is always a {@link
+ * ConsulException}, which a step may throw. Any other exception from a step is a bug: it is logged,
+ * and fails the chain so that the engine retries.
  *
  * @param <T> the result
  */
@@ -89,7 +89,7 @@ public final class Pending<T> {
       if (current.value == null) {
         all.onCancel(current::cancel);
         current.onResult(result -> runRemaining(items, step, all), all::fail);
-        if (all.cancelled) { // by the step itself
+        if (all.cancelled) { // the step itself canceled the chain
           current.cancel();
         }
         return;
@@ -98,7 +98,7 @@ public final class Pending<T> {
     all.complete(Done.DONE);
   }
 
-  /** Sets the result, unless there is one already or this is cancelled. */
+  /** Sets the result, unless there is one already or this is canceled. */
   public void complete(T result) {
     if (isOpen()) {
       value = result;
@@ -106,7 +106,7 @@ public final class Pending<T> {
     }
   }
 
-  /** Sets the failure, unless there is a result already or this is cancelled. */
+  /** Sets the failure, unless there is a result already or this is canceled. */
   public void fail(ConsulException cause) {
     if (isOpen()) {
       failure = cause;
@@ -114,7 +114,7 @@ public final class Pending<T> {
     }
   }
 
-  /** Sets the action that aborts the work if this is cancelled. */
+  /** Sets the action that aborts the work if this is canceled. */
   public void onCancel(Runnable action) {
     abort = action;
   }
@@ -127,7 +127,7 @@ public final class Pending<T> {
     }
   }
 
-  /** Returns whether this has no result yet and is not cancelled. */
+  /** Returns whether this has no result yet and is not canceled. */
   public boolean isOpen() {
     return value == null && failure == null && !cancelled;
   }
@@ -156,7 +156,10 @@ public final class Pending<T> {
     return handle(Pending::of, fallback);
   }
 
-  /** Continues with one of the two steps. A failure of the first is not passed to the second. */
+  /**
+   * Continues with the success or failure handler. A failure in {@code onSuccess} is not passed to
+   * {@code onFailure}.
+   */
   public <R> Pending<R> handle(
       Step<T, Pending<R>> onSuccess, Step<ConsulException, Pending<R>> onFailure) {
     Pending<R> next = new Pending<>();
@@ -172,10 +175,10 @@ public final class Pending<T> {
     } catch (ConsulException e) {
       source = failed(e);
     } catch (RuntimeException e) {
-      log.error("internal error while processing a response of Consul", e);
+      log.error("internal error while processing a Consul response", e);
       source = failed(new ConsulException(Kind.BAD_RESPONSE, "internal error: " + e, e));
     }
-    if (cancelled) { // by the step itself
+    if (cancelled) { // the step itself canceled the chain
       source.cancel();
     } else {
       onCancel(source::cancel);
@@ -183,7 +186,7 @@ public final class Pending<T> {
     }
   }
 
-  /** Ends the chain. If the result is already there, its listener runs before this returns. */
+  /** Terminates the chain. If the result is already available, the listener runs synchronously. */
   public void onResult(Consumer<T> onSuccess, Consumer<ConsulException> onFailure) {
     if (consumer != null) {
       throw new IllegalStateException("a pending result has only one consumer");

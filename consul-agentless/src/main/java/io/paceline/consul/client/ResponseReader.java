@@ -5,14 +5,14 @@ import java.io.InputStream;
 import java.util.Map;
 
 /**
- * Reads a response of a Consul server while it arrives. It may block.
+ * Reads a streamed response from a Consul server. It may block.
  *
  * @param <T> the result
  */
 @FunctionalInterface
 public interface ResponseReader<T> {
   /**
-   * Reads one response, whatever its status.
+   * Reads one response, regardless of its status.
    *
    * @param headers the headers by case-insensitive name, without the hop-by-hop headers and those
    *     for the body's length and encoding

@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An HTTP/1.1 connection to a server. It carries one exchange at a time, or several pipelined
  * reads, whose responses arrive in order (RFC 9112, section 9.3.2). Some proxies answer only the
- * first. So once a connection has failed in the middle of a pipeline, later ones send their reads
- * one after the other.
+ * first request, so once a connection has failed in the middle of a pipeline, later connections do
+ * not pipeline.
  */
 final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
   private static final List<String> WITHOUT_BODY = List.of("GET", "TRACE");
@@ -147,7 +147,7 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
     headers.set("Host", exchange.server.hostHeader());
     headers.set("User-Agent", config.poolAgent().isPresent() ? PoolAgent.USER_AGENT : "paceline");
     if (request.pool() != Pool.FORWARDED) {
-      // Consul compresses even the few bytes of a typical forwarded response, which only delays it.
+      // Forwarded requests skip gzip: their responses are usually tiny, so it only adds latency.
       headers.set("Accept-Encoding", "gzip");
     }
     request.headers().forEach(headers::set);
@@ -224,13 +224,13 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
   @Override
   public void channelInactive(ChannelHandlerContext context) {
     if (!closed) {
-      fail(new IOException("the connection closed before a whole response"));
+      fail(new IOException("the connection closed before the response was complete"));
     }
   }
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable thrown) {
-    // TLS wraps its errors.
+    // Netty wraps TLS errors in a DecoderException.
     Throwable inner = thrown instanceof DecoderException ? thrown.getCause() : null;
     fail(inner == null ? thrown : inner);
   }

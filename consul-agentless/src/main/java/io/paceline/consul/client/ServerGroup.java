@@ -37,8 +37,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The client behind {@code ConsulConnection}. The first request goes to a random server, and later
- * ones stay with it. A request fails over to another server that has not failed recently, if that
- * may help. Retrying after all have failed is up to the caller.
+ * requests stick to that server. A request fails over to another server that has not failed
+ * recently, if that may help. Retrying after all have failed is up to the caller.
  *
  * <p>It reads the time and sends its requests through its {@link ConsulDriver}, on whose thread the
  * engines call {@link #send} and {@link #sendTo}. All other methods are thread-safe.
@@ -70,16 +70,16 @@ public final class ServerGroup implements AutoCloseable {
   private final Map<ConsulAddress, CircuitBreaker> breakers = new LinkedHashMap<>();
 
   /**
-   * The server that {@link #send} tries first. Requests stay with one server, so that few of them
-   * hit a frozen one: it would execute them when it resumes, after newer requests have gone
-   * elsewhere. This field belongs to the driver's thread.
+   * The server that {@link #send} tries first. Requests stick to one server, so that few of them
+   * hit a hung one: it would execute them when it resumes, after newer requests have gone
+   * elsewhere. This field is confined to the driver thread.
    */
   private @Nullable ConsulAddress lastUsed;
 
   /** The JSON fields that this cluster's servers do not support, and that requests omit. */
   private final Set<String> unknownFields = new TreeSet<>();
 
-  /** Creates a client with a thread of its own. Closing it closes the transport. */
+  /** Creates a client with a dedicated thread. Closing it closes the transport. */
   public ServerGroup(
       ClientConfig config, HttpTransport transport, LongSupplier nanoTime, RandomGenerator random) {
     this(ServerKind.CONSUL, config, transport, new ThreadDriver(transport, nanoTime, random));
@@ -163,20 +163,22 @@ public final class ServerGroup implements AutoCloseable {
     return requests.sum();
   }
 
-  /** Returns "allow" or "deny", as reported by the last successful response, if there was one. */
+  /**
+   * Returns the default ACL policy ("allow" or "deny") from the last successful response, if any.
+   */
   public Optional<String> defaultAclPolicy() {
     return defaultAclPolicy;
   }
 
-  /** Like {@link #send}, but blocks. Never call it on the driver's thread. */
+  /** Like {@link #send}, but blocks. Never call it on the driver thread. */
   public ConsulResponse call(ConsulRequest request) throws ConsulException {
     return await(() -> send(request));
   }
 
   /**
-   * Starts work on the driver's thread, from any other thread. The future completes on the driver's
+   * Starts work on the driver thread, from any other thread. The future completes on the driver
    * thread, so chained code must not block. It fails as {@code CANCELLED} if this client is closed
-   * first. Cancelling it cancels the work.
+   * first. Canceling it cancels the work.
    */
   @SuppressWarnings("CollectionUndefinedEquality") // a future is equal only to itself
   public <T> CompletableFuture<T> submit(Supplier<Pending<T>> work) {
@@ -195,7 +197,7 @@ public final class ServerGroup implements AutoCloseable {
     return result;
   }
 
-  /** Like {@link #submit}, but blocks until the work has ended. Never call it on the driver. */
+  /** Like {@link #submit}, but blocks until completion. Never call it on the driver thread. */
   public <T> T await(Supplier<Pending<T>> work) throws ConsulException {
     try {
       return submit(work).join();
@@ -219,7 +221,7 @@ public final class ServerGroup implements AutoCloseable {
 
   /**
    * Tries the servers in turn until one responds with status 200. If none does, the result is the
-   * last server's failure. Call it on the driver's thread.
+   * last server's failure. Call it on the driver thread.
    */
   public Pending<ConsulResponse> send(ConsulRequest request) {
     return send(request, lastUsed);
@@ -251,12 +253,12 @@ public final class ServerGroup implements AutoCloseable {
             });
   }
 
-  /** Returns the scheduler for reads that follow the catalog. Use it on the driver's thread. */
+  /** Returns the scheduler for reads that follow the catalog. Use it on the driver thread. */
   public WatchScheduler watches() {
     return watches;
   }
 
-  /** Returns the server that {@link #send} tries first. Call it on the driver's thread. */
+  /** Returns the server that {@link #send} tries first. Call it on the driver thread. */
   ConsulAddress current() {
     List<ConsulAddress> available = order(null);
     if (lastUsed == null || !available.contains(lastUsed)) {
@@ -265,7 +267,7 @@ public final class ServerGroup implements AutoCloseable {
     return requireNonNull(lastUsed);
   }
 
-  /** Makes this server the current one. Call it on the driver's thread. */
+  /** Makes this server the current one. Call it on the driver thread. */
   void use(ConsulAddress server) {
     if (!server.equals(lastUsed)) {
       lastUsed = server;
@@ -273,7 +275,7 @@ public final class ServerGroup implements AutoCloseable {
     }
   }
 
-  /** Runs the listener on the driver's thread when another server becomes the current one. */
+  /** Runs the listener on the driver thread when another server becomes the current one. */
   Subscription onSwitch(Runnable listener) {
     switchListeners.add(listener);
     return () -> switchListeners.remove(listener);
@@ -281,7 +283,7 @@ public final class ServerGroup implements AutoCloseable {
 
   /**
    * Sends a request to this server only. A status other than 200 is a failure. Call it on the
-   * driver's thread.
+   * driver thread.
    */
   public Pending<ConsulResponse> sendTo(ConsulAddress server, ConsulRequest request) {
     DatacenterCheck check = datacenterCheck;
@@ -300,7 +302,7 @@ public final class ServerGroup implements AutoCloseable {
         : sendUnchecked(server, request);
   }
 
-  /** Makes all later requests depend on the check, except those that are passed through. */
+  /** Requires the datacenter check to pass before any later request, except forwarded ones. */
   public void require(DatacenterCheck check) {
     datacenterCheck = check;
   }
@@ -322,15 +324,15 @@ public final class ServerGroup implements AutoCloseable {
             e -> {
               boolean early = driver.nanoTime() - sentAt < request.deadline().toNanos();
               if (early && request.index() > 0) {
-                blockingWait.onCut(sentAt, driver.nanoTime());
+                blockingWait.onEarlyFailure(sentAt, driver.nanoTime());
               }
               throw recordFailure(server, request, e);
             });
   }
 
   /**
-   * Returns how long a blocking query should wait. It is less than configured if a proxy has cut
-   * such queries. Call it on the driver's thread.
+   * Returns how long a blocking query should wait. It is less than configured if a proxy has timed
+   * out earlier queries. Call it on the driver thread.
    */
   public Duration blockingWait() {
     return blockingWait.get();
@@ -384,7 +386,7 @@ public final class ServerGroup implements AutoCloseable {
 
   /**
    * Sends a forwarded request to this server only, and blocks while the reader reads the response,
-   * whatever its status.
+   * regardless of its status.
    *
    * @param cancellation aborts the request when it completes
    */
@@ -414,7 +416,7 @@ public final class ServerGroup implements AutoCloseable {
 
   public static ConsulException refusal(
       ConsulAddress server, ConsulRequest request, ConsulResponse response) {
-    String text = server + " answers " + response.status() + " to " + request;
+    String text = server + " returned " + response.status() + " for " + request;
     boolean denied = response.mentions("Permission denied"); // in a transaction it is a 409
     Kind kind = denied ? Kind.DENIED : response.failure();
     // Servers built with Go before 1.22 redirect a name such as "a//b", although it is escaped.
@@ -425,12 +427,12 @@ public final class ServerGroup implements AutoCloseable {
     return new ConsulException(kind, text + ": " + response.reason());
   }
 
-  /** Returns whether the request will fail again, unless it or the rights of its token change. */
+  /** Returns whether retries will fail until the request or its token's permissions change. */
   public static boolean isRefusal(ConsulException e) {
     return e.kind() == Kind.DENIED || e.kind() == Kind.REJECTED;
   }
 
-  /** Returns whether another server may succeed where one has failed in this way. */
+  /** Returns whether a request that failed with this error might succeed on another server. */
   public static boolean mayWorkElsewhere(ConsulException e) {
     return switch (e.kind()) {
       case UNREACHABLE, BAD_RESPONSE, SERVER_ERROR, RATE_LIMITED -> true;
@@ -509,7 +511,7 @@ public final class ServerGroup implements AutoCloseable {
     breaker.onFailure(now);
     if (wasInUse) {
       long seconds = Duration.ofNanos(breaker.remaining(now)).toSeconds();
-      // The exception names the server too, because callers see it without this message.
+      // Strip the server address from the exception message, so that it is not logged twice.
       String reason =
           String.valueOf(e.getMessage())
               .replaceFirst("^" + Pattern.quote(route(server).toString()) + ":? ", "");
@@ -574,7 +576,7 @@ public final class ServerGroup implements AutoCloseable {
     return driver.random();
   }
 
-  /** Aborts requests in progress; waiting callers get a {@link ConsulException}. */
+  /** Aborts in-flight requests; waiting callers get a {@link ConsulException}. */
   @Override
   public void close() {
     closed = true;

@@ -1,17 +1,17 @@
 package io.paceline.consul.client;
 
 /**
- * The program behind the addresses of a {@link ServerGroup}. Both speak Consul's HTTP API, so the
- * same engine reads their catalogs.
+ * The type of server in a {@link ServerGroup}. Both types speak Consul's HTTP API, so the same
+ * engine reads their catalogs.
  */
 public enum ServerKind {
-  /** Consul's servers. They share one log, so their indexes can be compared. */
+  /** The Consul servers. They share one Raft log, so their indexes can be compared. */
   CONSUL("Consul", "Consul server", "Consul has no leader", "Consul's ACLs deny the read"),
 
   /**
-   * Paceline's agents. Each has a catalog of its own, and each read has its own index. An agent
-   * says whether its response is current, and fails a read instead of reporting an unknown service
-   * as absent.
+   * Paceline agents. Each has its own catalog, and each read has its own index. An agent says
+   * whether its response is current, and fails a read instead of reporting an unknown service as
+   * absent.
    */
   AGENT("the agent", "agent", "the agent's catalog is not current", "the agent denies the read");
 
@@ -27,27 +27,27 @@ public enum ServerKind {
     this.denied = denied;
   }
 
-  /** Returns the name of the catalog's source in a message. */
+  /** Returns the name of the catalog source, for use in messages. */
   public String source() {
     return source;
   }
 
-  /** Returns the words that precede the address of one server in a message. */
+  /** Returns the label that precedes a server address in messages. */
   public String server() {
     return server;
   }
 
-  /** Returns the reason for data that the server itself does not call current. */
+  /** Returns the reason to report when the server says that its data is not current. */
   public String notCurrent() {
     return notCurrent;
   }
 
-  /** Returns the reason for data that the token may not read. */
+  /** Returns the reason to report when the token lacks read permission. */
   public String denied() {
     return denied;
   }
 
-  /** Returns the reason for data that no server has confirmed for too long. */
+  /** Returns the reason to report when no server has responded for too long. */
   public String noResponse() {
     return "no response from " + source;
   }

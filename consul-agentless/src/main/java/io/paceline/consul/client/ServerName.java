@@ -7,11 +7,11 @@ import java.util.List;
 /**
  * A configured address, and the servers behind it: one for each IP address of its host.
  *
- * <p>Engines select a server before the name is resolved. So the configured address itself stands
+ * <p>Engines select a server before the name is resolved, so the configured address itself stands
  * for one of the IP addresses, which the first lookup picks at random. Only addresses of the JVM's
  * preferred family count, or a dual-stack server would count twice.
  *
- * <p>This class belongs to the driver's thread, but any thread may call {@link #route}.
+ * <p>This class is confined to the driver thread, but any thread may call {@link #route}.
  */
 final class ServerName {
   private static final long REFRESH_NANOS = Duration.ofSeconds(30).toNanos();
@@ -71,7 +71,7 @@ final class ServerName {
             .limit(ADDRESSES_MAX)
             .map(configured::at)
             .toList();
-    if (!found.isEmpty()) { // the known servers outlive an outage of DNS
+    if (!found.isEmpty()) { // keep the known servers during a DNS outage
       if (route.equals(configured)) {
         route = found.get(driver.random().nextInt(found.size()));
       }

@@ -23,9 +23,9 @@ import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A response of any length that a thread reads while it arrives. The request's deadline applies to
- * the headers, and then to each wait for more of the body. The socket is not read while the reader
- * is behind. Thread-safe.
+ * A streamed response of any length, consumed with blocking reads. The request's deadline applies
+ * to the headers, and then to each wait for more of the body. A slow reader causes backpressure on
+ * the socket. Thread-safe.
  */
 final class StreamedResponse implements AutoCloseable {
   private static final int BUFFERED_BYTES_MAX = 64 << 10;
@@ -53,7 +53,7 @@ final class StreamedResponse implements AutoCloseable {
   }
 
   /**
-   * Waits for the response, whatever its status, and passes it to the reader. Call it once.
+   * Waits for the response, regardless of its status, and passes it to the reader. Call it once.
    *
    * @throws ConsulException if there is no complete response, or the reader fails
    */
@@ -136,7 +136,7 @@ final class StreamedResponse implements AutoCloseable {
     notifyAll();
   }
 
-  /** Runs on the event loop, and queues what arrives. */
+  /** Queues incoming response data. Runs on the event loop. */
   private final class Arrivals implements Exchange.Receiver {
     @Override
     public void onHead(HttpResponse response, Exchange from) {

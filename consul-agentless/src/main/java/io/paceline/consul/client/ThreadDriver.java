@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
-/** Runs the engines on a thread of its own, with the real clock and the real network. */
+/** Runs the engines on a dedicated thread, with the real clock and the real network. */
 final class ThreadDriver implements ConsulDriver {
   private static final Duration RESOLVE_MAX = Duration.ofSeconds(2);
   private static final Duration CLOSE_MAX = Duration.ofSeconds(2);

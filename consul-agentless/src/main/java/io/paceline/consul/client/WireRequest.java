@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A request in the form in which the transport sends it. It is either this process's own or a
- * forwarded one.
+ * An encoded request, ready for the transport. It is either made by this process or forwarded for a
+ * client.
  *
  * @param target the escaped path and query
  * @param token the ACL token, or empty to use this process's token
@@ -27,14 +27,14 @@ public record WireRequest(
 
   /** Which connection of its pool a request may use. */
   public enum Reuse {
-    /** One that carries no other request. */
+    /** Uses a connection that has no other request in flight. */
     IDLE,
     /**
-     * Also one that carries other such requests (HTTP pipelining). It is for reads that a server
+     * May share a connection with other pipelined requests. Intended for reads that a server
      * answers from memory.
      */
     PIPELINED,
-    /** Only a new one, which shows whether the server accepts any more. */
+    /** Always opens a new connection, to test whether the server still accepts connections. */
     NEVER
   }
 

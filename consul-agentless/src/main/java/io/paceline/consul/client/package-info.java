@@ -1,4 +1,4 @@
-/** The HTTP client for Consul's servers: connections, limits, selection of a server, failover. */
+/** The HTTP client for the Consul servers: connections, limits, server selection and failover. */
 @NullMarked
 package io.paceline.consul.client;
 

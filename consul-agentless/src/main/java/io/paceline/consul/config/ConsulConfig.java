@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which Consul servers to use, and how. A setting is named like the agent's option, without the
- * prefix {@code consul}. Values are validated, and files are read, when a client is created. A file
- * that is replaced later takes effect within a second.
+ * Settings for connecting to the Consul servers. Each is named after the corresponding agent
+ * option, without the {@code consul} prefix. Values are validated, and files are read, when a
+ * client is created. A file that is replaced later takes effect within a second.
  *
  * <p>Immutable. {@link #toString} omits the token.
  */
@@ -58,7 +58,7 @@ public abstract class ConsulConfig {
   /** Returns the age at which the catalog's data is marked stale, if it is set. */
   public abstract Optional<Duration> maxStale();
 
-  /** Returns the TTL of the session that shows that this process is running, if it is set. */
+  /** Returns the TTL of this process's liveness session, if it is set. */
   public abstract Optional<Duration> sessionTtl();
 
   /** Returns the maximum number of blocking queries on the catalog, if it is set. */
@@ -118,9 +118,8 @@ public abstract class ConsulConfig {
     public abstract Builder maxStale(Duration value);
 
     /**
-     * Sets the TTL of the session that shows that this process is running. Consul ends the session
-     * when twice the TTL has passed since its last renewal. Servers require 10 s or more by
-     * default. Default: 25 s.
+     * Sets the TTL of this process's liveness session. Consul ends the session when twice the TTL
+     * has passed since its last renewal. Servers require 10 s or more by default. Default: 25 s.
      */
     public abstract Builder sessionTtl(Duration value);
 

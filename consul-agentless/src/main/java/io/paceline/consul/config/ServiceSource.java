@@ -1,6 +1,6 @@
 package io.paceline.consul.config;
 
-/** Selects where a member that uses Consul gets the instances in its catalog from. */
+/** Selects the source of service instances for a member that uses Consul. */
 public enum ServiceSource {
   /** Instances come only from gossip. */
   GOSSIP,

@@ -31,15 +31,14 @@ public final class ConsulConnection implements AutoCloseable {
   }
 
   /**
-   * Starts to follow Consul's catalog with blocking queries, and returns a catalog that answers
-   * from memory. It runs until these servers are closed, so call this method once and keep the
-   * result.
+   * Starts watching Consul's catalog with blocking queries, and returns a catalog that answers from
+   * memory. It runs until this client is closed, so call this method once and keep the result.
    *
    * @throws IllegalStateException if this client is closed
    */
   public synchronized CatalogFront startCatalog(ConsulCatalogConfig config) {
     if (closed) {
-      throw new IllegalStateException("the client for Consul's servers is closed");
+      throw new IllegalStateException("the Consul client is closed");
     }
     CatalogFront catalog = CatalogFront.open(new ConsulSource(group, config));
     catalogs.add(catalog);
@@ -61,8 +60,7 @@ public final class ConsulConnection implements AutoCloseable {
   }
 
   /**
-   * Closes the catalogs and aborts the requests in progress, whose callers get a {@link
-   * ConsulException}.
+   * Closes the catalogs and aborts in-flight requests, whose callers get a {@link ConsulException}.
    */
   @Override
   public void close() {

@@ -28,16 +28,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The registration behind {@code AgentlessRegistration}. It passes the wanted instances to a {@link
- * RegistrationEngine}, and completes the futures of its callers.
+ * The registration behind {@code AgentlessRegistration}. It passes the desired instances to a
+ * {@link RegistrationEngine}, and completes the futures of its callers.
  *
  * <p>Thread-safe. Only {@link #leave} and {@link #close} block. Futures complete on shared threads,
- * so code that is chained to them may block.
+ * so chained callbacks may block.
  */
 public final class NodeRegistration implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(NodeRegistration.class);
 
-  /** The time limit of {@link #leave}. It allows failover past two unresponsive servers. */
+  /** The timeout for {@link #leave}. It allows failover past two unresponsive servers. */
   private static final Duration LEAVE_MAX = Duration.ofSeconds(5);
 
   private final ServerGroup servers;
@@ -88,7 +88,10 @@ public final class NodeRegistration implements AutoCloseable {
     }
   }
 
-  /** Starts a registration that has no services yet. Close the registration before the servers. */
+  /**
+   * Starts a registration that has no services yet. Close the registration before closing the
+   * Consul client.
+   */
   public static NodeRegistration start(ConsulConnection servers, RegistrationConfig config) {
     return new NodeRegistration(servers.group(), config);
   }
@@ -153,7 +156,7 @@ public final class NodeRegistration implements AutoCloseable {
     }
   }
 
-  /** Deregisters the instance with the given ID. The future tells whether it was registered. */
+  /** Deregisters the instance with the given ID. The result indicates whether it was registered. */
   public CompletableFuture<Boolean> deregister(String id) {
     requireNonNull(id, "id");
     CompletableFuture<Boolean> done = new CompletableFuture<>();
@@ -236,7 +239,7 @@ public final class NodeRegistration implements AutoCloseable {
     return reaper;
   }
 
-  /** Runs on the driver's thread, after each round of the engine. */
+  /** Runs on the driver thread, after each round of the engine. */
   private synchronized void report() {
     state = State.of(!changed && engine.isComplete(), engine.problem(), engine.incarnation());
     waiters.removeIf(this::settles);

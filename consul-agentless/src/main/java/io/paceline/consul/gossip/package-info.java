@@ -1,4 +1,4 @@
-/** Connects Consul to a gossip node. The only package of this module that depends on gossip. */
+/** Adapts a gossip node for the Consul integration. No other package here depends on gossip. */
 @NullMarked
 package io.paceline.consul.gossip;
 

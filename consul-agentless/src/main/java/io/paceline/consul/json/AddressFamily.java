@@ -31,7 +31,8 @@ public final class AddressFamily {
       return Optional.empty();
     }
     try {
-      // In brackets, even a malformed literal causes no lookup. The zone may be another host's.
+      // Brackets prevent a DNS lookup, even for a malformed literal. Drop the zone ID, which may
+      // belong to another host.
       return Optional.of(InetAddress.getByName("[" + address.replaceAll("^\\[|]$|%.*", "") + "]"));
     } catch (UnknownHostException e) {
       return Optional.empty();

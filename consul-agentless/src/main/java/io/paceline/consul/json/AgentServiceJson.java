@@ -8,7 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The agent's own view of a registration, below {@code /v1/agent/} (Consul: {@code AgentService}).
+ * The agent's own view of a registration, under {@code /v1/agent/} (Consul: {@code AgentService}).
  */
 public record AgentServiceJson(
     @SerializedName("ID") String id,

@@ -22,7 +22,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last result of a check in the catalog (Consul: {@code HealthCheck}). A check of a node has no
+ * The last result of a check in the catalog (Consul: {@code HealthCheck}). A node check has no
  * service ID.
  *
  * @param interval a Go duration; known only for local checks
@@ -61,12 +61,12 @@ public record CheckJson(
     @Nullable Long createIndex,
     @Nullable Long modifyIndex) {
 
-  /** Returns a check of a node as the HTTP API shows it. */
+  /** Returns the HTTP API representation of a node check. */
   public static CheckJson ofNode(String node, CheckReport check) {
     return shown(node, "", "", List.of(), check);
   }
 
-  /** Returns a check of an instance, or of its node, as the HTTP API shows it. */
+  /** Returns the HTTP API representation of an instance's service check or node check. */
   public static CheckJson of(ServiceInstance instance, CheckReport check) {
     String node = instance.node().orElseThrow();
     return check.isNodeCheck()
@@ -110,9 +110,9 @@ public record CheckJson(
   }
 
   /**
-   * Returns a check for Consul's servers.
+   * Returns a check to send to the Consul servers.
    *
-   * @param serviceId empty for a check of the node, as is the service's name
+   * @param serviceId empty for a node check, as is the service name
    */
   public static CheckJson forServers(
       String node, String serviceId, String serviceName, CheckReport check) {
@@ -136,7 +136,7 @@ public record CheckJson(
   }
 
   /**
-   * Returns the liveness check of a node for Consul's servers.
+   * Returns a node's liveness check, to send to the Consul servers.
    *
    * @param session the name of the session whose state the servers copy to it, if there is one
    */
@@ -165,8 +165,8 @@ public record CheckJson(
   }
 
   /**
-   * Returns a copy with the given result, for a transaction. A transaction rejects some fields
-   * which a response shows, so they are left out, and so is the definition.
+   * Returns a copy with the given result, for a transaction. It omits the definition and the
+   * response fields that transactions reject.
    */
   public CheckJson withResult(HealthStatus result, String text) {
     return new CheckJson(
@@ -193,7 +193,7 @@ public record CheckJson(
     return status.equals(wanted.text());
   }
 
-  /** Returns whether this is a check of the node as a whole. */
+  /** Returns whether this is a node check rather than a service check. */
   public boolean isOfNode() {
     return serviceId.isEmpty();
   }
@@ -233,7 +233,7 @@ public record CheckJson(
     return with(Times.of(check));
   }
 
-  /** Consul shows an unset time of a node's check as zero, and that of a service's as empty. */
+  /** Consul renders an unset duration as "0s" for node checks and as "" for service checks. */
   private String timeText(String time) {
     return time.isEmpty() && isOfNode() ? "0s" : time;
   }
@@ -259,9 +259,9 @@ public record CheckJson(
   }
 
   /**
-   * Returns the check of a server's response. An unknown status counts as critical.
+   * Converts a check from a server response. An unknown status counts as critical.
    *
-   * @throws IllegalArgumentException if the catalog's model rejects it
+   * @throws IllegalArgumentException if the catalog model rejects it
    */
   public CheckReport toReport() {
     CheckReport check =
@@ -275,7 +275,7 @@ public record CheckJson(
   }
 
   /**
-   * Returns the check of a client's request, with its output and definition.
+   * Converts a check from a client request, with its output and definition.
    *
    * @throws IllegalArgumentException with Consul's message
    */
@@ -314,7 +314,9 @@ public record CheckJson(
         .findFirst();
   }
 
-  /** Consul: {@code HealthCheckDefinition}. A duration is a text or a number. */
+  /**
+   * A check definition (Consul: {@code HealthCheckDefinition}). Durations are strings or numbers.
+   */
   @Ignored(unknownFields = true)
   private record Definition(
       @SerializedName("HTTP") String http,
@@ -339,9 +341,9 @@ public record CheckJson(
       Map<String, List<String>> header) {
 
     /**
-     * Returns the definition as Consul writes it: without unknown fields and zero values. Every
-     * member and every reader gets it, so the headers, the body and the credentials of the URL are
-     * dropped too.
+     * Returns the definition as Consul writes it: without unknown fields and zero values. The
+     * definition is visible to all members and clients, so the headers, the body and the
+     * credentials of the URL are dropped too.
      */
     static JsonObject normalize(JsonObject given) {
       JsonObject json = ConsulJson.toTree(ConsulJson.readRequest(given, Definition.class));

@@ -8,9 +8,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The definition of a check that the agent is to run (Consul: {@code CheckType}). Script and Docker
+ * The definition of a check that the agent runs (Consul: {@code CheckType}). Script and Docker
  * checks are rejected on purpose: access to the API must not allow a client to run programs. {@code
- * WatchConnection} is Paceline's own.
+ * WatchConnection} is a Paceline extension.
  */
 @Unsupported(
     feature = Feature.SCRIPT,
@@ -54,9 +54,9 @@ public record CheckTypeJson(
     @SerializedName("TLSSkipVerify") boolean tlsSkipVerify,
     @Nullable Boolean watchConnection) {
 
-  /** The timeout of a check that sets none, as in Consul. */
+  /** The default check timeout, as in Consul. */
   public static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(10);
 
-  /** The timeout of a script check that sets none, as in Consul. */
+  /** The default timeout for script checks, as in Consul. */
   public static final Duration SCRIPT_TIMEOUT_DEFAULT = Duration.ofSeconds(30);
 }

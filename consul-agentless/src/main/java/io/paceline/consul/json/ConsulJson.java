@@ -23,15 +23,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Binds JSON to records with Gson. A component {@code serviceName} is the field {@code
- * ServiceName}. A null component is left out. Thread-safe.
+ * Binds JSON to records with Gson. A {@code serviceName} component maps to the {@code ServiceName}
+ * field. A null component is left out. Thread-safe.
  *
- * <p>Reading follows Go's decoder: in a request, names match in any letter case, also in snake
- * case. An absent or null field gives null only if its component is {@link Nullable}, and otherwise
- * the zero value: "", 0, false, an empty collection, or a record of those.
+ * <p>Reading follows Go's decoder: in a request, names are case-insensitive and may use snake case.
+ * An absent or null field gives null only if its component is {@link Nullable}, and otherwise the
+ * zero value: "", 0, false, an empty collection, or a record of those.
  */
 public final class ConsulJson {
-  /** Values in a request. Parsed, a megabyte of the shortest ones would take 30 MB. */
+  /**
+   * The maximum number of JSON values per request. A megabyte of tiny values would take 30 MB once
+   * parsed.
+   */
   public static final int REQUEST_VALUES_MAX = 20_000;
 
   private static final int NESTING_MAX = 32;
@@ -49,34 +52,34 @@ public final class ConsulJson {
 
   private ConsulJson() {}
 
-  /** Returns compact JSON of a record, or of a collection or map of them. */
+  /** Serializes a record, or a collection or map of records, as compact JSON. */
   public static String write(@Nullable Object value) {
     return COMPACT.toJson(value);
   }
 
-  /** Writes JSON piece by piece, either compact or indented as Consul does for {@code ?pretty}. */
+  /** Streams JSON, either compact or indented as Consul does for {@code ?pretty}. */
   public static void write(@Nullable Object value, boolean pretty, Appendable out) {
     (pretty ? PRETTY : COMPACT).toJson(value, out);
   }
 
   /**
-   * Reads a response of Consul. Newer servers add fields, so unknown ones are ignored. A value of
-   * the wrong type, the whole response included, counts as absent.
+   * Reads a Consul response. Newer servers add fields, so unknown ones are ignored. A value of the
+   * wrong type, the whole response included, counts as absent.
    */
   public static <T extends Record> T readResponse(JsonElement json, Class<T> type) {
     return LENIENT.fromJson(json.isJsonObject() ? json : new JsonObject(), type);
   }
 
   /**
-   * Reads a response of Consul from the next value of a stream, which costs half as much as
-   * building a tree first.
+   * Reads a Consul response from the next value of a stream, which costs half as much as building a
+   * tree first.
    */
   public static <T extends Record> T readResponse(JsonReader in, Class<T> type) throws IOException {
     T read = LENIENT.getAdapter(type).read(in);
     return read != null ? read : readResponse(new JsonObject(), type);
   }
 
-  /** Reads a response of Consul as a list, which is empty unless the response is an array. */
+  /** Reads a Consul response as a list, which is empty unless the response is an array. */
   public static <T extends Record> List<T> readResponses(JsonElement json, Class<T> type) {
     return json instanceof JsonArray array
         ? array.asList().stream().map(element -> readResponse(element, type)).toList()
@@ -129,8 +132,8 @@ public final class ConsulJson {
       }
       return Normalizer.object("the body", value);
     } catch (IOException | JsonParseException | NumberFormatException e) {
-      boolean cutOff = e instanceof EOFException || e.getCause() instanceof EOFException;
-      throw Normalizer.invalid(cutOff ? "unexpected EOF" : "malformed JSON");
+      boolean truncated = e instanceof EOFException || e.getCause() instanceof EOFException;
+      throw Normalizer.invalid(truncated ? "unexpected EOF" : "malformed JSON");
     }
   }
 

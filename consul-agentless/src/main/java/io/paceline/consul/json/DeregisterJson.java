@@ -3,7 +3,8 @@ package io.paceline.consul.json;
 import com.google.gson.annotations.SerializedName;
 
 /**
- * The body of {@code PUT /v1/catalog/deregister}. Without a service or a check, it means the node.
+ * The body of {@code PUT /v1/catalog/deregister}. Without a service or a check, the whole node is
+ * deregistered.
  */
 @Ignored(unknownFields = true)
 public record DeregisterJson(

@@ -7,8 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads the durations of Consul's API and of the command line: numbers with units, for instance
- * {@code 1m30s}.
+ * Parses Go-style durations such as {@code 1m30s}, as used by the Consul API and the command line.
  */
 public final class GoDuration {
   private static final int LENGTH_MAX = 32;

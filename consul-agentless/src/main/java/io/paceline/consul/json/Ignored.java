@@ -5,13 +5,13 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Fields that a request may have, with any value, and that have no effect. */
+/** Lists request fields that are accepted with any value and then ignored. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 public @interface Ignored {
   /** Returns the names of the ignored fields. */
   String[] value() default {};
 
-  /** Returns whether every field that the record lacks is ignored too. */
+  /** Returns whether unknown fields are also ignored. */
   boolean unknownFields() default false;
 }

@@ -19,7 +19,7 @@ public record LeaseJson(ServiceJson service, List<CheckJson> checks) {
   }
 
   /**
-   * Returns the instance, still without a node.
+   * Returns the instance, with no node assigned.
    *
    * @throws IllegalArgumentException naming the part and its value, if one is invalid
    */

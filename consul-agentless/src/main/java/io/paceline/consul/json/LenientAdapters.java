@@ -19,9 +19,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes Gson's adapters fit for responses: a value of the wrong type counts as absent, and an
- * absent one is zero unless it is {@link Nullable}. They read from the stream, because an agent
- * decodes the whole catalog up to once a second, and a tree costs as much as all the rest.
+ * Lenient Gson adapters for responses: a value of the wrong type counts as absent, and an absent
+ * one is zero unless it is {@link Nullable}. They read from the stream, because an agent decodes
+ * the whole catalog up to once a second, and building a tree would double the cost.
  */
 final class LenientAdapters implements TypeAdapterFactory {
   private interface Reading {

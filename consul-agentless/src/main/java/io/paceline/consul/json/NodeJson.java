@@ -19,7 +19,7 @@ public record NodeJson(
     long createIndex,
     long modifyIndex) {
 
-  /** Returns the node as the HTTP API shows it. */
+  /** Returns the HTTP API representation of the node. */
   public static NodeJson of(NodeEntry node) {
     return new NodeJson(
         node.id().orElse(""),
@@ -43,7 +43,7 @@ public record NodeJson(
     return taggedAddresses(node.address(), Map.of());
   }
 
-  /** Completes the configured tagged addresses of a node as a Consul agent does. */
+  /** Adds the default tagged addresses to the configured ones, as a Consul agent does. */
   public static Map<String, String> taggedAddresses(
       String address, Map<String, String> configured) {
     Map<String, String> addresses = new TreeMap<>(configured);
@@ -58,9 +58,9 @@ public record NodeJson(
   }
 
   /**
-   * Returns the node of a response.
+   * Converts a node from a server response.
    *
-   * @throws IllegalArgumentException if the catalog's model rejects it
+   * @throws IllegalArgumentException if the catalog model rejects it
    */
   public NodeEntry toEntry() {
     return NodeEntry.builder(node, address, datacenter)

@@ -25,9 +25,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rewrites a request into the one form that Gson binds to a record: exact names, exact types, and
- * no missing value. Gson alone matches names exactly, drops unknown fields, and converts "80" to
- * 80. A wrong type and an unknown field are rejected, under the name that the client used.
+ * Rewrites a request into the canonical form that Gson binds to a record: exact names, exact types,
+ * and no missing value. Gson alone matches names exactly, drops unknown fields, and converts "80"
+ * to 80. Wrong types and unknown fields are rejected, and the error uses the client's spelling of
+ * the name.
  */
 final class Normalizer {
   private static final ClassValue<Schema> SCHEMAS =
@@ -141,7 +142,7 @@ final class Normalizer {
     return value.getAsString();
   }
 
-  /** Parses a text such as {@code 10s}, or a number of nanoseconds. */
+  /** Parses a string such as {@code 10s}, or a number of nanoseconds. */
   static Duration duration(String name, JsonElement value) {
     if (isNumber(value)) {
       return Duration.ofNanos(exact(name, value, "a duration"));
@@ -184,7 +185,7 @@ final class Normalizer {
     return new IllegalArgumentException("Request decode failed: " + what);
   }
 
-  /** A declared type. The argument is that of a list's elements or of a map's values. */
+  /** A declared type. {@code argument} is a list's element type or a map's value type. */
   record Shape(Class<?> type, boolean nullable, @Nullable Shape argument) {
     static Shape of(AnnotatedType declared) {
       Shape argument = null;
@@ -246,9 +247,7 @@ final class Normalizer {
       return exact != null ? exact : fields.get(key(name));
     }
 
-    /**
-     * Returns whether a request's field is without effect. Rejects an unsupported one that is set.
-     */
+    /** Returns whether to ignore a request field. Throws if an unsupported field is set. */
     boolean skips(String name, JsonElement value) {
       Unsupported.Feature feature = unsupported.get(key(name));
       if (feature != null && feature.isRequestedBy(name, value)) {

@@ -8,17 +8,17 @@ import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonWriter;
 import java.io.IOException;
 
-/** Valid JSON that is written as it is (Go: {@code json.RawMessage}). */
+/** Valid JSON that is written verbatim (Go: {@code json.RawMessage}). */
 @JsonAdapter(RawJson.Adapter.class)
 public record RawJson(String text) {
-  /** A field that is shown with the value null. */
+  /** An explicit JSON {@code null}. */
   public static final RawJson NULL = new RawJson("null");
 
   /** An object without fields. */
   public static final RawJson EMPTY_OBJECT = new RawJson("{}");
 
   static final class Adapter extends TypeAdapter<RawJson> {
-    /** Unlike {@code JsonParser}, it passes a failure of the stream on as it is. */
+    /** Unlike {@code JsonParser}, this adapter propagates I/O errors without wrapping them. */
     private static final TypeAdapter<JsonElement> TREE = new Gson().getAdapter(JsonElement.class);
 
     @Override

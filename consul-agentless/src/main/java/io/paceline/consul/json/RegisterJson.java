@@ -32,7 +32,7 @@ public record RegisterJson(
     List<CheckJson> checks,
     boolean skipNodeUpdate) {
 
-  /** Returns the node as it is described here, under the catalog's spelling of its name. */
+  /** Converts the node in this request, using the catalog's spelling of its name. */
   public NodeEntry toEntry(String name, String ownDatacenter) {
     return NodeEntry.builder(name, address, ownDatacenter)
         .id(requireNonNullElse(id, ""))

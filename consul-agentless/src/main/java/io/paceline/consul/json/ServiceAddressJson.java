@@ -21,7 +21,7 @@ public record ServiceAddressJson(String address, int port) {
   }
 
   /**
-   * Returns the registered tagged addresses and those that Consul's agent derives from an IP
+   * Returns the registered tagged addresses and those that a Consul agent derives from an IP
    * address, or null if there are none.
    */
   static @Nullable Map<String, ServiceAddressJson> shown(ServiceInstance instance) {
@@ -36,7 +36,7 @@ public record ServiceAddressJson(String address, int port) {
     return all.isEmpty() ? null : all;
   }
 
-  /** Converts the tagged addresses of a response, skipping any whose port is invalid. */
+  /** Converts the tagged addresses in a response, skipping any whose port is invalid. */
   static Map<String, HostAndPort> usable(Map<String, ServiceAddressJson> json) {
     Map<String, HostAndPort> all = new LinkedHashMap<>();
     json.forEach(
@@ -49,7 +49,7 @@ public record ServiceAddressJson(String address, int port) {
   }
 
   /**
-   * Validates and converts the tagged addresses of a request. A tag such as {@code lan_ipv6}
+   * Validates and converts the tagged addresses in a request. A tag such as {@code lan_ipv6}
    * requires an address of that family.
    */
   static Map<String, HostAndPort> validated(Map<String, ServiceAddressJson> json) {

@@ -52,12 +52,12 @@ public record ServiceDefinitionJson(
     JsonObject check,
     List<JsonObject> checks) {
 
-  /** Consul: {@code Locality}. Paceline knows zones, but no regions. */
+  /** A service's location (Consul: {@code Locality}). Paceline supports zones but not regions. */
   @Ignored(unknownFields = true)
   public record Place(String zone) {}
 
   /**
-   * Returns the instance to register, still without a node.
+   * Returns the instance to register, with no node assigned.
    *
    * @throws IllegalArgumentException naming the part and its value, if one is invalid
    */

@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service at a node (Consul: {@code NodeService}), as {@code /v1/health/service} and {@code
- * /v1/catalog/node} show it and {@code /v1/catalog/register} takes it.
+ * A service on a node (Consul: {@code NodeService}), as returned by {@code /v1/health/service} and
+ * {@code /v1/catalog/node} and accepted by {@code /v1/catalog/register}.
  */
 @Unsupported(feature = Feature.SERVICE_KIND, fields = "Kind")
 @Unsupported(
@@ -54,14 +54,13 @@ public record ServiceJson(
     @Nullable Long createIndex,
     @Nullable Long modifyIndex) {
 
-  /** Consul shows this for every service, even one that is not a proxy. */
+  /** Proxy settings. Consul includes them for every service, even one that is not a proxy. */
   public record Proxy(String mode, @Nullable RawJson meshGateway, @Nullable RawJson expose) {
     static final Proxy NONE = new Proxy("", RawJson.EMPTY_OBJECT, RawJson.EMPTY_OBJECT);
   }
 
   /**
-   * Returns the instance as the HTTP API shows it. Consul leaves out a port of 0 here, and only
-   * here.
+   * Returns the HTTP API representation of the instance. Consul omits port 0 only in this format.
    */
   public static ServiceJson of(ServiceInstance instance) {
     ServiceExtras extras = ServiceExtras.of(instance);
@@ -91,10 +90,10 @@ public record ServiceJson(
   }
 
   /**
-   * Returns the instance for Consul's servers, which reject every field that they do not know.
+   * Converts an instance to send to the Consul servers, which reject unknown fields.
    *
-   * @param meta the instance's own, and what carries the fields that Consul lacks
-   * @param knowsField whether the servers know {@code TaggedAddresses} and {@code Weights}
+   * @param meta the instance's metadata, plus entries that encode the fields Consul lacks
+   * @param knowsField whether the servers support {@code TaggedAddresses} and {@code Weights}
    */
   public static ServiceJson forServers(
       ServiceInstance instance, Map<String, String> meta, Predicate<String> knowsField) {
@@ -124,8 +123,8 @@ public record ServiceJson(
   }
 
   /**
-   * Returns the ID in the registry of a service at an external node. A service ID is unique only
-   * within its node, but those of a registry must be unique within the member.
+   * Returns the registry ID for a service on an external node. Service IDs are unique only per
+   * node, but registry IDs must be unique across the member.
    */
   public static String externalId(String node, String id) {
     return node + "/" + id;
@@ -143,9 +142,9 @@ public record ServiceJson(
   }
 
   /**
-   * Returns the instance of a server's response, still without its node and checks.
+   * Converts an instance from a server response, without its node and checks.
    *
-   * @throws IllegalArgumentException here or from the builder, if the catalog's model rejects it
+   * @throws IllegalArgumentException here or from the builder, if the catalog model rejects it
    */
   public ServiceInstance.Builder toInstance() {
     return ServiceInstance.builder(service)
@@ -176,7 +175,7 @@ public record ServiceJson(
     return instance;
   }
 
-  /** Returns the service of a client's request, as if it were registered at the agent. */
+  /** Converts a service from a client request to the equivalent agent service definition. */
   public ServiceDefinitionJson toDefinition() {
     return new ServiceDefinitionJson(
         id,

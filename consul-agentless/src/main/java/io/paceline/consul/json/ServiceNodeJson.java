@@ -40,7 +40,7 @@ public record ServiceNodeJson(
     long createIndex,
     long modifyIndex) {
 
-  /** Returns the entry as the HTTP API shows it. */
+  /** Returns the HTTP API representation of the entry. */
   public static ServiceNodeJson of(ServiceEntry entry) {
     NodeEntry node = entry.node();
     ServiceInstance instance = entry.instance();

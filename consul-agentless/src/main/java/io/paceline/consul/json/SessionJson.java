@@ -3,7 +3,7 @@ package io.paceline.consul.json;
 import com.google.gson.annotations.SerializedName;
 import java.util.List;
 
-/** A session in a response below {@code /v1/session/}, as far as Paceline reads it. */
+/** The session fields that Paceline reads from {@code /v1/session/} responses. */
 public record SessionJson(
     @SerializedName("ID") String id, String name, String node, long createIndex) {
   /**

@@ -8,8 +8,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Fields of a request that ask for a feature that Paceline lacks. They are rejected unless they are
- * empty, because the client would otherwise rely on the feature.
+ * Lists request fields that require a feature Paceline does not support. They are rejected unless
+ * they are empty, because the client would otherwise rely on the feature.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
@@ -29,7 +29,7 @@ public @interface Unsupported {
     Unsupported[] value();
   }
 
-  /** A feature of Consul, and why Paceline lacks it. */
+  /** An unsupported Consul feature, with the explanation for error messages. */
   enum Feature {
     MESH("Paceline has no service mesh"),
     SERVICE_KIND(MESH.reason),

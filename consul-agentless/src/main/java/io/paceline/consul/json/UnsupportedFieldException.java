@@ -1,10 +1,10 @@
 package io.paceline.consul.json;
 
-/** A request sets a field that is {@link Unsupported}. The HTTP API answers with 501. */
+/** Thrown when a request sets an {@link Unsupported} field. The HTTP API responds with 501. */
 public final class UnsupportedFieldException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;
 
-  /** Names the field and the reason. */
+  /** Creates an exception whose message names the field and explains why it is unsupported. */
   public UnsupportedFieldException(String field, Unsupported.Feature feature) {
     super("field \"" + field + "\" is not supported: " + feature.reason);
   }

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.paceline.catalog.Weights;
 import org.jspecify.annotations.Nullable;
 
-/** The weights of a service. An absent one is 1. */
+/** The weights of a service. Each defaults to 1. */
 public record WeightsJson(@Nullable Integer passing, @Nullable Integer warning) {
   private static final int WEIGHT_MAX = 65_535;
 
@@ -15,7 +15,7 @@ public record WeightsJson(@Nullable Integer passing, @Nullable Integer warning) 
   }
 
   /**
-   * Converts the weights of a response. They are clamped to the range of an SRV record, because
+   * Converts the weights in a response. They are clamped to the range of an SRV record, because
    * Consul accepts any weight.
    */
   Weights clamped() {
@@ -27,7 +27,7 @@ public record WeightsJson(@Nullable Integer passing, @Nullable Integer warning) 
   }
 
   /**
-   * Converts the weights of a request. A weight that is too low is rejected with Consul's message.
+   * Converts the weights in a request. A weight that is too low is rejected with Consul's message.
    */
   Weights validated() {
     return Weights.of(atLeast(1, "Passing", passing), atLeast(0, "Warning", warning));

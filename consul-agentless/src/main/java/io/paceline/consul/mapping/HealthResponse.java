@@ -48,15 +48,16 @@ public final class HealthResponse {
   /**
    * Parses the response of an agent, which has Paceline's extra properties in separate fields.
    *
-   * @param onDoubt gets each service that an entry without a node marks as not current
+   * @param onNotCurrent receives each service that the agent marks as not current, which it does
+   *     with an entry that has no node
    */
-  public static List<ServiceEntry> parseOfAgent(String body, Consumer<String> onDoubt)
+  public static List<ServiceEntry> parseOfAgent(String body, Consumer<String> onNotCurrent)
       throws ConsulException {
     return parse(
         body,
         (json, entries) -> {
           if (json.node().node().isEmpty() && !json.service().service().isEmpty()) {
-            onDoubt.accept(json.service().service());
+            onNotCurrent.accept(json.service().service());
           } else {
             addIfValid(json, ServiceJson::toInstanceWithExtras, entries);
           }
@@ -116,7 +117,7 @@ public final class HealthResponse {
 
   /**
    * Places an instance from Consul's catalog on its node. Its {@link Origin} is trusted only on a
-   * member's node. On other nodes, any client of Consul's agent can write the metadata.
+   * member's node. On other nodes, any client of a Consul agent can write the metadata.
    */
   public static ServiceEntry entry(
       ServiceInstance.Builder described, List<CheckReport> checks, NodeEntry node) {

@@ -18,7 +18,7 @@ import java.util.UUID;
  * @param id a UUID; by default the version 5 UUID (RFC 9562) of the name
  */
 public record NodeIdentity(String name, String id) {
-  /** The first part of every name, by which ACL rules match the nodes. */
+  /** The prefix of every node name, which ACL rules can match on. */
   public static final String PREFIX = "paceline";
 
   /** The check that servers keep for a member of their LAN pool. */

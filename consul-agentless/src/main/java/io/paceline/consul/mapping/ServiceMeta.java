@@ -80,7 +80,7 @@ public final class ServiceMeta {
   public static void check(Map<String, String> meta) {
     if (meta.size() > PAIRS_MAX) {
       throw new IllegalArgumentException(
-          "Consul takes at most " + PAIRS_MAX + " meta pairs, not " + meta.size());
+          "Consul allows at most " + PAIRS_MAX + " meta pairs, not " + meta.size());
     }
     meta.forEach(ServiceMeta::checkPair);
   }
@@ -88,7 +88,7 @@ public final class ServiceMeta {
   private static void checkPair(String key, String value) {
     if (!key.matches("[A-Za-z0-9_-]{1," + KEY_MAX + "}")) {
       throw new IllegalArgumentException(
-          "Consul's meta keys are 1 to 128 letters, digits, '-' and '_', not \"" + key + "\"");
+          "Consul's meta keys must be 1 to 128 letters, digits, '-' and '_', not \"" + key + "\"");
     }
     if (key.startsWith("consul-")) {
       throw new IllegalArgumentException(
@@ -97,7 +97,7 @@ public final class ServiceMeta {
     int bytes = value.getBytes(StandardCharsets.UTF_8).length;
     if (bytes > VALUE_MAX) {
       throw new IllegalArgumentException(
-          "the meta value of \"" + key + "\" has " + bytes + " bytes; Consul takes at most 512");
+          "the meta value of \"" + key + "\" has " + bytes + " bytes; Consul allows at most 512");
     }
   }
 

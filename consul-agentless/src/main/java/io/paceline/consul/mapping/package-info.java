@@ -1,4 +1,4 @@
-/** How Paceline's model appears in Consul's catalog: names of nodes, service meta, entries. */
+/** Maps Paceline's model to the Consul catalog: node names, service metadata and entries. */
 @NullMarked
 package io.paceline.consul.mapping;
 

@@ -35,14 +35,18 @@ import java.util.function.Predicate;
  */
 final class MemberCopies {
   /**
-   * The freshness of a prepared query whose instances gossip has all removed. The result is
-   * unknown, not absent, because Consul might have failed over had it known that they were gone.
+   * The freshness of a prepared query result after gossip has ruled out all its instances. It is
+   * unknown rather than absent, because Consul might have failed over had it known that they were
+   * gone.
    */
   private static final Freshness ALL_ENDED =
       Cause.NOT_WRITTEN.unknown(
-          "the prepared query has selected only instances that gossip contradicts");
+          "gossip has ruled out every instance that the prepared query returned");
 
-  /** An instance at one address and port. A copy has an original only if all of these agree. */
+  /**
+   * An instance at one address and port. A Consul copy matches a gossip original only if all fields
+   * are equal.
+   */
   private record Endpoint(String identity, Optional<String> address, int port) {
     static Endpoint of(InstanceIdentity identity, ServiceEntry entry) {
       return new Endpoint(identity.key(), entry.instance().address(), entry.instance().port());
@@ -129,8 +133,8 @@ final class MemberCopies {
 
   /**
    * Returns the identities of the healthy originals whose copies differ in a property that callers
-   * select by. A missing copy counts only if no other copy takes calls, because ACLs may reject it
-   * permanently.
+   * select by. A missing copy counts only if no other copy accepts traffic, because ACLs may reject
+   * it permanently.
    *
    * @param copies already {@linkplain #corrected(ServiceView) corrected}
    */
@@ -166,8 +170,8 @@ final class MemberCopies {
   }
 
   /**
-   * Returns a predicate for Consul's entries of this service that, according to gossip, take no
-   * calls. A copy that drains like its original is not outdated.
+   * Returns a predicate for Consul's entries of this service that, according to gossip, accept no
+   * traffic. A copy that drains like its original is not outdated.
    */
   Predicate<ServiceEntry> outdated(String service) {
     Predicate<ServiceEntry> ownerIsGone = this::hasGoneOwner;
@@ -178,11 +182,11 @@ final class MemberCopies {
 
   /**
    * Returns a predicate for the copies that their owner has withdrawn. The owner is in gossip, but
-   * the original is gone or takes no calls, or it has moved to another address or port.
+   * the original is gone, accepts no traffic, or has moved to another address or port.
    */
   private Predicate<ServiceEntry> withdrawn(String service) {
     ServiceView originals = gossip.service(service);
-    Set<Endpoint> serving = endpoints(originals, MemberCopies::takesCalls);
+    Set<Endpoint> serving = endpoints(originals, MemberCopies::acceptsTraffic);
     Set<Endpoint> healthy = endpoints(originals, MemberCopies::isHealthy);
     return copy -> {
       InstanceIdentity identity = identityOf(copy);
@@ -199,16 +203,16 @@ final class MemberCopies {
   }
 
   /**
-   * Returns whether no copy takes calls, although a member that registers in Consul has an instance
-   * that does.
+   * Returns whether Consul lists no usable instance, although a member that registers in Consul has
+   * one.
    */
   boolean lacksExpectedInstance(ServiceView copies) {
     return hasNoUsableInstance(copies) && areExpected(copies.service());
   }
 
-  /** Returns whether no instance of the view takes calls. */
+  /** Returns whether none of the view's instances accepts traffic. */
   static boolean hasNoUsableInstance(ServiceView view) {
-    return view.entries().stream().noneMatch(MemberCopies::takesCalls);
+    return view.entries().stream().noneMatch(MemberCopies::acceptsTraffic);
   }
 
   /**
@@ -216,7 +220,7 @@ final class MemberCopies {
    */
   boolean areExpected(String service) {
     return gossip.service(service).entries().stream()
-        .anyMatch(entry -> takesCalls(entry) && isRegisteredAndHealthy(entry));
+        .anyMatch(entry -> acceptsTraffic(entry) && isRegisteredAndHealthy(entry));
   }
 
   private boolean isRegisteredAndHealthy(ServiceEntry original) {
@@ -229,32 +233,34 @@ final class MemberCopies {
    * Returns the freshness of the correction that gossip applies to Consul's view. It depends on
    * gossip's freshness in three cases. A member that seems to have crashed may still refute that.
    * While gossip is stale, a member's healthy copy is still shown, although its instance may be
-   * gone. And a view without a healthy instance {@linkplain #freshnessOfDenial may lack one}.
+   * gone. Finally, a view without a healthy instance {@linkplain #freshnessOfAbsence may be
+   * incomplete}.
    */
   Freshness freshnessOfCorrection(ServiceView copies) {
     Freshness originals = gossip.service(copies.service()).freshness();
     if (originals.isCurrent()) {
       return originals;
     }
-    Predicate<ServiceEntry> doubtful = this::hasCrashedOwner;
+    Predicate<ServiceEntry> uncertain = this::hasCrashedOwner;
     if (originals.isStale()) { // if it is unknown, the originals may not have arrived yet
       Predicate<ServiceEntry> contradicted =
           withdrawn(copies.service()).or(this::hasUnreachableOwner);
-      doubtful = doubtful.or(contradicted.and(MemberCopies::isHealthy));
+      uncertain = uncertain.or(contradicted.and(MemberCopies::isHealthy));
     }
-    if (copies.entries().stream().anyMatch(doubtful)) {
+    if (copies.entries().stream().anyMatch(uncertain)) {
       return originals;
     }
     return hasNoUsableInstance(corrected(copies))
-        ? freshnessOfDenial(originals)
+        ? freshnessOfAbsence(originals)
         : Freshness.CURRENT;
   }
 
   /**
-   * Returns the freshness of the conclusion that no member has an instance which Consul lacks. A
-   * member that has not found its cluster relies on Consul alone, because that state may never end.
+   * Returns the freshness of a negative result, meaning that no member has an instance missing from
+   * Consul. A member that has not found its cluster relies on Consul alone, because it may never
+   * find it.
    */
-  static Freshness freshnessOfDenial(Freshness originals) {
+  static Freshness freshnessOfAbsence(Freshness originals) {
     return originals.isStale() || Cause.LOADING.explains(originals) ? originals : Freshness.CURRENT;
   }
 
@@ -287,14 +293,14 @@ final class MemberCopies {
   }
 
   /**
-   * Returns whether a copy's owner has failed, or the local member is cut off from it. A member
-   * detects that it is cut off long before it has declared each of its peers dead.
+   * Returns whether a copy's owner has failed, or the local member is partitioned from it. A member
+   * detects that it is isolated long before it has declared each of its peers dead.
    */
   private boolean hasUnreachableOwner(ServiceEntry copy) {
-    boolean cutOff = Cause.UNAVAILABLE.explains(gossip.freshness());
+    boolean isolated = Cause.UNAVAILABLE.explains(gossip.freshness());
     return isMember(
         identityOf(copy).member().orElse(""),
-        owner -> owner.status() == Status.FAILED || (cutOff && owner.status() == Status.ALIVE));
+        owner -> owner.status() == Status.FAILED || (isolated && owner.status() == Status.ALIVE));
   }
 
   private boolean hasCrashedOwner(ServiceEntry copy) {
@@ -329,7 +335,7 @@ final class MemberCopies {
     return entry.instance().health() != HealthStatus.CRITICAL;
   }
 
-  private static boolean takesCalls(ServiceEntry entry) {
+  private static boolean acceptsTraffic(ServiceEntry entry) {
     return isHealthy(entry) && entry.instance().drainingUntil().isEmpty();
   }
 }

@@ -31,19 +31,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Merges the gossip catalog with Consul's (rule A2).
  *
- * <p>{@link Ownership} says which catalog answers for a service. A member's instance of one of
- * Consul's services exists twice: the <em>original</em> in gossip, and the <em>copy</em> that the
- * member has written to Consul. Gossip knows of a change first, but only Consul has ACLs. So
- * <b>gossip may take an instance out of Consul's result, but never put one in; where the two differ
- * in any other way for longer than a write takes, the result is not current</b>. {@link
+ * <p>{@link Ownership} says which catalog is authoritative for a service. A member's instance of
+ * one of Consul's services exists twice: the <em>original</em> in gossip, and the <em>copy</em>
+ * that the member has written to Consul. Gossip knows of a change first, but only Consul has ACLs.
+ * So <b>gossip may take an instance out of Consul's result, but never put one in; where the two
+ * differ in any other way for longer than a write takes, the result is not current</b>. {@link
  * MemberCopies} compares the two, and docs/reference/consul.md has the table of all cases.
  *
- * <p>An unreachable source makes only those names stale or unknown that it could have.
+ * <p>When a source is unreachable, only the names that it could own become stale or unknown.
  *
  * <p>A merge visits only the services that have changed in a source, and those of the members that
  * have changed. It visits all of them only when the freshness of a whole source changes.
  *
- * <p>The engine has no clock and no thread. It belongs to the thread of a {@link ConsulDriver},
+ * <p>The engine has no clock and no thread. It is confined to the thread of a {@link ConsulDriver},
  * except for the methods that say otherwise.
  */
 final class MergeEngine {
@@ -69,19 +69,19 @@ final class MergeEngine {
   private final MemberHistory history = new MemberHistory();
   private final PendingWrites pending = new PendingWrites();
 
-  /** The services that are unknown until a write on its way reaches Consul. Any thread reads it. */
+  /** The services that are unknown until an in-flight write reaches Consul. Thread-safe. */
   private final Set<String> awaited = new ConcurrentSkipListSet<>(Names.ORDER);
 
   /** The services that the next merge has to visit. */
   private final Set<String> changed = new TreeSet<>(Names.ORDER);
 
-  /** The view that the builder currently holds of each service that has instances in a source. */
+  /** The builder's current view of each service that has instances in either source. */
   private final Map<String, ServiceView> shown = new TreeMap<>(Names.ORDER);
 
-  /** The services that gossip has, and that Consul is not known to have. */
+  /** The services that exist in gossip but are not known to exist in Consul. */
   private final Set<String> unclaimed = new TreeSet<>(Names.ORDER);
 
-  /** Whether the first list of names is on its way. */
+  /** Whether the first read of Consul's service names is still pending. */
   private volatile boolean awaitsNames = true;
 
   private @Nullable NameList nameList;
@@ -122,7 +122,7 @@ final class MergeEngine {
     }
   }
 
-  /** Records that Consul's next snapshot may have another view of the service. */
+  /** Records that the service may have changed in the next Consul snapshot. */
   void onCopiesChanged(String service) {
     changed.add(service);
   }
@@ -142,19 +142,17 @@ final class MergeEngine {
     merge();
   }
 
-  /** Returns whether a source has changed since the last merge. Any thread may call it. */
+  /** Returns whether a source has changed since the last merge. Thread-safe. */
   boolean isBehind() {
     return mergedVersions < gossip.snapshot().version() + consul.snapshot().version();
   }
 
-  /**
-   * Returns whether an unknown service may become known after a short wait. Any thread may call it.
-   */
+  /** Returns whether an unknown service may become known after a short wait. Thread-safe. */
   boolean isAboutToKnow(String service) {
     return awaitsNames || isBehind() || awaited.contains(service);
   }
 
-  /** Returns a comparison with gossip as it is now. Any thread may call it. */
+  /** Returns a comparison against the current gossip state. Thread-safe. */
   MemberCopies copies() {
     return new MemberCopies(gossip.snapshot(), peers::member, cluster, history);
   }
@@ -271,16 +269,14 @@ final class MergeEngine {
           case UNKNOWN -> ServiceView.of(service, List.of(), OWNER_UNKNOWN);
         };
     show(service, merged);
-    if (merged.freshness().equals(NOT_WRITTEN) && pending.isOnItsWay(service, driver.nanoTime())) {
+    if (merged.freshness().equals(NOT_WRITTEN) && pending.isInFlight(service, driver.nanoTime())) {
       awaited.add(service);
     } else {
       awaited.remove(service);
     }
   }
 
-  /**
-   * Returns whether Consul is unreachable, so that a name that it lacked cannot be checked again.
-   */
+  /** Returns whether Consul is unreachable, in which case missing names cannot be rechecked. */
   private boolean isConsulUnreachable() {
     Freshness contact = inConsul.sourceFreshness();
     return !contact.isCurrent() && !Cause.NOT_LOADED.explains(contact);
@@ -310,9 +306,9 @@ final class MergeEngine {
   /**
    * Returns Consul's view, corrected by gossip. The view is stale if a write is overdue.
    *
-   * <p>If no copy takes calls although a member has an instance that does, the service is unknown
-   * at once. The exception is a service that was correctly reported as having no instance until
-   * now. Its first instance gets the usual time to reach Consul.
+   * <p>If no copy accepts traffic although a member has an instance that does, the service is
+   * unknown at once. The exception is a service that was correctly reported as having no instance
+   * until now. Its first instance gets the usual time to reach Consul.
    */
   private ServiceView corrected(ServiceView consulView, MemberCopies copies) {
     String service = consulView.service();
@@ -333,8 +329,8 @@ final class MergeEngine {
             : copies.freshnessOfCorrection(consulView).and(written));
   }
 
-  private static ServiceView degraded(ServiceView view, Freshness doubt) {
-    return view.withFreshness(view.freshness().and(doubt));
+  private static ServiceView degraded(ServiceView view, Freshness staleness) {
+    return view.withFreshness(view.freshness().and(staleness));
   }
 
   private void show(String service, ServiceView view) {
@@ -358,7 +354,7 @@ final class MergeEngine {
     }
   }
 
-  /** Ends the timers and requests. The last snapshot stays. */
+  /** Cancels all timers and requests. The last snapshot remains readable. */
   void close() {
     closed = true;
     overdue.cancel();

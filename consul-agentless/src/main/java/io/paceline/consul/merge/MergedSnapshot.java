@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The merged services and nodes. A name that neither source has is as fresh as the sources that may
- * have it.
+ * The merged services and nodes. A negative result takes its freshness from the sources that could
+ * own the name.
  *
  * @param freshness the freshness of the lists of services and nodes
  * @param self the name of the local member
@@ -54,7 +54,7 @@ record MergedSnapshot(
     }
     Freshness ofGossip =
         ownership.of(name) == Ownership.Owner.CONSUL
-            ? MemberCopies.freshnessOfDenial(inGossip.freshness())
+            ? MemberCopies.freshnessOfAbsence(inGossip.freshness())
             : inGossip.freshness();
     return view.withFreshness(ofGossip.and(inConsul.freshness()).and(view.freshness()));
   }

@@ -24,9 +24,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The gossip catalog and Consul's catalog as one. {@link MergeEngine} has the rules; this class is
- * its thread-safe side, and runs it on the thread of Consul's driver after each change of a source.
- * No method blocks.
+ * Combines the gossip and Consul catalogs. This class is the thread-safe facade for {@link
+ * MergeEngine}, which it runs on the driver thread whenever a source changes. No method blocks.
  */
 public final class MergedSource implements CatalogSource {
   private final Cluster peers;
@@ -55,7 +54,7 @@ public final class MergedSource implements CatalogSource {
    *
    * @param shared the services that have instances in both
    * @param cluster identifies this cluster's nodes in Consul
-   * @param store keeps the names of Consul's services, for a start while Consul is unreachable
+   * @param store persists Consul's service names, in case Consul is unreachable at startup
    */
   public static MergedSource start(
       Cluster peers,
@@ -67,7 +66,7 @@ public final class MergedSource implements CatalogSource {
     return new MergedSource(peers, consul, ownership, cluster).listen();
   }
 
-  /** Shows only Consul's services, as gossip corrects them. See {@link #start}. */
+  /** Starts a source with only Consul's services, corrected by gossip. See {@link #start}. */
   public static MergedSource startWithoutGossipServices(
       Cluster peers, CatalogFront consul, String cluster) {
     Ownership ownership =
@@ -127,7 +126,7 @@ public final class MergedSource implements CatalogSource {
 
   /**
    * Requests a service, and returns whether an answer is pending. The conditions are read in the
-   * order in which a response passes through them, so that a response on its way is never missed.
+   * order in which a response passes through them, so that an in-flight response is never missed.
    */
   @Override
   public boolean request(String service) {

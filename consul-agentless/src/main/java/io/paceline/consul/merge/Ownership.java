@@ -4,8 +4,9 @@ import io.paceline.catalog.snapshot.Failover;
 import io.paceline.consul.read.ConsulNames;
 
 /**
- * Decides which catalog answers for a service (rule A1). Consul's ACLs say who may register an
- * instance, and gossip has none, so a name that Consul has had is Consul's alone. Thread-safe.
+ * Decides which catalog is authoritative for a service (rule A1). Consul's ACLs control
+ * registration and gossip has no ACLs, so a name that has appeared in Consul is served only from
+ * Consul. Thread-safe.
  *
  * @param showsGossip whether any service comes from gossip
  */
@@ -15,7 +16,7 @@ record Ownership(boolean showsGossip, SharedServices shared, ConsulNames names) 
     BOTH,
     CONSUL,
     GOSSIP,
-    /** The service may be Consul's, because the names of Consul's services are not known yet. */
+    /** The owner is unknown because Consul's service names have not been loaded yet. */
     UNKNOWN
   }
 
@@ -23,7 +24,7 @@ record Ownership(boolean showsGossip, SharedServices shared, ConsulNames names) 
     if (shared.contains(service)) {
       return Owner.BOTH;
     }
-    // Read first, because the list may arrive between the two reads.
+    // Read this flag first, because the name list may arrive between the two reads.
     boolean complete = names.isComplete();
     if (!showsGossip || names.contains(service)) {
       return Owner.CONSUL;

@@ -12,9 +12,10 @@ import java.util.TreeMap;
 
 /**
  * Tracks the members' instances whose latest change has not reached Consul, and since when. A short
- * delay is normal. If it lasts, the owner cannot write, and Consul's view is stale (rule A2).
+ * delay is normal. A long one means that the owner cannot write, and Consul's view is stale (rule
+ * A2).
  *
- * <p>This class reads no clock. Not thread-safe.
+ * <p>The caller supplies the time. Not thread-safe.
  */
 final class PendingWrites {
   /** The longest normal delay. A blocking query may wait a second, and a write may need a retry. */
@@ -53,7 +54,7 @@ final class PendingWrites {
   }
 
   /** Returns whether a service has a pending write that is not overdue yet. */
-  boolean isOnItsWay(String service, long nowNanos) {
+  boolean isInFlight(String service, long nowNanos) {
     return since.getOrDefault(service, Map.of()).values().stream()
         .anyMatch(sinceNanos -> nanosLeft(sinceNanos, nowNanos) > 0);
   }

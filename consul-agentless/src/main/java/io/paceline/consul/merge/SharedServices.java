@@ -5,12 +5,12 @@ import java.util.List;
 
 /**
  * The names of the services that gossip and Consul share. Their instances are merged into one view.
- * Every other name that Consul knows is Consul's alone: its ACLs decide which instances there are,
- * and no member of the gossip cluster can add, change or hide one.
+ * Every other name that Consul knows is served only from Consul: its ACLs decide which instances
+ * there are, and no member of the gossip cluster can add, change or hide one.
  *
  * <p>A name is exact, or a prefix that ends in {@code *}; {@code *} alone means every service.
- * Names are case-insensitive, as in Consul and in DNS. The service {@code consul} is never shared:
- * clients find Consul's servers by it.
+ * Names are case-insensitive, as in Consul and in DNS. The {@code consul} service is never shared:
+ * clients use it to find the Consul servers.
  */
 public final class SharedServices {
   /** No service is shared. */
@@ -42,7 +42,7 @@ public final class SharedServices {
     String lowerCase = Names.lowerCase(name);
     if (lowerCase.equals(SERVERS)) {
       throw new IllegalArgumentException(
-          "service \"" + name + "\" cannot be shared: clients find Consul's servers by it");
+          "service \"" + name + "\" cannot be shared: clients use it to find the Consul servers");
     }
     return lowerCase;
   }

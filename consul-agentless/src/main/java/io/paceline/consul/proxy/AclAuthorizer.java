@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Asks the servers what a token may do (Consul: {@code ACLResolver}). Consul evaluates its own
  * rules, at {@code /v1/internal/acl/authorize}. Thread-safe; no method blocks.
  *
- * <p>As with the defaults of Consul's agent, a decision is cached for 30 s ({@code token_ttl}), and
+ * <p>As with the defaults of a Consul agent, a decision is cached for 30 s ({@code token_ttl}), and
  * for as long as no server responds ({@code down_policy = "extend-cache"}). The cache holds hashes
  * of the tokens.
  */
@@ -41,7 +41,7 @@ public final class AclAuthorizer implements AutoCloseable {
   private static final long TTL_NANOS = Duration.ofSeconds(30).toNanos();
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
-  /** Consul's limit for one request. */
+  /** The maximum number of permissions that Consul accepts in one request. */
   private static final int BATCH_MAX = 64;
 
   private static final int DECISIONS_MAX = 50_000;
@@ -76,8 +76,8 @@ public final class AclAuthorizer implements AutoCloseable {
       Caffeine.newBuilder().maximumSize(DECISIONS_MAX).executor(Runnable::run).build();
 
   /**
-   * For the hash of each token, the time since which the servers have accepted it. Only decisions
-   * since then count, so rejecting an invented token needs no search through the decisions.
+   * Maps each token hash to the time the servers began accepting it. Older decisions are ignored,
+   * so rejecting a bogus token does not require scanning the decision cache.
    */
   private final Cache<String, Long> acceptedAtNanos =
       Caffeine.newBuilder().maximumSize(TOKENS_MAX).executor(Runnable::run).build();
@@ -91,7 +91,7 @@ public final class AclAuthorizer implements AutoCloseable {
           new ArrayBlockingQueue<>(WAITING_MAX),
           new OwnedThreads("paceline-consul-acl"));
 
-  /** Creates an authorizer. Close it before the servers. */
+  /** Creates an authorizer. Close it before closing the Consul client. */
   public AclAuthorizer(ServerGroup servers) {
     this.servers = servers;
     threads.allowCoreThreadTimeOut(true);
@@ -136,14 +136,16 @@ public final class AclAuthorizer implements AutoCloseable {
       result.completeExceptionally(
           new ConsulException(
               Kind.RATE_LIMITED,
-              "could not check the token: " + WAITING_MAX + " requests already wait for Consul"));
+              "could not check the token: "
+                  + WAITING_MAX
+                  + " requests are already waiting for Consul"));
     }
     return result;
   }
 
   /**
-   * Returns the questions that have no fresh decision in the cache. Adds the cached denials to
-   * {@code denied}.
+   * Returns the permission checks that have no fresh decision in the cache. Adds the cached denials
+   * to {@code denied}.
    */
   private List<Question> undecided(List<Question> questions, Set<Permission> denied) {
     long now = servers.nanoTime();
@@ -240,7 +242,7 @@ public final class AclAuthorizer implements AutoCloseable {
     }
   }
 
-  /** Rejects further questions. Those in progress end when the servers are closed. */
+  /** Rejects new requests. In-flight requests end when the server group is closed. */
   @Override
   public void close() {
     threads.shutdown();

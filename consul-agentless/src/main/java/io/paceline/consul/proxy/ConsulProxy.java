@@ -20,16 +20,16 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Forwards requests of Consul clients to the servers, as a Consul agent does. A read fails over to
- * the next server. A write fails over only if it cannot have been executed: a repeated
+ * Forwards requests from Consul clients to the servers, as a Consul agent does. A read fails over
+ * to the next server. A write fails over only if it cannot have been executed: a retried
  * compare-and-set would report a false conflict.
  *
  * <p>Thread-safe; no method blocks. Each request in progress takes a thread and a connection.
  */
 public final class ConsulProxy implements AutoCloseable {
   /**
-   * The limit on concurrent blocking queries. They have a limit of their own, so that they cannot
-   * delay the renewal of a session.
+   * The limit on concurrent blocking queries. They have their own limit, so that they cannot delay
+   * session renewals.
    */
   static final int BLOCKING_MAX = 100;
 
@@ -59,13 +59,13 @@ public final class ConsulProxy implements AutoCloseable {
     others.allowCoreThreadTimeOut(true);
   }
 
-  /** Creates a proxy to the given servers. Close it before the servers. */
+  /** Creates a proxy to the given servers. Close it before closing the Consul client. */
   public static ConsulProxy to(ConsulConnection servers) {
     return new ConsulProxy(servers.group());
   }
 
   /**
-   * Sends a request. Cancelling the future aborts it.
+   * Sends a request. Canceling the future aborts it.
    *
    * @param reader called at most once, on a thread of the proxy
    * @return the reader's result. Fails with {@link ConsulException} if there is no complete
@@ -76,7 +76,7 @@ public final class ConsulProxy implements AutoCloseable {
     Forwarding<T> forwarding = new Forwarding<>(request, reader);
     try {
       (request.isBlocking() ? blocking : others).execute(forwarding);
-      // A cancelled request would keep its body in memory and its place in the queue.
+      // A canceled request would keep its body in memory and its place in the queue.
       forwarding.result.whenComplete((value, failure) -> others.remove(forwarding));
       return forwarding.result;
     } catch (RejectedExecutionException e) {
@@ -87,7 +87,7 @@ public final class ConsulProxy implements AutoCloseable {
     }
   }
 
-  /** Rejects further requests. Those in progress end when the servers are closed. */
+  /** Rejects new requests. In-flight requests end when the server group is closed. */
   @Override
   public void close() {
     others.shutdown();
@@ -121,7 +121,7 @@ public final class ConsulProxy implements AutoCloseable {
       ResponseReader<T> relay =
           (status, headers, body) -> {
             if (remaining.hasNext()
-                && (status == 429 || (status >= 500 && request.isRepeatable()))) {
+                && (status == 429 || (status >= 500 && request.isRetryable()))) {
               throw new DeclinedException();
             }
             relayed = true;
@@ -141,11 +141,11 @@ public final class ConsulProxy implements AutoCloseable {
     private boolean mayRetry(ConsulException e) {
       boolean notExecuted =
           e.getCause() instanceof DeclinedException || HttpTransport.wasNotSent(e);
-      return !relayed && ServerGroup.mayWorkElsewhere(e) && (notExecuted || request.isRepeatable());
+      return !relayed && ServerGroup.mayWorkElsewhere(e) && (notExecuted || request.isRetryable());
     }
   }
 
-  /** The server responded with an error that another server may not have. */
+  /** Signals an error response that is worth retrying on another server. */
   private static final class DeclinedException extends IOException {
     private static final long serialVersionUID = 1L;
   }

@@ -70,8 +70,8 @@ public abstract class ForwardedRequest {
     return blockingFor().compareTo(Duration.ZERO) > 0;
   }
 
-  /** Returns whether the request is safe to repeat, even if a server has already executed it. */
-  boolean isRepeatable() {
+  /** Returns whether the request is safe to retry, even if a server has already executed it. */
+  boolean isRetryable() {
     return method().equals("GET") || path().startsWith("/v1/session/renew/");
   }
 

@@ -1,4 +1,4 @@
-/** Forwards the requests of Consul's clients to the servers, for Paceline's HTTP API. */
+/** Forwards Consul client requests from Paceline's HTTP API to the servers. */
 @NullMarked
 package io.paceline.consul.proxy;
 

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The instances of one service or of all, from an agent of Paceline.
+ * Reads the instances of one service, or of all services, from a Paceline agent.
  *
  * @param name a service, or {@link CatalogSource#ALL}
  * @param watcher identifies this query, so that the agent can tell when it has received a drain
@@ -36,9 +36,13 @@ record AgentPart(String name, String watcher, ServerGroup agents) implements Cat
   }
 
   private static Result decode(ConsulResponse response) throws ConsulException {
-    List<String> doubted = new ArrayList<>();
-    List<ServiceEntry> entries = HealthResponse.parseOfAgent(response.body(), doubted::add);
+    List<String> notCurrentServices = new ArrayList<>();
+    List<ServiceEntry> entries =
+        HealthResponse.parseOfAgent(response.body(), notCurrentServices::add);
     return new Result(
-        response.headers(), entries, entries.stream().map(ServiceEntry::node).toList(), doubted);
+        response.headers(),
+        entries,
+        entries.stream().map(ServiceEntry::node).toList(),
+        notCurrentServices);
   }
 }

@@ -39,7 +39,7 @@ final class AllServices implements CatalogPart {
   private Result decode(ConsulAddress server, ConsulRequest request, ConsulResponse response)
       throws ConsulException {
     if (!request.query().containsKey("stale") && !response.headers().knownLeader().orElse(true)) {
-      // This endpoint falls back to a stale read where the others fail.
+      // Without a leader, this endpoint falls back to a stale read instead of failing.
       throw new ConsulException(Kind.SERVER_ERROR, server + " has no leader");
     }
     NodeDump dump = new NodeDump(datacenter, previous);
@@ -49,7 +49,7 @@ final class AllServices implements CatalogPart {
       throw new ConsulException(Kind.BAD_RESPONSE, "not a list of nodes: " + e.getMessage(), e);
     }
     if (dump.entries().isEmpty()) { // every datacenter has the service "consul"
-      throw new ConsulException(Kind.DENIED, "the token may read no service");
+      throw new ConsulException(Kind.DENIED, "the token cannot read any service");
     }
     previous = dump.entries();
     return new Result(response.headers(), dump.entries(), dump.nodes());

@@ -25,21 +25,21 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state and the rules of one blocking query, without I/O. This class reads no clock.
+ * The state and the rules of one blocking query, without I/O. The caller supplies the time.
  *
- * <p>The rules, and where they come from:
+ * <p>The rules are:
  *
  * <ol>
  *   <li>An index belongs to one server. With another server, and after every failure, the query
  *       starts over at 0 and its content decides whether anything changed.
- *   <li>A response need not mean a change: servers wake up for changes nearby and at the end of the
- *       wait. So contents are compared, and never the index of a check, which stays as it is when a
- *       session ends (seen on a live 1.22.7).
+ *   <li>A response need not mean a change: servers wake up for unrelated changes and when the wait
+ *       expires. The query therefore compares contents and ignores check indexes, which do not
+ *       change when a session ends (seen on a live 1.22.7).
  *   <li>A token bucket limits requests: 1/s with a burst of 2, and 1 per 15 s once more than 10
  *       responses within a minute had neither a new index nor new content.
- *   <li>The last result is kept when a request fails. A list that becomes empty at once is accepted
- *       only if the next request, a consistent read, confirms it. A list that ACLs have emptied is
- *       an error.
+ *   <li>The last result is kept when a request fails. A list that suddenly becomes empty is
+ *       accepted only if the next request, a consistent read, confirms it. A list that ACLs have
+ *       emptied is an error.
  *   <li>Different content with a lower index than the known one is confirmed in the same way: the
  *       server may be behind. The first result from a server with a leader is also confirmed if any
  *       request has failed before it: a server that has just restarted knows a leader before it has
@@ -49,17 +49,17 @@ import org.jspecify.annotations.Nullable;
  *       again.
  *   <li>The result is as current as its server was at the last response or probe. It is stale when
  *       that is longer ago than {@code maxStale}, or when the server had no leader.
- *   <li>A request that waits is always a stale read, so that the probed server holds it. A server
- *       forwards any other read, which then hangs for up to 40 s if the leader is cut off, while
- *       the probes report the new leader. In the other consistency modes, each change is therefore
- *       read again from the leader before it counts.
+ *   <li>A blocking request is always a stale read, so that the probed server holds it. A server
+ *       forwards any other read, which then hangs for up to 40 s if the leader is partitioned,
+ *       while the probes report the new leader. In the other consistency modes, each change is
+ *       therefore read again from the leader before it counts.
  *   <li>A server ends a wait early and without a new index when it restores a backup. It still
  *       sends the old result, so the query starts over at 0.
  * </ol>
  *
- * <p>An agent has no log to lag behind, so none of its results needs a confirmation. It loses data
- * too, when it restarts without its leases and peers. An agent allows 20 requests a second, because
- * a drain waits until the query is back.
+ * <p>An agent has no replication lag, so none of its results needs a confirmation. It can still
+ * lose data when it restarts without its leases and peers. An agent allows 20 requests a second,
+ * because a drain waits until the query has been reissued.
  */
 final class BlockingQuery {
   static final Freshness DENIED = Cause.UNAVAILABLE.unknown(ServerKind.CONSUL.denied());
@@ -69,8 +69,8 @@ final class BlockingQuery {
   private static final long MINUTE = Duration.ofMinutes(1).toNanos();
 
   /**
-   * How long owners need to register again after a loss of data. An owner notices that its node is
-   * gone at the next renewal of its session, within 11 s.
+   * How long owners need to re-register after data loss. An owner notices that its node is gone at
+   * its next session renewal, within 11 s.
    */
   private static final long REFILL_NANOS = Duration.ofSeconds(20).toNanos();
 
@@ -109,10 +109,10 @@ final class BlockingQuery {
   private @Nullable LeaderContact lastProbe;
   private @Nullable Kind failure;
   private String lastError = "";
-  private boolean doubtedByAgent; // since the last result
+  private boolean unknownToAgent; // since the last result
   private OptionalLong dataLostAt = OptionalLong.empty();
 
-  /** Creates a query that asks for the current wait before each blocking request. */
+  /** Creates a query that reads the wait time from the supplier before each blocking request. */
   BlockingQuery(
       ServerKind kind,
       List<String> path,
@@ -136,7 +136,7 @@ final class BlockingQuery {
   /** Reserves a request under the rate limit, and returns how long to wait before sending it. */
   long reserve(long nowNanos) {
     if (needsConfirmation) {
-      return 0; // it completes a request that was counted
+      return 0; // the original request was already counted
     }
     if (nowNanos - idleSince >= MINUTE) {
       idleSince = nowNanos;
@@ -190,7 +190,7 @@ final class BlockingQuery {
       throws ConsulException {
     if (found.isEmpty() && headers.filteredByAcls()) {
       throw new ConsulException(
-          Kind.DENIED, "the token may not read the services or nodes of " + this);
+          Kind.DENIED, "the token cannot read the services or nodes of " + this);
     }
     boolean confirmed = needsConfirmation;
     ReadConsistency mode = mode();
@@ -221,7 +221,7 @@ final class BlockingQuery {
     trusted |= knowsLeader && !needsConfirmation;
     unconfirmed = needsConfirmation;
     failure = null;
-    doubtedByAgent = false;
+    unknownToAgent = false;
     if (!needsConfirmation) {
       backoff.reset();
     }
@@ -263,13 +263,13 @@ final class BlockingQuery {
     failure = e.kind();
     lastError = ServerMonitor.detail(e);
     sawFailure = true;
-    doubtedByAgent |= isUnknownToAgent(failure);
+    unknownToAgent |= isUnknownToAgent(failure);
     if (e.kind() != Kind.OVERLOADED || needsConfirmation) {
       index = ConsulIndex.START; // the index is useless at another server, or at a restored one
     }
     needsConfirmation = false;
     long delayNanos = backoff.nextNanos();
-    // The probes cannot tell when a token is valid again, and a denial costs a server little.
+    // Cap the backoff: probes cannot detect that a token works again, and a 403 is cheap.
     return e.kind() == Kind.DENIED
         ? Math.min(delayNanos, ServerMonitor.interval(maxStale).toNanos())
         : delayNanos;
@@ -279,9 +279,10 @@ final class BlockingQuery {
    * Lets a probe confirm that the result is still current. A probe counts only while the query uses
    * the probed server.
    *
-   * <p>In two cases, a silent query does not prove that nothing has changed. If a probe was missed,
-   * the network was cut, and TCP may delay a response for as long again as the cut lasted. If the
-   * server's index has gone backwards, the query is waiting for an index that is far in the future.
+   * <p>In two cases, an idle query does not prove that nothing has changed. If a probe was missed,
+   * the network was partitioned, and TCP backoff may delay the response by as long as the partition
+   * lasted. If the server's index has gone backwards, the query is waiting for an index that is far
+   * in the future.
    *
    * @return whether the request must be sent again
    */
@@ -326,7 +327,7 @@ final class BlockingQuery {
       return Cause.UNAVAILABLE.unknown(reason + lastError);
     }
     Freshness freshness = contact.freshness(nowNanos, maxStale, kind, reason);
-    if (doubtedByAgent) {
+    if (unknownToAgent) {
       freshness = freshness.and(Cause.UNAVAILABLE.stale(contact.atNanos(), reason));
     }
     if (unconfirmed) {

@@ -8,14 +8,14 @@ import io.paceline.consul.client.Pending;
 import io.paceline.consul.settings.ConsulAddress;
 import java.util.List;
 
-/** What one blocking query follows: one service, or all of them. */
+/** The part of the catalog that a blocking query watches: one service or all services. */
 interface CatalogPart {
   /** A decoded response: instances, their nodes, and the services that it marks as not current. */
   record Result(
       ConsulResponse.Headers headers,
       List<ServiceEntry> entries,
       List<NodeEntry> nodes,
-      List<String> doubted) {
+      List<String> notCurrentServices) {
     Result(ConsulResponse.Headers headers, List<ServiceEntry> entries, List<NodeEntry> nodes) {
       this(headers, entries, nodes, List.of());
     }

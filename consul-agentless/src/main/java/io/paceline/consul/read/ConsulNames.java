@@ -6,15 +6,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The service names that belong to Consul: those that it has had since the start. A name stays when
+ * The service names that belong to Consul: all names seen there since startup. A name stays when
  * its last instance is deregistered. Otherwise any member of the gossip cluster could take the name
  * over at that moment.
  *
- * <p>Until the list of services was read once, any name may be Consul's. The list that an earlier
- * run stored is used in the meantime, so that an outage of Consul at the start hides nothing that
- * only gossip has.
+ * <p>Until the list of services has been read, any name may belong to Consul. The list that a
+ * previous run stored is used in the meantime, so that a Consul outage at startup does not hide
+ * gossip-only services.
  *
- * <p>The driver's thread changes the names, and any thread may read them.
+ * <p>The driver thread changes the names, and any thread may read them.
  */
 public final class ConsulNames {
   /** The limit on names without instances. Some clusters generate a name for each job. */
@@ -85,7 +85,7 @@ public final class ConsulNames {
     return complete && listed.containsAll(present);
   }
 
-  /** Stores the names that Consul has now. */
+  /** Persists Consul's current service names if they have changed. */
   void save() {
     if (!present.equals(stored)) {
       stored = Set.copyOf(present);

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * Consul's catalog. It follows the services that are configured, retained or recently requested.
  * Any other service is unknown.
  *
- * <p>This class is the thread-safe side of the {@link ReadEngine}, to which it passes each call on
- * the driver's thread.
+ * <p>This class is the thread-safe facade for the {@link ReadEngine}, to which it passes each call
+ * on the driver thread.
  */
 public final class ConsulSource implements CatalogSource {
   private final ServerGroup servers;
@@ -43,10 +43,10 @@ public final class ConsulSource implements CatalogSource {
   private volatile Supplier<CompletableFuture<Void>> overlayCaughtUp = () -> Futures.DONE;
   private volatile boolean closed;
 
-  /** Belongs to the driver's thread. It is null before the start and after the close. */
+  /** Confined to the driver thread. Null before startup and after closing. */
   private @Nullable ReadEngine engine;
 
-  /** Starts following services. Close this source before the servers. */
+  /** Starts following services. Close this source before closing the Consul client. */
   public ConsulSource(ServerGroup servers, ConsulCatalogConfig config) {
     this.servers = servers;
     this.interest = new Interest(config.idle(), servers::nanoTime);
@@ -74,19 +74,21 @@ public final class ConsulSource implements CatalogSource {
     overlayCaughtUp = caughtUp;
   }
 
-  /** Sets the test for nodes whose member is known to be running, regardless of its session. */
+  /**
+   * Sets the predicate for nodes whose member is known to be running, regardless of its session.
+   */
   public void trust(Predicate<NodeEntry> nodes) {
     withEngine(started -> started.sessions().trust(nodes));
   }
 
-  /** Reads a service that is in use without delay, because gossip has announced a change of it. */
+  /** Refreshes an in-use service immediately, because gossip has announced a change to it. */
   public void expectChange(String service) {
     withEngine(started -> started.onChangeExpected(Names.lowerCase(service)));
   }
 
   /**
    * Tells the listener which services may differ in the next snapshot. A change of the whole
-   * catalog's freshness is not reported. The listener is called on the driver's thread.
+   * catalog's freshness is not reported. The listener is called on the driver thread.
    */
   public Subscription onServiceChange(Consumer<String> listener) {
     withEngine(started -> started.publisher().serviceListeners().add(listener));
@@ -94,7 +96,7 @@ public final class ConsulSource implements CatalogSource {
   }
 
   /**
-   * Runs a task on the driver's thread. The result completes on another thread after the task, or
+   * Runs a task on the driver thread. The result completes on another thread after the task, or
    * when this source is closed. It never fails.
    */
   @SuppressWarnings("CollectionUndefinedEquality") // each call has its own future
@@ -155,7 +157,7 @@ public final class ConsulSource implements CatalogSource {
       return false;
     }
     CatalogSnapshot shown = snapshot();
-    // The query for everything may be about to end, and the name's own query has not responded.
+    // The full-catalog query may be about to stop before this service's query has a result.
     return (name.equals(ALL) ? shown.freshness() : shown.service(name).freshness()).isUnknown()
         || (!shown.freshness().isUnknown() && !interest.contains(ALL));
   }

@@ -20,13 +20,14 @@ import java.util.function.Predicate;
  */
 final class Interest {
   /**
-   * Limits the names, which DNS clients choose. An evicted name is read again at its next lookup.
+   * Caps the tracked names, because DNS clients can query any name. An evicted name is reloaded on
+   * its next lookup.
    */
   private static final int LOOKUPS_MAX = 4_096;
 
   private final Map<String, Integer> watches = new ConcurrentHashMap<>();
 
-  /** The recently looked up names, each with whether its first response is pending. */
+  /** Maps each recently looked-up name to whether its first response is pending. */
   private final Cache<String, AtomicBoolean> lookups;
 
   Interest(Duration idle, LongSupplier nanoTime) {

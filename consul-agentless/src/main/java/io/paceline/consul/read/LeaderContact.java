@@ -49,7 +49,7 @@ record LeaderContact(
     if (leaderKnown && nowNanos - currentAt <= maxStale.toNanos()) {
       return Freshness.CURRENT;
     }
-    // In whole seconds: each probe gives a slightly different time, and would replace every view.
+    // Round to seconds, or the small timing differences between probes would replace every view.
     long since = currentAt - Math.floorMod(currentAt, SECOND);
     return Cause.UNAVAILABLE.stale(since, leaderKnown ? silenceReason : kind.notCurrent());
   }

@@ -22,11 +22,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads the names of Consul's services, for {@link ConsulNames}.
  *
- * <p>The list costs a server as much as dozens of other requests, and a blocking query would return
- * it at each change of any service. So it is read once a minute only while gossip has a service
- * that Consul is not known to have, and otherwise about every half hour.
+ * <p>Listing them costs a server as much as dozens of other requests, and a blocking query would
+ * return it whenever any service changes. The list is therefore read once a minute only while
+ * gossip has a service that Consul is not known to have, and otherwise about every half hour.
  *
- * <p>It belongs to the driver's thread.
+ * <p>It is confined to the driver thread.
  */
 public final class NameList {
   private static final Logger log = LoggerFactory.getLogger(NameList.class);
@@ -79,7 +79,7 @@ public final class NameList {
     }
   }
 
-  /** Returns whether a server has sent the list, even one that ACLs have shortened. */
+  /** Returns whether a server has sent the list, even one that ACLs have filtered. */
   public boolean hasResponse() {
     return hasResponse;
   }
@@ -94,7 +94,7 @@ public final class NameList {
         contested
             ? SHORT_INTERVAL_NANOS
             : servers.random().nextLong(LONG_INTERVAL_NANOS * 3 / 4, LONG_INTERVAL_NANOS * 5 / 4);
-    // Gossip is a moment ahead of Consul, and all members hear of a new service at the same time.
+    // Add jitter: gossip is slightly ahead of Consul, and all members see a new service at once.
     long spread = servers.random().nextLong(BACKOFF_LONGEST.toNanos());
     next.set(Math.max(readAt + interval - servers.nanoTime(), spread));
   }
@@ -156,7 +156,7 @@ public final class NameList {
 
   private void onChecked(Set<String> listed, boolean filtered) {
     if (filtered) {
-      warn("the token may not read all services");
+      warn("the token cannot read all services");
     } else {
       names.onWholeList(listed);
       warned = false;

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decodes one response of {@code /v1/internal/ui/nodes}: every node with its services and checks.
- * The response is never held as a whole. Not thread-safe.
+ * The response is parsed as a stream. Not thread-safe.
  */
 final class NodeDump {
   private static final Logger log = LoggerFactory.getLogger(NodeDump.class);

@@ -26,7 +26,7 @@ record OneService(String name, ServerGroup servers) implements CatalogPart {
   /** A proxy may resolve a dot segment, which would let a client choose another endpoint. */
   private static final Pattern DOT_SEGMENT = Pattern.compile("(^|/)\\.{1,2}(/|$)");
 
-  /** Returns whether a request can name the service. */
+  /** Returns whether the service name can be used in a request path. */
   static boolean canRead(String name) {
     return !name.equals(CatalogSource.ALL)
         && PRINTABLE.matcher(name).matches()
@@ -45,7 +45,7 @@ record OneService(String name, ServerGroup servers) implements CatalogPart {
 
   /**
    * Finds out whether an empty result is due to ACLs, if Consul has not said so because this
-   * process has no token. The read is then repeated with the anonymous token.
+   * process has no token. The read is then retried with the anonymous token.
    */
   private Pending<Result> unlessHidden(ConsulAddress server, Result result) {
     if (!result.entries().isEmpty()
@@ -61,14 +61,14 @@ record OneService(String name, ServerGroup servers) implements CatalogPart {
   }
 
   private Pending<Result> send(ConsulAddress server, ConsulRequest request) {
-    // The parameter "near" keeps a server from using its streaming backend. That backend may get
+    // The "near" parameter keeps a server from using its streaming backend. That backend may get
     // its data from another server, never reports a leader, and does not say what ACLs have
     // filtered.
     return servers.watches().send(server, request.with("near", NO_NODE)).map(this::decode);
   }
 
   private Result decode(ConsulResponse response) throws ConsulException {
-    // Consul also ignores the case of letters beyond ASCII, which Paceline does not.
+    // Unlike Paceline, Consul also matches non-ASCII letters case-insensitively.
     List<ServiceEntry> entries =
         HealthResponse.parse(response.body()).stream()
             .filter(entry -> Names.equal(entry.instance().service(), name))

@@ -6,9 +6,9 @@ import io.paceline.consul.client.ServerKind;
 import java.time.Duration;
 
 /**
- * Keeps a catalog stale after a long outage of Consul, until the owners of its instances have
- * written what changed meanwhile. An owner needs up to one probe interval to notice that the outage
- * is over, and gets another interval for its writes. This class reads no clock.
+ * Keeps a catalog stale after a long Consul outage, until the owners of its instances have written
+ * what changed meanwhile. An owner needs up to one probe interval to notice that the outage is
+ * over, and gets another interval for its writes. The caller supplies the time.
  */
 final class OutageGrace {
   private final ServerKind kind;

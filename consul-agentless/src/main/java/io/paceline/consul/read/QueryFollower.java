@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Repeats one {@link BlockingQuery}, and keeps its result. After each response it pauses for as
- * long as the query's rules demand. It belongs to the driver's thread.
+ * Runs one {@link BlockingQuery} in a loop and keeps its result. After each response it pauses for
+ * as long as the query's rules require. It is confined to the driver thread.
  */
 final class QueryFollower {
   private static final Logger log = LoggerFactory.getLogger(QueryFollower.class);
@@ -71,12 +71,12 @@ final class QueryFollower {
     return query.isFailing();
   }
 
-  /** Returns whether a request and this many retries have failed, or no retry can succeed. */
+  /** Returns whether the given number of retries is exhausted, or no retry can succeed. */
   boolean hasFailed(int retries) {
     return failures > (failsEverywhere ? 0 : retries);
   }
 
-  /** Lets a probe of the selected server confirm the result, or find that it must be read again. */
+  /** Applies a probe result, which either confirms the query's result or restarts the query. */
   void onProbe(LeaderContact probed) {
     if (query.onProbe(probed)) {
       startOver();
@@ -100,9 +100,9 @@ final class QueryFollower {
   }
 
   /**
-   * Ends the backoff if a successful probe shows that its cause is over. A request from the time of
-   * an outage may time out after the first such probe. A wait for the rate limit continues: each
-   * new start would reserve a later turn, so that the request would never be sent.
+   * Cancels the backoff once a probe shows that the server has recovered. A request sent during an
+   * outage may time out after the first successful probe. Rate-limit waits are not canceled: each
+   * restart would reserve a later slot, and the request would never be sent.
    */
   void onServerResponds(boolean afterOutage) {
     if (backingOff
@@ -146,7 +146,7 @@ final class QueryFollower {
   }
 
   private void onFailure(ConsulAddress server, ConsulException e) {
-    // A server's faults are logged once for all queries. Warn only of those specific to this query.
+    // Server failures are logged once for all queries. Warn only about query-specific errors.
     boolean ownFault = !ServerGroup.mayWorkElsewhere(e) && e.kind() != Kind.CANCELLED;
     log.atLevel(ownFault && !warned ? Level.WARN : Level.DEBUG)
         .log(
@@ -159,8 +159,8 @@ final class QueryFollower {
     failures++;
     failsEverywhere = ownFault || query.isUnknownToAgent(e.kind());
     backingOff = true;
-    // A confirmation fails at any server if the leader is at fault. And what one agent does not
-    // know although it passes the probe, the others do not know either.
+    // Failover does not help if the leader fails a confirming read. Nor does it help if a healthy
+    // agent does not know the answer, because other agents will not know it either.
     if (ServerGroup.mayWorkElsewhere(e)
         && !query.needsConfirmation()
         && !query.isUnknownToAgent(e.kind())) {

@@ -29,19 +29,19 @@ import org.jspecify.annotations.Nullable;
  * Keeps a copy of the part of Consul's catalog that the clients use (rule A3).
  *
  * <p>Each service in the clients' {@link Interest} has a {@link QueryFollower}. While a client
- * needs the lists, one query for everything replaces them. The {@link ServerMonitor} selects the
+ * needs the lists, a single full-catalog query replaces them. The {@link ServerMonitor} selects the
  * server and finds out how current it is, and the {@link WatchScheduler} shares the connections. A
  * result goes to the {@link SnapshotPublisher} as soon as the {@link SessionWatch} knows whether
- * the owners of its instances still run.
+ * the owners of its instances are still running.
  *
  * <p>A response causes work only for its own query. Once a second, the engine also ends the queries
- * that have become idle and lets the results age. It has no clock and no thread: it belongs to the
- * thread of a {@code ConsulDriver}.
+ * that have become idle and updates the freshness of the results. It has no clock and no thread: it
+ * is confined to the thread of a {@code ConsulDriver}.
  */
 final class ReadEngine {
   /**
-   * How long a name that Consul lacks is followed after its last lookup, once some names must be
-   * polled.
+   * How long a nonexistent service stays watched after its last lookup, once some services have to
+   * be polled.
    */
   private static final Duration ABSENT_IDLE = Duration.ofSeconds(30);
 
@@ -172,7 +172,7 @@ final class ReadEngine {
       return;
     }
     if (first && running.containsKey(ALL)) {
-      update.setNoLaterThan(0); // it may be the last successor of the query for everything
+      update.setNoLaterThan(0); // the full-catalog query may no longer be needed
     }
     publish();
     if (settle(name)) {
@@ -180,7 +180,7 @@ final class ReadEngine {
     }
   }
 
-  /** Makes the running queries match the interest, and publishes what they know. */
+  /** Starts and stops queries to match the services in use, and publishes their results. */
   private void update() {
     update.cancel();
     running.forEach(this::show);
@@ -210,7 +210,7 @@ final class ReadEngine {
 
   private Set<String> wanted() {
     if (running.size() >= ClientConfig.WATCHES_MAX) {
-      // Typing errors and search domains must not take the connections of services that exist.
+      // Typos and search-domain lookups must not take connections away from real services.
       CatalogSnapshot shown = published.snapshot();
       interest.forget(name -> !name.equals(ALL) && shown.service(name).isAbsent(), ABSENT_IDLE);
     }
@@ -228,7 +228,7 @@ final class ReadEngine {
   }
 
   /**
-   * Returns the queries that must run. The query for everything ends only when the queries that
+   * Returns the queries that must run. The full-catalog query ends only when the queries that
    * replace it have results, so that no wanted service becomes unknown.
    */
   private Set<String> neededQueries(Set<String> wanted) {
@@ -242,8 +242,8 @@ final class ReadEngine {
   }
 
   /**
-   * Returns whether the query for everything covers a service as well as a query of its own would.
-   * It does not if ACLs may have hidden the service, or if only that large query fails.
+   * Returns whether the full-catalog query covers a service as well as its own query would. It does
+   * not if ACLs may have hidden the service, or if only that large query fails.
    */
   private boolean isCovered(String name) {
     QueryFollower all = running.get(ALL);
@@ -306,14 +306,14 @@ final class ReadEngine {
     }
   }
 
-  /** Ends the wait of the lookups of a name, if its result has arrived or cannot be expected. */
+  /** Releases the lookups waiting for a name, once its result has arrived or is unlikely to. */
   private boolean settle(String name) {
     return (hasResult(name) || isCovered(name) || isHopeless(name)) && interest.settle(name);
   }
 
   private boolean isHopeless(String name) {
     QueryFollower query = running.getOrDefault(name, running.get(ALL));
-    // One failure is no reason to give up: the query is retried, at another server if there is one.
+    // Keep waiting after one failure: the query is retried, on another server if possible.
     int retries = monitor.isOutage() ? 0 : servers.addresses().size();
     return monitor.isUnreachable() || (query != null && query.hasFailed(retries));
   }

@@ -63,7 +63,7 @@ final class ServerLookups implements ForwardedLookups {
   private final ReadConsistency consistency;
   private final Supplier<@Nullable ConsulAddress> probedServer;
 
-  // These belong to the driver's thread.
+  // Confined to the driver thread.
   private final TokenBucket warnings = TokenBucket.onePer(Duration.ofMinutes(1));
   private final Set<Lookup<?>> queued = new LinkedHashSet<>();
   private final Set<Lookup<?>> running = new LinkedHashSet<>();
@@ -77,8 +77,8 @@ final class ServerLookups implements ForwardedLookups {
   private volatile @Nullable List<String> lastDatacenters;
 
   /**
-   * Creates the lookups. They give up too early to count as a server's failure, so they cannot
-   * detect a frozen server themselves, and go to the one that the catalog probes.
+   * Creates the forwarder. Lookups time out too quickly to count as server failures, so they cannot
+   * detect a hung server. They therefore use the server that the catalog probes.
    */
   ServerLookups(
       ServerGroup servers,

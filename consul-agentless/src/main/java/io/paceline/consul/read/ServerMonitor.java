@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Selects the server for all blocking queries of a catalog, and probes it (rule A4). A blocking
- * query is silent both when nothing changes and when its server is frozen or cut off from the
- * leader. A probe tells the two apart. This class belongs to the driver's thread.
+ * query gets no response both when nothing changes and when its server is hung or partitioned from
+ * the leader. A probe tells the two apart. This class is confined to the driver thread.
  */
 public final class ServerMonitor {
   private static final Logger log = LoggerFactory.getLogger(ServerMonitor.class);
@@ -122,8 +122,8 @@ public final class ServerMonitor {
   }
 
   /**
-   * Returns an error as a suffix for the reason of unknown data. A denial gets none, because its
-   * text describes the token, and DNS clients can read the reason.
+   * Formats an error for appending to a freshness reason. ACL errors are omitted, because they
+   * describe the token and DNS clients can read the reason.
    */
   static String detail(ConsulException e) {
     return e.kind() == ConsulException.Kind.DENIED
@@ -136,7 +136,7 @@ public final class ServerMonitor {
     return servers.nanoTime() - recentFailureUntilNanos < 0;
   }
 
-  /** Returns how often a selected server has failed or restarted. */
+  /** Returns how many times a selected server has failed or restarted. */
   int failures() {
     return failures;
   }
@@ -153,7 +153,7 @@ public final class ServerMonitor {
     return grace.apply(reported, servers.nanoTime());
   }
 
-  /** Records that a query has failed in a way that another server might avoid. */
+  /** Records a query failure that might not occur on another server. */
   public void onFailure(ConsulAddress failed) {
     noteFailure();
     ConsulAddress other = servers.pick(failed);
@@ -170,7 +170,7 @@ public final class ServerMonitor {
   /** Starts a round of probes. Each round schedules the next one. */
   public void probe() {
     denied = false;
-    if (!servers.addresses().contains(selected)) { // its name has moved
+    if (!servers.addresses().contains(selected)) { // its DNS record has changed
       selected = servers.pick(null);
     }
     round = probeOrReplace(selected);
@@ -196,7 +196,7 @@ public final class ServerMonitor {
 
   /**
    * Probes a server that is excluded after a failure, because it may be the only one with a leader.
-   * A response makes it available to the next round, which does not wait for that.
+   * A response makes it available to the next round, but that round does not wait for the response.
    */
   private void tryExcludedServer() {
     List<ConsulAddress> excluded = new ArrayList<>(servers.addresses());
@@ -207,7 +207,7 @@ public final class ServerMonitor {
   }
 
   /**
-   * Probes the selected server, and replaces it only with a better one, because a switch repeats
+   * Probes the selected server, and replaces it only with a better one, because a switch restarts
    * every query.
    */
   private Pending<Boolean> probeOrReplace(ConsulAddress current) {
@@ -251,7 +251,7 @@ public final class ServerMonitor {
             });
   }
 
-  /** Returns the probe: a read of something nonexistent, which needs no ACL rule. */
+  /** Returns the probe request. It reads a nonexistent entry, so it needs no ACL permissions. */
   private ConsulRequest probeRequest() {
     Duration timeout = Collections.min(List.of(interval, servers.requestDeadline()));
     ConsulRequest read =
@@ -284,7 +284,7 @@ public final class ServerMonitor {
             });
   }
 
-  /** Ends the probes. */
+  /** Stops probing. */
   public void close() {
     trial.cancel();
     round.cancel();

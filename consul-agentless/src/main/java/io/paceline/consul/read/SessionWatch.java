@@ -39,12 +39,13 @@ import org.slf4j.LoggerFactory;
  * Finds the Paceline nodes that Consul shows as passing although their session has ended.
  *
  * <p>Older servers change no check when a session ends, and there may be no process that marks the
- * node. So while the catalog shows such a node, one blocking query follows the list of sessions. If
+ * node. While the catalog shows such a node, one blocking query follows the list of sessions. If
  * that list lacks the node's session, a read of that node's sessions decides: the list may be older
  * than the node, and ACLs may have hidden the session. Consul says whether it has hidden anything,
- * so the token needs no right to read sessions.
+ * so the token needs no permission to read sessions.
  *
- * <p>A node counts as alive if Consul cannot be asked. This class belongs to the driver's thread.
+ * <p>A node counts as alive if Consul cannot be queried. This class is confined to the driver
+ * thread.
  */
 final class SessionWatch {
   private static final Logger log = LoggerFactory.getLogger(SessionWatch.class);
@@ -109,7 +110,7 @@ final class SessionWatch {
     this.servers = servers;
     this.monitor = monitor;
     this.onVerdict = onVerdict;
-    // An agent has judged the sessions already, with its own token and with the help of gossip.
+    // An agent has already checked the sessions, using its own token and gossip.
     this.hasLiveMember = node -> servers.kind() == ServerKind.AGENT;
     this.nextList = new Alarm(servers.driver(), this::readList);
   }
@@ -120,7 +121,7 @@ final class SessionWatch {
     return none;
   }
 
-  /** Sets the test for nodes whose member is known to be running. */
+  /** Sets the predicate for nodes whose member is known to be running. */
   void trust(Predicate<NodeEntry> nodes) {
     hasLiveMember = nodes;
   }
@@ -153,7 +154,7 @@ final class SessionWatch {
     return now.stream().noneMatch(owner -> owner.verdict == Verdict.NONE);
   }
 
-  /** Returns the entry as a server that ties checks to sessions would show it. */
+  /** Returns the entry as a server that supports session checks would report it. */
   ServiceEntry corrected(ServiceEntry entry) {
     Optional<CheckReport> liveness = unbackedLiveness(entry);
     Owner owner = liveness.isEmpty() ? null : owners.get(keyOf(entry));
@@ -279,14 +280,14 @@ final class SessionWatch {
     }
     Owner owner = toRead.iterator().next();
     // A server that has just restarted may not have applied its log yet.
-    boolean doubtful = monitor.hasFailedRecently() && monitor.isInContact();
+    boolean mayLag = monitor.hasFailedRecently() && monitor.isInContact();
     nodeRead =
         OneService.canRead(owner.node.name())
             ? servers
                 .sendTo(
                     monitor.server(),
                     get(servers.requestDeadline(), "session", "node", owner.node.name())
-                        .with(doubtful ? ReadConsistency.CONSISTENT : ReadConsistency.STALE))
+                        .with(mayLag ? ReadConsistency.CONSISTENT : ReadConsistency.STALE))
                 .map(response -> servers.mayHide(response.headers()) || hasSession(response, owner))
             : Pending.of(true);
     nodeRead.onResult(alive -> onNode(owner, alive), this::onNodeFailure);
@@ -324,7 +325,7 @@ final class SessionWatch {
     return servers.config().token().isPresent();
   }
 
-  /** Ends all requests. They start again if another node needs them. */
+  /** Cancels all requests. They start again if another node needs them. */
   void close() {
     listRead.cancel();
     nodeRead.cancel();

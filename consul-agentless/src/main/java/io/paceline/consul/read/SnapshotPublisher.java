@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the results of the queries into snapshots. The work for a result is proportional to its
- * size, whatever else is shown. A service's own query takes precedence over the query for
- * everything. Names are in lower case.
+ * size, regardless of the catalog's size. A service's own query takes precedence over the
+ * full-catalog query. Names are in lower case.
  *
- * <p>It belongs to the driver's thread.
+ * <p>It is confined to the driver thread.
  */
 final class SnapshotPublisher {
   private final ServerGroup servers;
@@ -44,10 +44,10 @@ final class SnapshotPublisher {
   private final Map<String, Freshness> freshness = new HashMap<>();
 
   /**
-   * The services that the query for everything marks as not current, each with the time when it was
+   * The services that the full-catalog query marks as not current, each with the time when it was
    * first marked.
    */
-  private Map<String, Long> doubtedSince = Map.of();
+  private Map<String, Long> notCurrentSince = Map.of();
 
   /** For each node, how many times it occurs in the results. */
   private final Map<String, Integer> nodeUses = new HashMap<>();
@@ -88,7 +88,7 @@ final class SnapshotPublisher {
     return results.get(query);
   }
 
-  /** Returns whether the query for everything has a result that fully covers this service. */
+  /** Returns whether the full-catalog query has a result that fully covers this service. */
   boolean everythingCovers(String service) {
     return results.containsKey(ALL) && (!isFiltered() || everything.containsKey(service));
   }
@@ -98,13 +98,13 @@ final class SnapshotPublisher {
     return all != null && servers.mayHide(all.headers());
   }
 
-  /** Shows what a query knows. Its result is null before the first response. */
+  /** Applies a query's result and freshness. The result is null before the first response. */
   @SuppressWarnings("ReferenceEquality") // comparing the contents would cost as much as showing
   void show(String query, @Nullable Result result, Freshness now) {
     if (!now.equals(freshness.put(query, now))) {
       if (query.equals(ALL)) {
         builder.freshness(now);
-        doubtedSince.keySet().forEach(this::showDoubt);
+        notCurrentSince.keySet().forEach(this::showNotCurrent);
       } else {
         builder.freshness(query, now);
         withOwnQuery =
@@ -117,7 +117,7 @@ final class SnapshotPublisher {
     }
   }
 
-  /** Removes what a query has contributed. */
+  /** Removes a query's results from the next snapshot. */
   void forget(String query) {
     if (freshness.remove(query) == null) {
       return;
@@ -125,7 +125,7 @@ final class SnapshotPublisher {
     if (query.equals(ALL)) {
       builder.freshness(notFollowed);
     } else {
-      showDoubt(query);
+      showNotCurrent(query);
       withOwnQuery = withOwnQuery.without(query);
     }
     replace(query, null);
@@ -145,7 +145,7 @@ final class SnapshotPublisher {
     }
     if (query.equals(ALL)) {
       replaceEverything(result == null ? List.of() : result.entries());
-      replaceDoubts(result == null ? List.of() : result.doubted());
+      replaceNotCurrent(result == null ? List.of() : result.notCurrentServices());
     } else {
       showService(query);
     }
@@ -166,33 +166,33 @@ final class SnapshotPublisher {
         });
   }
 
-  private void replaceDoubts(List<String> services) {
-    Map<String, Long> before = doubtedSince;
-    doubtedSince = new HashMap<>();
+  private void replaceNotCurrent(List<String> services) {
+    Map<String, Long> before = notCurrentSince;
+    notCurrentSince = new HashMap<>();
     for (String service : services) {
       String name = Names.lowerCase(service);
-      doubtedSince.put(name, before.getOrDefault(name, servers.nanoTime()));
+      notCurrentSince.put(name, before.getOrDefault(name, servers.nanoTime()));
     }
-    before.keySet().forEach(this::showDoubt);
-    doubtedSince.keySet().forEach(this::showDoubt);
+    before.keySet().forEach(this::showNotCurrent);
+    notCurrentSince.keySet().forEach(this::showNotCurrent);
   }
 
-  /** Sets the freshness of a service, unless it has a query of its own. */
-  private void showDoubt(String name) {
+  /** Sets the freshness of a service, unless it has its own query. */
+  private void showNotCurrent(String name) {
     if (freshness.containsKey(name)) {
       return;
     }
-    Long since = doubtedSince.get(name);
+    Long since = notCurrentSince.get(name);
     if (since == null) {
       builder.resetFreshness(name);
       return;
     }
     String reason = servers.kind().notCurrent();
-    Freshness doubt =
+    Freshness staleness =
         everything.containsKey(name)
             ? Cause.UNAVAILABLE.partial(since, reason)
             : Cause.UNAVAILABLE.unknown(reason);
-    builder.freshness(name, doubt.and(freshness.getOrDefault(ALL, notFollowed)));
+    builder.freshness(name, staleness.and(freshness.getOrDefault(ALL, notFollowed)));
   }
 
   /** Applies the correction to the result of a query again. */
@@ -252,8 +252,8 @@ final class SnapshotPublisher {
   /**
    * The data that was read from Consul, with its freshness.
    *
-   * @param filtered whether ACLs have shortened the lists, so that a missing service is not known
-   *     to be absent
+   * @param filtered whether ACLs have filtered the lists, so that a missing service is not known to
+   *     be absent
    */
   private record Snapshot(
       long version,

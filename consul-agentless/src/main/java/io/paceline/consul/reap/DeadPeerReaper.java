@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The engine that cleans up after processes which have stopped without removing their nodes from
- * Consul (Consul: the leader's {@code reconcile}). Every registration runs one. It belongs to the
- * thread of the servers' driver; only {@link #follow} and {@link #counts} are for other threads.
+ * Consul (Consul: the leader's {@code reconcile}). Every registration runs one. It is confined to
+ * the driver thread; only {@link #follow} and {@link #counts} are for other threads.
  *
  * <p>A node whose process may have stopped is an orphan. The reaper inspects it at the leader,
  * marks it critical, and removes it ten minutes later, both by compare-and-set. It acts on either
@@ -43,15 +43,15 @@ import org.slf4j.LoggerFactory;
  *       apart. A report of a failure counts only while the local gossip catalog is current.
  *   <li>The node has no session. This needs no history, so it covers every other case: no gossip,
  *       missed events, a mass failure, a member that the local one never knew. A process that runs
- *       outside this cluster, or is cut off from it, renews its session and is not touched.
+ *       outside this cluster, or is partitioned from it, renews its session and is not touched.
  * </ol>
  *
  * <p>A sweep finds the orphans of the second kind, with stale lists of the nodes and the sessions.
- * The process of rank r sweeps every 30 s · (r + 1)². So each one sweeps eventually, but a cluster
- * of any size sweeps less than twice in 30 s (rule A8). The rank comes from the gossip membership.
- * A process without peers in gossip takes it from the {@link SessionQueue}, which also starts a
- * sweep as soon as a session ends. With gossip, the first process uses that watch while a node
- * depends on its session alone.
+ * The process of rank r sweeps every 30 s · (r + 1)². Every process therefore sweeps eventually,
+ * but a cluster of any size sweeps less than twice per 30 s (rule A8). The rank comes from the
+ * gossip membership. A process without peers in gossip takes it from the {@link SessionQueue},
+ * which also starts a sweep as soon as a session ends. With gossip, the first process uses that
+ * watch while a node depends on its session alone.
  */
 public final class DeadPeerReaper implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DeadPeerReaper.class);
@@ -92,11 +92,11 @@ public final class DeadPeerReaper implements AutoCloseable {
    */
   public record Counts(int markedCritical, int removed) {}
 
-  /** What gossip has reported about the registration that a node has now. */
+  /** What gossip has reported about a node's current registration. */
   private enum Report {
     FAILED,
     LEFT,
-    /** Gossip has reported nothing, so the session decides. */
+    /** Gossip has reported nothing, so liveness depends on the session. */
     NONE
   }
 
@@ -175,8 +175,8 @@ public final class DeadPeerReaper implements AutoCloseable {
   }
 
   /**
-   * Starts using the reports of gossip as evidence. Members with access to this datacenter of
-   * Consul take turns.
+   * Starts acting on gossip membership events. Members with access to this Consul datacenter act in
+   * rank order.
    */
   public void follow(Cluster cluster, String consulDatacenter) {
     servers
@@ -199,12 +199,12 @@ public final class DeadPeerReaper implements AutoCloseable {
     known.forEach(member -> members.put(member.name(), member));
   }
 
-  /** Returns the counters since the start. */
+  /** Returns the counters since startup. */
   public Counts counts() {
     return counts;
   }
 
-  // Evidence.
+  // Membership and session events.
 
   void onEvent(ClusterMember member) {
     String name = member.name();
@@ -278,7 +278,7 @@ public final class DeadPeerReaper implements AutoCloseable {
         : queue.position();
   }
 
-  // Steps, one at a time: a sweep or an inspection.
+  // Sweeps and inspections, which run one at a time.
 
   private void scheduleStep() {
     if (!closed && !step.isOpen()) {
@@ -427,10 +427,9 @@ public final class DeadPeerReaper implements AutoCloseable {
       onRegistration(orphan, record.version());
       return Pending.done();
     }
-    // While the local gossip catalog is not current, the local member may be the one that is cut
-    // off.
-    boolean doubtful = orphan.report == Report.FAILED && !gossipIsCurrent.getAsBoolean();
-    return (doubtful ? hasSession(orphan) : Pending.of(false))
+    // If the gossip catalog is not current, this member may be the one that is partitioned.
+    boolean mayBeIsolated = orphan.report == Report.FAILED && !gossipIsCurrent.getAsBoolean();
+    return (mayBeIsolated ? hasSession(orphan) : Pending.of(false))
         .then(
             running ->
                 running || !orphan.isOrphan()
@@ -440,7 +439,8 @@ public final class DeadPeerReaper implements AutoCloseable {
 
   /**
    * Records a version of the node that is new to the reaper, and schedules another inspection.
-   * Nothing is written yet, because the member may refute, or be about to open its session.
+   * Nothing is written yet, because the member may refute its failure or be about to open its
+   * session.
    */
   private void onRegistration(Orphan orphan, long version) {
     if (orphan.version >= 0) {

@@ -35,14 +35,14 @@ final class PeerNodes {
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
   /**
-   * A peer's node as the leader has it.
+   * A peer's node as read from the leader.
    *
    * @param liveness absent if the node has no such check
    */
   record PeerRecord(NodeJson node, Optional<CheckJson> liveness) {
     /**
-     * Returns a value that changes with each registration. The incarnation would not do, because it
-     * starts again when the node is removed.
+     * Returns a value that changes with each registration. The incarnation is unsuitable, because
+     * it resets when the node is removed.
      */
     long version() {
       return node.modifyIndex();
@@ -72,7 +72,7 @@ final class PeerNodes {
     this.own = own;
   }
 
-  /** Lists the members that have a node, with the version of each, by a stale read. */
+  /** Lists the members that have a node, with each node's version. Uses a stale read. */
   Pending<Map<String, Long>> list() {
     return servers
         .send(staleRead("catalog", "nodes").with("node-meta", "agentless:paceline"))
@@ -86,7 +86,7 @@ final class PeerNodes {
             });
   }
 
-  /** Returns those of the members whose liveness check is not critical, by a stale read. */
+  /** Returns the given members whose liveness check is not critical. Uses a stale read. */
   Pending<List<String>> notCritical(List<String> members) {
     return servers
         .send(staleRead("health", "state", "critical").with("node-meta", "agentless:paceline"))

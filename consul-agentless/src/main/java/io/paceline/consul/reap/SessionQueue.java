@@ -11,19 +11,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells a process without gossip when a peer has stopped, at a cost that does not depend on the
- * number of peers. It is ZooKeeper's recipe for an election, on Consul's sessions.
+ * number of peers. It applies ZooKeeper's leader election recipe to Consul sessions.
  *
- * <p>The processes line up by the age of their sessions. The first watches the list of all
- * sessions, and each other one watches only the session directly before its own. A new process
- * joins at the end, so it changes nothing for the others. However many processes stop at once, the
- * oldest survivor either was the first or has lost its predecessor, so it always notices. A process
- * without a session stands behind all others and watches the first.
+ * <p>The processes are ordered by session age. The first watches the list of all sessions, and
+ * every other process watches only the session directly before its own. A new process joins at the
+ * end, so it changes nothing for the others. However many processes stop at once, the oldest
+ * survivor either was the first or has lost its predecessor, so it always notices. A process
+ * without a session goes last and watches the first.
  */
 final class SessionQueue implements AutoCloseable {
   private static final List<String> ALL_SESSIONS = List.of("session", "list");
 
   /**
-   * The longest wait of a blocking query. A process without a session notices a frozen server only
+   * The longest wait of a blocking query. A process without a session notices a hung server only
    * when its watch times out.
    */
   private static final Duration WAIT_MAX = Duration.ofSeconds(55);
@@ -49,7 +49,9 @@ final class SessionQueue implements AutoCloseable {
     this.onEnded = onEnded;
   }
 
-  /** Takes this process's place among the holders of sessions, which are sorted oldest first. */
+  /**
+   * Finds this process's queue position among the session holders, which are sorted oldest first.
+   */
   void lineUp(List<String> holders) {
     int own = holders.indexOf(self);
     position = own >= 0 ? own : Math.max(1, holders.size());
@@ -63,7 +65,7 @@ final class SessionQueue implements AutoCloseable {
     watch(next);
   }
 
-  /** Takes the first place, for a process that gossip has ranked first. */
+  /** Moves this process to the head of the queue, because gossip has ranked it first. */
   void lead(List<String> holders) {
     position = 0;
     watched = Set.copyOf(holders);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * How the catalog differs from this process's desired state. Contents are compared, never indexes:
- * the index of a check stays as it is when the end of its session turns it critical.
+ * a check's index does not change when session expiry turns it critical.
  *
  * @param nodeLost whether the node is missing, or was changed externally
  * @param livenessLost whether the liveness check is missing or not passing, if this process

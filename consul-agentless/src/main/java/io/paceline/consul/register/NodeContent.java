@@ -32,11 +32,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The services and checks on this process's node: those that are wanted, those that the catalog
- * has, and the writes that remove the difference.
+ * Reconciles the services and checks on this process's node with their desired state.
  *
  * <p>Each service and each check is an item that fails independently of the others. A failed item
- * has its own backoff, and is written again at once if it changes. A whole write fails only if the
+ * has its own backoff, and is retried immediately if it changes. A whole write fails only if the
  * servers fail.
  */
 final class NodeContent {
@@ -48,7 +47,7 @@ final class NodeContent {
   /**
    * A pending write.
    *
-   * @param action what it does to which item, such as "register service web"
+   * @param action a description of the write, such as "register service web"
    * @param content identifies what the request would write. It is never logged, because it may hold
    *     a token
    */
@@ -129,7 +128,7 @@ final class NodeContent {
     return before != null && after != null && !Names.equal(before.service(), after.service());
   }
 
-  /** Returns the write of a pool member's node. Its services do not depend on that write. */
+  /** Returns the pending node update for a LAN pool member. Service writes do not depend on it. */
   private List<Change> nodeWrites() {
     return node.needsDescription()
         ? List.of(new Change("update node " + node.name(), node.address(), this::describeNode))
@@ -233,7 +232,7 @@ final class NodeContent {
         .then(done -> apply(checkRemovals()));
   }
 
-  /** Removes these services of an earlier run, except those that are wanted. */
+  /** Removes services left over from a previous run, unless they are still wanted. */
   Pending<Done> remove(List<String> leftovers) {
     present.addAll(leftovers);
     return apply(serviceRemovals());
@@ -288,8 +287,8 @@ final class NodeContent {
 
   /**
    * Writes a service, or removes it if it is critical and its token is denied. A failed service
-   * must not stay healthy in Consul because its token was deleted, and the right to write the node
-   * is enough for the removal.
+   * must not stay healthy in Consul because its token was deleted, and the {@code node:write}
+   * permission is enough for the removal.
    */
   private Pending<Done> writeOrWithdraw(ServiceInstance service, ConsulToken token) {
     return write(service, token)
@@ -408,7 +407,7 @@ final class NodeContent {
         (action, last) -> new Failure(last.content(), last.reason(), last.backoff(), at));
   }
 
-  // Comparing.
+  // Drift detection.
 
   /** Reads the node, and compares it with what was written. */
   Pending<Drift> drift(long incarnation, ReadConsistency consistency) {

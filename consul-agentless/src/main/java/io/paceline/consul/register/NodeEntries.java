@@ -16,12 +16,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Instances as they are arranged on a node in Consul. There a check of the node exists once, and
+ * Instances as they are arranged on a node in Consul. In Consul, each node check appears once, and
  * the ID of every check is unique within the node.
  *
- * <p>A check keeps its ID, because clients recognize maintenance by it and sessions name it. It
- * becomes {@code INSTANCE:ID} only if another check on the node has that ID too, in any letter
- * case. A number is appended if that is still not unique.
+ * <p>A check keeps its ID, because clients recognize maintenance by it and sessions refer to it. It
+ * becomes {@code INSTANCE:ID} only if another check on the node has that ID too, ignoring case. A
+ * number is appended if that is still not unique.
  *
  * @param services by ID, without the checks of the node
  * @param nodeChecks by ID, without the liveness check
@@ -71,7 +71,7 @@ public record NodeEntries(
     return check.isNodeCheck() && nodeChecks.containsKey(check.id());
   }
 
-  /** Returns a copy with an ID that is not taken yet, and takes that ID. */
+  /** Returns a copy of the check with a unique ID, and reserves that ID. */
   private static CheckReport qualified(
       ServiceInstance instance, CheckReport check, Set<String> taken) {
     String plain = instance.id() + ":" + check.id();

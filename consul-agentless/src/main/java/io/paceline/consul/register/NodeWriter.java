@@ -53,7 +53,7 @@ final class NodeWriter {
     return read(consistency, "health").map(response -> response.asList(CheckJson.class));
   }
 
-  /** Reads a server's list of the members of the LAN pool. */
+  /** Reads the LAN pool's member list from a server. */
   Pending<ConsulResponse> readMembers() {
     return servers.send(ConsulRequest.get(deadline, "agent", "members"));
   }
@@ -115,7 +115,7 @@ final class NodeWriter {
 
   /**
    * Deregisters an item, and falls back to this process's token if the service's token is denied.
-   * That token is often deleted with its service, and the right to write the node is enough.
+   * That token is often deleted with its service, and the {@code node:write} permission is enough.
    */
   private Pending<Done> remove(String serviceId, String checkId) {
     return put(new DeregisterJson(node.name(), "", serviceId, checkId), "catalog", "deregister")

@@ -42,7 +42,8 @@ public final class OwnNode {
   private boolean described;
 
   /**
-   * Creates the node. The predicate tells whether the servers know a field of {@link #DROPPABLE}.
+   * Creates the node. The predicate tells whether the servers support a field in {@link
+   * #DROPPABLE}.
    */
   public OwnNode(RegistrationConfig config, Predicate<String> knowsField) {
     this.config = config;
@@ -98,9 +99,9 @@ public final class OwnNode {
   }
 
   /**
-   * Returns whether a node in the catalog belongs to this process, or to an earlier run. Members of
+   * Returns whether a node in the catalog belongs to this process, or to a previous run. Members of
    * two clusters can have the same name, and then derive the same ID. In the LAN pool, a node
-   * belongs to the member of its name; see {@link PoolClaim}.
+   * belongs to the member with the same name; see {@link PoolClaim}.
    */
   public boolean isOurs(String nodeName, String nodeId, Map<String, String> meta) {
     return isManagedByServers()
@@ -288,7 +289,7 @@ public final class OwnNode {
     return ServiceJson.forServers(instance, ServiceMeta.write(instance), knowsField);
   }
 
-  /** Arranges instances on this node. */
+  /** Converts instances to this node's service and check entries. */
   public NodeEntries entries(Collection<ServiceInstance> instances) {
     return NodeEntries.of(instances, livenessId());
   }

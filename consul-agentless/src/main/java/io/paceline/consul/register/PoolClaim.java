@@ -21,7 +21,7 @@ import java.util.Set;
  * each name, and keeps it for as long as that process is alive.
  */
 final class PoolClaim {
-  /** Serf: {@code StatusAlive}. */
+  /** The status code of an alive member (Serf: {@code StatusAlive}). */
   private static final int ALIVE = 1;
 
   private final OwnNode node;

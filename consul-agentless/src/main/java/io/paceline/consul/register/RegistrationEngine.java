@@ -34,25 +34,26 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The engine that keeps this process's node in Consul's catalog in its desired state (Consul:
- * anti-entropy). It belongs to the thread of the servers' driver.
+ * anti-entropy). It is confined to the driver thread.
  *
- * <p>The node goes through the {@linkplain Stage stages} below. It starts unwanted, so a process
- * that registers nothing writes nothing. The first service makes the engine claim the name, write
- * the node with a critical liveness check, and open a session. Only then does the check pass. So a
- * passing node without a session is one whose process has stopped, which readers and reapers rely
- * on. A node that is lost, or that a peer has marked critical, is claimed and written again.
+ * <p>The node goes through the {@linkplain Stage stages} below. Initially no node is needed, so a
+ * process that registers nothing writes nothing. The first service makes the engine claim the name,
+ * write the node with a critical liveness check, and open a session. Only then does the check pass.
+ * Readers and reapers can therefore assume that a passing node without a session belongs to a
+ * stopped process. A node that is lost, or that a peer has marked critical, is claimed and written
+ * again.
  *
  * <p>The work is done in rounds, one at a time, so the writes reach Consul in order. A round takes
  * the latest desired state and runs those of the {@linkplain Task tasks} that are due. Each task
  * fails independently, and is retried indefinitely with its own backoff. Only the renewal of the
  * {@link Session} and the watches of the node run concurrently with the rounds.
  *
- * <p>Unchanged entries are not rewritten; a comparison detects their loss. It follows about 10 s
- * after a watch has reported a change of the node, because that may have been a restored backup, or
- * an old write that a frozen server has executed late. It uses a stale read and confirms
- * differences with the leader, because a follower may lack the last write. Other processes may have
- * lost their entries too, so a repair waits for a random part of the time that {@code
- * expectedProcesses} need at 100 writes per second.
+ * <p>Unchanged entries are not rewritten; a comparison detects their loss. It runs about 10 s after
+ * a watch has reported a change of the node, because that may have been a restored backup, or an
+ * old write that a hung server has executed late. It uses a stale read and confirms differences
+ * with the leader, because a follower may lack the last write. Other processes may have lost their
+ * entries too, so a repair waits for a random fraction of the time that {@code expectedProcesses}
+ * need at 100 writes per second.
  */
 public final class RegistrationEngine implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(RegistrationEngine.class);
@@ -63,19 +64,19 @@ public final class RegistrationEngine implements AutoCloseable {
   private static final long VERIFY_NANOS = 30 * SECOND;
   private static final long LEFTOVER_NANOS = 10 * SECOND;
 
-  /** For this long after its start, it is normal that a member is not in the LAN pool yet. */
+  /** The grace period after startup for a member to join the LAN pool. */
   private static final long JOIN_NANOS = 10 * SECOND;
 
-  /** The interval of comparisons while the watches are reliable, and report no change. */
+  /** The interval between drift checks while the watches are working and report no change. */
   private static final Duration VERIFY_WATCHED = Duration.ofMinutes(5);
 
   /**
-   * The delay between a change of the node and the comparison. An earlier comparison would remove
-   * the services of a previous run before they can be registered again.
+   * The delay between a node change and the drift check. An earlier check would remove the services
+   * of a previous run before they can be registered again.
    */
   private static final long VERIFY_CHANGE_NANOS = LEFTOVER_NANOS;
 
-  /** A lost node takes at least two writes: the registration and the session. */
+  /** Restoring a lost node takes at least two writes: the registration and the session. */
   private static final int WRITES_PER_REPAIR = 2;
 
   private static final long SPREAD_PER_WRITE_NANOS = SECOND / 100;
@@ -88,13 +89,13 @@ public final class RegistrationEngine implements AutoCloseable {
    */
   private static final long LAST_WRITE_NANOS = SECOND;
 
-  /** The request timeout of a leave. It is short enough to fail over past two servers that hang. */
+  /** The request timeout during a leave. It is short enough to fail over past two hung servers. */
   private static final Duration LEAVE_REQUEST_MAX = Duration.ofMillis(1_300);
 
   private enum Stage {
-    /** No node is wanted, but an earlier run may have left one that needs an owner. */
+    /** No node is needed, but a previous run may have left one that must be reclaimed. */
     UNWANTED,
-    /** No node is wanted, and there is none. */
+    /** No node is needed, and none exists. */
     ABSENT,
     /** The node is wanted. It may be missing, outdated, or belong to another process. */
     UNCLAIMED,
@@ -158,7 +159,7 @@ public final class RegistrationEngine implements AutoCloseable {
 
   private Stage stage = Stage.UNWANTED;
   private long startedAt;
-  private boolean hasWarned; // of the current series of failures
+  private boolean hasWarned; // during the current series of failures
   private long incarnation;
   private Pending<Done> round = Pending.done();
   private Runnable afterRound = () -> {};
@@ -211,7 +212,7 @@ public final class RegistrationEngine implements AutoCloseable {
     wanted = new LinkedHashMap<>(instances);
     tokens = new LinkedHashMap<>(ownTokens);
     nodeWanted |= !instances.isEmpty();
-    for (Task task : tasks) { // a caller may wait for the verdict on its instance
+    for (Task task : tasks) { // a caller may be waiting for its registration
       if (task.problem != null && isRefusal(task.problem)) {
         task.dueNoLaterThan(SECOND);
       }
@@ -282,7 +283,7 @@ public final class RegistrationEngine implements AutoCloseable {
     scheduleRound();
   }
 
-  // Rounds.
+  // Reconciliation rounds.
 
   private void scheduleRound() {
     if (closed || round.isOpen()) {
@@ -397,7 +398,7 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   /**
-   * Looks for a node that an earlier run has left behind. Peers do not touch the node of a running
+   * Looks for a node that a previous run has left behind. Peers do not touch the node of a running
    * member, so its old services would otherwise stay indefinitely. Only the leader's response ends
    * the search: a follower may lag, and a token that is refused may become valid again.
    */
@@ -425,7 +426,7 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   /**
-   * Checks whether the node belongs to an earlier run, which is replaced, or to another process.
+   * Checks whether the node belongs to a previous run, which is replaced, or to another process.
    * The result has the IDs of the services that it has.
    */
   private Pending<Set<String>> claim(NodeWriter reader) {
@@ -516,7 +517,8 @@ public final class RegistrationEngine implements AutoCloseable {
         .readChecks(ReadConsistency.CONSISTENT)
         .map(
             found -> {
-              // Readers would trust a check of type "session".
+              // Stop writing "session" checks: these servers ignore them, but readers would trust
+              // them.
               if (node.isPassingWithoutSession(found)) {
                 servers.dropField("SessionName");
               }
@@ -536,7 +538,7 @@ public final class RegistrationEngine implements AutoCloseable {
     return new ChangeWatch(servers, List.of(api, "node", node.name()), VERIFY_WATCHED, listener);
   }
 
-  // Verifying.
+  // Drift detection.
 
   private Pending<Done> verify() {
     verify.dueIn(isWatched() ? VERIFY_WATCHED.toNanos() : verifyInterval());
@@ -546,8 +548,8 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   /**
-   * Returns whether the watches will report the next change. Without the renewals of a session,
-   * nothing tests their server.
+   * Returns whether the watches will report the next change. Without session renewals, a failure of
+   * their server would go unnoticed.
    */
   private boolean isWatched() {
     return stage == Stage.ALIVE
@@ -588,7 +590,7 @@ public final class RegistrationEngine implements AutoCloseable {
     write.dueIn(spread(WRITES_PER_REPAIR, SPREAD_MAX_NANOS));
   }
 
-  /** Returns a random part of the time that all processes need for this many writes each. */
+  /** Returns a random delay, up to the time needed for every process to make this many writes. */
   private long spread(int writes, long maxNanos) {
     long needed = SPREAD_PER_WRITE_NANOS * writes * config.expectedProcesses();
     return servers.random().nextLong(Math.min(needed, maxNanos) + 1);
@@ -638,7 +640,7 @@ public final class RegistrationEngine implements AutoCloseable {
     watches.forEach(ChangeWatch::close);
   }
 
-  /** Stops without another request. The node stays until its session ends. */
+  /** Stops without sending any more requests. The node remains until its session expires. */
   @Override
   public void close() {
     stop();
@@ -689,7 +691,7 @@ public final class RegistrationEngine implements AutoCloseable {
         .or(content::problem);
   }
 
-  /** Returns how often the node has been claimed. */
+  /** Returns how many times the node has been claimed. */
   public long incarnation() {
     return incarnation;
   }

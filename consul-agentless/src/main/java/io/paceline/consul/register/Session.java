@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The session behind this process's liveness. It renews itself on its own timer, so a slow write
- * cannot delay that. Renewals stay in the leader's memory and cost no Raft entry.
+ * The Consul session that backs this process's liveness check. It renews itself on its own timer,
+ * so a slow write cannot delay a renewal. Renewals stay in the leader's memory and cost no Raft
+ * entry.
  */
 final class Session {
   private static final Logger log = LoggerFactory.getLogger(Session.class);
@@ -51,7 +52,7 @@ final class Session {
   }
 
   /**
-   * Reuses the session of an earlier run, or creates one. With two sessions, the expiry of the old
+   * Reuses the session of a previous run, or creates one. With two sessions, the expiry of the old
    * one would turn the liveness check critical. The result is whether the session is new.
    */
   Pending<Boolean> open() {
@@ -68,7 +69,7 @@ final class Session {
                         }));
   }
 
-  /** Ends the session. It is used when the session no longer keeps the liveness passing. */
+  /** Destroys the session. Used when it no longer keeps the liveness check passing. */
   Pending<Done> destroy() {
     String held = id;
     forget();
@@ -93,7 +94,7 @@ final class Session {
     renewal.cancel();
   }
 
-  /** Asks the leader for the ID of the node's session, which an earlier run may have created. */
+  /** Asks the leader for the ID of the node's session, which a previous run may have created. */
   Pending<Optional<String>> find() {
     ConsulRequest request =
         ConsulRequest.get(servers.requestDeadline(), "session", "node", node.name())

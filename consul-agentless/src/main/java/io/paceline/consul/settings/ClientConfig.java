@@ -15,8 +15,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
 /**
- * Which Consul servers to connect to, and how. Immutable; {@code toString} omits the token's
- * secret.
+ * Connection settings for the Consul servers. Immutable; {@code toString} omits the token's secret.
  */
 @AutoValue
 public abstract class ClientConfig {
@@ -31,7 +30,7 @@ public abstract class ClientConfig {
   }
 
   /**
-   * Reads the files of an application's configuration, and follows their changes.
+   * Loads the files named in the configuration, and reloads them when they change.
    *
    * @throws IOException if a file is unreadable or invalid
    */
@@ -150,7 +149,7 @@ public abstract class ClientConfig {
      */
     public abstract Builder token(ConsulToken value);
 
-    /** Marks this process as an agent in Consul's LAN pool. Default: it is none. */
+    /** Marks this process as an agent in Consul's LAN pool. Default: not a pool agent. */
     public abstract Builder poolAgent(PoolAgent value);
 
     /**
@@ -168,7 +167,7 @@ public abstract class ClientConfig {
     /** See {@link ConsulConfig.Builder#maxWatches}. */
     public abstract Builder maxWatches(int value);
 
-    // Only tests change the following four.
+    // Only tests change the next four settings.
 
     /** Sets the timeout for opening a connection or leasing one from the pool. Default: 2 s. */
     public abstract Builder connectTimeout(Duration value);

@@ -31,7 +31,8 @@ public abstract class ConsulAddress {
   private static ConsulAddress of(
       boolean tls, String host, int port, String pathPrefix, Optional<String> authorization) {
     if (host.isEmpty() || host.chars().anyMatch(c -> c <= ' ' || "/?#@[]\\".indexOf(c) >= 0)) {
-      throw new IllegalArgumentException("\"" + host + "\" is not the name of a Consul server");
+      throw new IllegalArgumentException(
+          "\"" + host + "\" is not a valid host name for a Consul server");
     }
     if (port < 1 || port > 65_535) {
       throw new IllegalArgumentException("port (" + port + ") must be 1 to 65535");
@@ -54,9 +55,7 @@ public abstract class ConsulAddress {
   /** Returns the {@code Authorization} header for the URL's credentials. It is a secret. */
   public abstract Optional<String> authorization();
 
-  /**
-   * Returns where to connect: the host, or the one of its IP addresses that {@link #at} has set.
-   */
+  /** Returns the address to connect to: the IP address set by {@link #at}, or else the host. */
   public abstract String destination();
 
   /** Returns the server at one IP address of this host. */

@@ -51,7 +51,7 @@ public abstract class ConsulCatalogConfig {
 
     /**
      * Sets the age at which a view is marked stale; it is still served. Within this time, the
-     * catalog also switches away from a server that is frozen or cut off from the leader. The
+     * catalog also switches away from a server that is hung or partitioned from the leader. The
      * minimum is 1 s. Default: 30 s.
      */
     public abstract Builder maxStale(Duration value);

@@ -16,10 +16,7 @@ import java.util.function.Supplier;
  * or in URLs, which proxies and servers log.
  */
 public final class ConsulToken {
-  /**
-   * Consul's anonymous token. To a request without any token, a server applies its own default
-   * token.
-   */
+  /** Consul's anonymous token. A request with no token gets the server's default token instead. */
   public static final ConsulToken ANONYMOUS = new ConsulToken(() -> "anonymous");
 
   /** No token. */
@@ -55,9 +52,9 @@ public final class ConsulToken {
   }
 
   /**
-   * Returns a token that follows the one that a registry holds for a service. It is empty, like
-   * {@link #NONE}, if the service has no token. After the service is deregistered, it keeps its
-   * last value, which is needed to remove the service from Consul.
+   * Returns a token that tracks a service's token in the registry. It is empty, like {@link #NONE},
+   * if the service has no token. After the service is deregistered, it keeps its last value, which
+   * is needed to remove the service from Consul.
    */
   public static ConsulToken ofService(ManagedRegistry registry, String id) {
     AtomicReference<String> last = new AtomicReference<>("");
@@ -72,7 +69,7 @@ public final class ConsulToken {
     return new ConsulToken(current);
   }
 
-  /** Returns a token that follows a file. While the file is unusable, it keeps its last value. */
+  /** Returns a token that is reloaded from a file. It keeps its last value if a reload fails. */
   static ConsulToken ofFile(Path file) throws IOException {
     return following(
         new FollowedFile<>(

@@ -10,9 +10,8 @@ import java.util.List;
  */
 public record PoolAgent(String node, List<ConsulToken> readTokens) {
   /**
-   * The {@code User-Agent} of its requests, which other agents reject. Its servers may come from
-   * {@code retry_join}, which can list clients too, and two agents must not use each other as
-   * servers.
+   * The {@code User-Agent} that pool agents send and that other agents reject. This keeps two
+   * agents from using each other as servers, since {@code retry_join} can also list clients.
    */
   public static final String USER_AGENT = "paceline-lan";
 }

@@ -134,9 +134,9 @@ public abstract class RegistrationConfig {
     public abstract Builder cluster(String value);
 
     /**
-     * Sets the TTL of the session that shows that this process is running. Consul ends the session
-     * when twice the TTL has passed since its last renewal, and the process then counts as failed.
-     * Servers require 10 s or more by default. Default: 25 s.
+     * Sets the TTL of this process's liveness session. Consul ends the session when twice the TTL
+     * has passed since its last renewal, and the process then counts as failed. Servers require 10
+     * s or more by default. Default: 25 s.
      */
     public abstract Builder sessionTtl(Duration value);
 
@@ -148,7 +148,7 @@ public abstract class RegistrationConfig {
     public abstract Builder expectedProcesses(int value);
 
     /**
-     * Makes the node that of a member of Consul's LAN pool. The servers maintain its {@code
+     * Registers the node as a member of Consul's LAN pool. The servers maintain its {@code
      * serfHealth} check, so the cluster and the session TTL are ignored.
      */
     public abstract Builder lanPoolNode(PoolMember value);

@@ -29,7 +29,7 @@ public final class ConsulException extends Exception {
     OVERLOADED,
     /** Status 403, or a response whose results were all filtered by ACLs. */
     DENIED,
-    /** Status 401: the request concerns ACLs, and the servers have none. */
+    /** Status 401: the request requires ACLs, but they are disabled on the servers. */
     ACLS_DISABLED,
     /** Status 404: the resource does not exist. */
     NOT_FOUND,
@@ -37,7 +37,7 @@ public final class ConsulException extends Exception {
     CONFLICT,
     /** Status 400, 405 or 413: the request is invalid, so retrying does not help. */
     REJECTED,
-    /** The request was cancelled, or the client was closed. */
+    /** The request was canceled, or the client was closed. */
     CANCELLED
   }
 

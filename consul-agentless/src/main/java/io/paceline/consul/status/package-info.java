@@ -1,4 +1,4 @@
-/** The failures of requests to Consul's servers. */
+/** Exceptions for failed requests to the Consul servers. */
 @NullMarked
 package io.paceline.consul.status;
 

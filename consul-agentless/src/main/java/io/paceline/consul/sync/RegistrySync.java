@@ -38,10 +38,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the services of the local registry registered in Consul, as the anti-entropy of Consul's
- * agent does.
+ * Keeps the services of the local registry registered in Consul, like a Consul agent's anti-entropy
+ * sync.
  *
- * <p>Thread-safe; the work is done on the thread of the servers' driver.
+ * <p>Thread-safe; the work is done on the driver thread.
  */
 public final class RegistrySync implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(RegistrySync.class);
@@ -56,7 +56,7 @@ public final class RegistrySync implements AutoCloseable {
 
   private volatile boolean closed;
 
-  // owned by the driver's thread
+  // Confined to the driver thread.
   private long reconciledVersion; // of the gossip catalog
   private Map<String, ServiceInstance> registered = Map.of();
   private Set<String> omitted = Set.of(); // because another ID differs only in case
@@ -116,7 +116,7 @@ public final class RegistrySync implements AutoCloseable {
     return !Origin.Kind.MDNS.marks(instance) && instance.externalNode().isEmpty();
   }
 
-  /** Completes when the catalog shows what the local registry had published before the call. */
+  /** Completes when the catalog reflects all local changes published before this call. */
   CompletableFuture<Void> caughtUp() {
     long wanted = cluster.catalog().snapshot().version();
     return servers
@@ -131,10 +131,9 @@ public final class RegistrySync implements AutoCloseable {
   }
 
   /**
-   * Waits for Consul's verdict on a local instance, as the registry had published it before the
-   * call.
+   * Waits for Consul to accept or reject a local instance, as published before this call.
    *
-   * @return a future that fails with {@link ConsulException} if the servers refuse the instance,
+   * @return a future that fails with {@link ConsulException} if the servers reject the instance,
    *     and with {@link IllegalStateException} if the instance is not written to Consul
    */
   public CompletableFuture<Void> accepted(String id) {
@@ -162,8 +161,8 @@ public final class RegistrySync implements AutoCloseable {
   }
 
   /**
-   * Waits until Consul's servers have what the local registry had published before the call, for
-   * {@link Acknowledgements#TIME_LIMIT} at most. Never fails.
+   * Waits up to {@link Acknowledgements#TIME_LIMIT} for the Consul servers to store all local
+   * changes published before this call. Never fails.
    */
   public CompletableFuture<Acknowledgements> acknowledged() {
     Acknowledgements missing = Acknowledgements.of(0, List.of("Consul's servers"));
@@ -243,9 +242,9 @@ public final class RegistrySync implements AutoCloseable {
   }
 
   /**
-   * Returns the instances that the given member should have in Consul, by ID. Consul ignores the
-   * case of an ID, so of two such IDs only the first is written. They would otherwise overwrite
-   * each other at every repair.
+   * Returns the instances that the given member should have in Consul, by ID. Consul IDs are
+   * case-insensitive, so if two differ only in case, only the first is written. They would
+   * otherwise overwrite each other at every repair.
    */
   static Map<String, ServiceInstance> wanted(
       List<ServiceInstance> registrations, CatalogSnapshot published, String member) {
@@ -297,7 +296,7 @@ public final class RegistrySync implements AutoCloseable {
   }
 
   private void logFailure(ServiceInstance instance, @Nullable Throwable failure) {
-    // The registration logs what the servers refuse.
+    // The registration already logs server rejections.
     if (failure != null && !(Futures.unwrap(failure) instanceof ConsulException) && !closed) {
       log.warn("could not register service {} in Consul: {}", instance.id(), failure.toString());
     }

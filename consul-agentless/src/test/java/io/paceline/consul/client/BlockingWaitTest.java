@@ -11,7 +11,7 @@ final class BlockingWaitTest {
   private final BlockingWait wait = new BlockingWait(Duration.ofMinutes(5));
 
   private void cut(long fromSecond, long toSecond) {
-    wait.onCut(fromSecond * SECOND, toSecond * SECOND);
+    wait.onEarlyFailure(fromSecond * SECOND, toSecond * SECOND);
   }
 
   @Test

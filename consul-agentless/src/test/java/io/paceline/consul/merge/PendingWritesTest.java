@@ -40,10 +40,10 @@ class PendingWritesTest {
   @Test
   void write_that_never_arrives_is_waited_for_once() {
     at(1, "a");
-    assertThat(pending.isOnItsWay("WEB", nanos(3))).isTrue();
-    assertThat(pending.isOnItsWay("db", nanos(3))).isFalse();
+    assertThat(pending.isInFlight("WEB", nanos(3))).isTrue();
+    assertThat(pending.isInFlight("db", nanos(3))).isFalse();
 
     at(6, "a");
-    assertThat(pending.isOnItsWay("web", nanos(6))).isFalse();
+    assertThat(pending.isInFlight("web", nanos(6))).isFalse();
   }
 }

@@ -289,7 +289,7 @@ class AgentConsulInteropTest {
     consul.put("/v1/catalog/register", leftOver);
     consul.post("/v1/query", "{\"Name\":\"queues\",\"Service\":{\"Service\":\"queue\"}}");
     try (Agent agent = Agents.start("owner", "--consul " + consul.http())) {
-      awaitTrue(() -> dig(agent, "+comments", "queues.query.consul", "A").contains("contradicts"));
+      awaitTrue(() -> dig(agent, "+comments", "queues.query.consul", "A").contains("ruled out"));
       assertThat(dig(agent, "+comments", "queues.query.consul", "A")).contains("SERVFAIL");
 
       put(agent, "service/register", "{'Name':'queue','ID':'new','Address':'10.7.7.8'}");

@@ -103,7 +103,7 @@ class DigAndCurlIT {
           RunningAgent.start(directory, "a", "--consul", consul.http(), "--dc", "wrong")) {
         consul.resume();
         assertThat(a.awaitEnd()).isEqualTo(3);
-        assertThat(a.log()).contains("datacenter is wrong, but that of the Consul servers is dc1");
+        assertThat(a.log()).contains("datacenter is wrong, but the Consul servers are in dc1");
       }
     }
   }
