@@ -32,11 +32,15 @@ final class WatchBudget {
   /** How long a decision lasts. Trying again after a refusal may exhaust the limit for everyone. */
   private static final long VALID_NANOS = Duration.ofHours(1).toNanos();
 
+  /** Long enough for several probes, each of which finds out whether the limit is exhausted. */
+  private static final long TRIAL_NANOS = Duration.ofSeconds(40).toNanos();
+
   private final ServerGroup servers;
   private final Runnable onChange;
 
   private Pending<JsonElement> request = Pending.of(new JsonArray());
   private int watches;
+  private long grantedAt;
   private long expiresAt;
 
   WatchBudget(ServerGroup servers, Runnable onChange) {
@@ -47,6 +51,11 @@ final class WatchBudget {
 
   int watches() {
     return watches;
+  }
+
+  /** Returns whether the budget is so new that it may still turn out to exhaust the limit. */
+  boolean isOnTrial() {
+    return servers.kind() == ServerKind.CONSUL && servers.nanoTime() - grantedAt < TRIAL_NANOS;
   }
 
   /** Decides on the budget, unless the last decision is still valid. */
@@ -113,6 +122,9 @@ final class WatchBudget {
   }
 
   private void set(int allowed) {
+    if (allowed > watches) {
+      grantedAt = servers.nanoTime();
+    }
     watches = allowed;
     expiresAt = servers.nanoTime() + VALID_NANOS + servers.random().nextLong(VALID_NANOS / 4);
     onChange.run();

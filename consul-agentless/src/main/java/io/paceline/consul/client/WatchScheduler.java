@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * change. The caller sees no difference: it gets a response when the index has changed, or when the
  * wait is over.
  *
+ * <p>A server counts the connection of an aborted query until that query's wait is over. So queries
+ * that may soon be aborted get a short wait, and held queries are rarely displaced.
+ *
  * <p>This class belongs to the driver's thread.
  */
 public final class WatchScheduler {
@@ -33,8 +36,11 @@ public final class WatchScheduler {
   /** The delay between a change and the polls. A follower learns of a commit within 100 ms. */
   private static final long REPLICATION_NANOS = Duration.ofMillis(250).toNanos();
 
-  /** How long a query is held before another may displace it, which closes a connection. */
-  private static final long HELD_MIN_NANOS = Duration.ofSeconds(10).toNanos();
+  /** The minimum time between two displacements of a held query. */
+  private static final long DISPLACE_NANOS = Duration.ofSeconds(10).toNanos();
+
+  /** The wait of held queries while the budget is on trial. */
+  private static final Duration TRIAL_WAIT = Duration.ofSeconds(15);
 
   private final ServerGroup servers;
   private final WatchBudget budget;
@@ -50,6 +56,7 @@ public final class WatchScheduler {
   private final Set<Read> queued = new LinkedHashSet<>();
   private final Set<Read> running = new LinkedHashSet<>();
 
+  private long displacedAt;
   private @Nullable ConsulAddress probed;
   private Duration round = Duration.ofSeconds(10);
 
@@ -69,6 +76,10 @@ public final class WatchScheduler {
       this.waitEndsAt = now() + request.blockingWait().toNanos();
     }
 
+    boolean hasChanged(ConsulResponse response) {
+      return response.headers().index().orElse(0) != request.index();
+    }
+
     boolean isWaitOver() {
       return now() - waitEndsAt >= 0;
     }
@@ -76,6 +87,7 @@ public final class WatchScheduler {
 
   WatchScheduler(ServerGroup servers) {
     this.servers = servers;
+    this.displacedAt = servers.nanoTime();
     this.tick = new Alarm(servers.driver(), this::onTick);
     this.polls = new Alarm(servers.driver(), this::pollDue);
     this.budget = new WatchBudget(servers, this::applyBudget);
@@ -147,7 +159,8 @@ public final class WatchScheduler {
   private boolean makeRoom() {
     if (!held.isEmpty()
         && held.size() == budget.watches()
-        && now() - first(held).sentAt >= HELD_MIN_NANOS) {
+        && now() - displacedAt >= DISPLACE_NANOS) {
+      displacedAt = now();
       park(first(held));
     }
     return held.size() < budget.watches();
@@ -157,8 +170,23 @@ public final class WatchScheduler {
     withdraw(read);
     held.add(read);
     read.sentAt = now();
-    read.exchange = servers.sendTo(read.server, read.request);
-    read.exchange.onResult(response -> complete(read, response), e -> fail(read, e));
+    if (budget.isOnTrial() && read.request.blockingWait().compareTo(TRIAL_WAIT) > 0) {
+      ConsulRequest once = read.request.nonBlocking(servers.requestDeadline());
+      read.exchange = servers.sendTo(read.server, once.blocking(read.request.index(), TRIAL_WAIT));
+      read.exchange.onResult(response -> onTrialResponse(read, response), e -> fail(read, e));
+    } else {
+      read.exchange = servers.sendTo(read.server, read.request);
+      read.exchange.onResult(response -> complete(read, response), e -> fail(read, e));
+    }
+  }
+
+  private void onTrialResponse(Read read, ConsulResponse response) {
+    boolean timedOut = !read.hasChanged(response) && now() - read.sentAt >= TRIAL_WAIT.toNanos();
+    if (timedOut && !read.isWaitOver()) {
+      hold(read);
+    } else {
+      complete(read, response);
+    }
   }
 
   private void park(Read read) {
@@ -241,7 +269,7 @@ public final class WatchScheduler {
   private void onResponse(Read read, ConsulResponse response) {
     if (!parked.contains(read)) {
       complete(read, response);
-    } else if (response.headers().index().orElse(0) != read.request.index()) {
+    } else if (read.hasChanged(response)) {
       makeRoom(); // for the caller's next query, because what has changed may soon change again
       withdraw(read);
       enqueue(read);

@@ -193,6 +193,38 @@ final class ReadEngineTest {
         .contains("wait=");
   }
 
+  @Test
+  void first_queries_have_a_short_wait_because_a_server_counts_aborted_ones() {
+    put(consul, "db", 80);
+    reader.catalog.retain("db", Scope.LOCAL);
+    reader.pass(35);
+    assertThat(reader.requests("wait="))
+        .hasSize(3)
+        .allMatch(query -> query.contains("wait=15000ms"));
+
+    reader.pass(20);
+    assertThat(reader.requests("wait=")).last().asString().contains("wait=300000ms");
+  }
+
+  @Test
+  void many_changes_of_polled_services_abort_few_held_queries() {
+    useServices(100);
+    put(consul, "db", 81);
+    reader.pass(20);
+    List<String> polled =
+        reader.requests("/health/service/").stream()
+            .map(poll -> poll.replaceAll(".*/|\\?.*", ""))
+            .toList();
+
+    polled.forEach(service -> put(consul, service, 81));
+    reader.pass(8);
+
+    assertThat(polled).hasSize(36).allMatch(service -> port(service) == 81);
+    assertThat(reader.requests("/health/service/"))
+        .filteredOn(request -> request.contains("wait="))
+        .hasSize(1);
+  }
+
   private void startBehindBalancer() {
     reader =
         new ReadingProcess(
@@ -541,7 +573,8 @@ final class ReadEngineTest {
   @Test
   void wait_shrinks_when_a_proxy_keeps_cutting_the_queries() {
     reader.current("web");
-    for (int i = 0; i < 2; i++) {
+    // The first minute has short waits, so its failure does not resemble the others.
+    for (int i = 0; i < 3; i++) {
       reader.pass(60);
       reader.driver.setLink(Link.REFUSED);
       reader.driver.setLink(Link.UP);
