@@ -45,10 +45,11 @@ abstract class ReactiveAttempts<T> {
   }
 
   /** Detects transport failures, as opposed to client errors such as a bad header or full pool. */
-  private static boolean isOfTransport(Throwable failure) {
+  static boolean isOfTransport(Throwable failure) {
     // Match timeouts by name, because Netty and the gateway are optional dependencies.
     return Stream.of(failure, failure.getCause(), NestedExceptionUtils.getRootCause(failure))
         .filter(Objects::nonNull)
+        .filter(it -> !it.getClass().getName().endsWith(".PoolAcquireTimeoutException"))
         .anyMatch(
             it ->
                 it instanceof IOException || it.getClass().getName().endsWith("TimeoutException"));
