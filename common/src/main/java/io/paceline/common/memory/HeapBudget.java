@@ -19,7 +19,7 @@ public final class HeapBudget {
    * The percentage of the heap that all shares together may use. The rest is for the program
    * itself, for buffers of a fixed size and for garbage.
    */
-  static final int TOTAL_PERCENT = 80;
+  static final int TOTAL_PERCENT = 83;
 
   private final long heapBytes;
 

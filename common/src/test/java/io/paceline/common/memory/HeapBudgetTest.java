@@ -17,7 +17,7 @@ class HeapBudgetTest {
 
   @Test
   @Promise("L8")
-  void full_shares_get_their_reserves_and_leave_a_fifth_of_the_heap_whichever_fills_first() {
+  void full_shares_get_their_reserves_and_leave_a_sixth_of_the_heap_whichever_fills_first() {
     for (long heapBytes : List.of(32L << 20, 96L << 20, 1L << 30)) {
       List<HeapShare> order = new ArrayList<>(Arrays.asList(HeapShare.values()));
       for (int first = 0; first < order.size(); first++) {
@@ -28,7 +28,7 @@ class HeapBudgetTest {
               .isBetween(heapBytes / 100 * share.reservedPercent, share.bytes(heapBytes));
         }
         assertThat(filled.usage().stream().mapToLong(HeapUsage::bytes).sum())
-            .isEqualTo(heapBytes / 100 * 80);
+            .isEqualTo(heapBytes / 100 * 83);
       }
     }
   }
