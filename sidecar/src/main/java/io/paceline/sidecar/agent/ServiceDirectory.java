@@ -100,7 +100,7 @@ final class ServiceDirectory {
   }
 
   private Content readFile(Path file, Content before, Set<String> takenIds) {
-    if (file.toFile().length() == 0) {
+    if (isEmpty(file)) {
       // Consul accepts an empty file, but one that had definitions is probably being written.
       if (before.services().isEmpty() && before.checks().isEmpty()) {
         return before;
@@ -126,6 +126,14 @@ final class ServiceDirectory {
           content.settings());
     }
     return content;
+  }
+
+  private static boolean isEmpty(Path file) {
+    try {
+      return Files.size(file) == 0;
+    } catch (IOException e) {
+      return false; // reading the file reports the error
+    }
   }
 
   /**
