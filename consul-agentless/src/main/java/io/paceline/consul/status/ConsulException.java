@@ -1,8 +1,9 @@
 package io.paceline.consul.status;
 
 /**
- * A failed request to Consul. After {@link Kind#UNREACHABLE} or {@link Kind#SERVER_ERROR}, the
- * server may have executed the request. After the other kinds, it has changed nothing.
+ * A failed request to Consul. After {@link Kind#UNREACHABLE}, {@link Kind#BAD_RESPONSE}, {@link
+ * Kind#SERVER_ERROR} or {@link Kind#CANCELLED}, the server may have executed the request. After the
+ * other kinds, it has changed nothing.
  *
  * <p>Callers see it as the cause of a failed future, or when they wait for a registration.
  */
