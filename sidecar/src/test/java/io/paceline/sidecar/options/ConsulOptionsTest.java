@@ -134,7 +134,7 @@ class ConsulOptionsTest {
         "--consul c --consul-cert-file x; must be given together",
         "--consul http://c --consul-ca-file x; --consul: TLS is configured, but every",
         "--consul http://c --consul-tls-server-name x; --consul: TLS is configured, but every",
-        "--consul c/d; --consul: address \"c/d\" cannot be used",
+        "--consul c/d; --consul: invalid URL: it must begin with http://HOST",
       })
   void usage_error_is_named(String line, String message) {
     assertThat(Agents.error(2, line)).contains(message);
