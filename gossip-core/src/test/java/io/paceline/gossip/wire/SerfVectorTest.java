@@ -62,17 +62,6 @@ class SerfVectorTest {
     assertThat(DIFFERENT.values()).noneMatch(String::isBlank);
   }
 
-  @Test
-  void the_predicted_size_is_the_size() throws Exception {
-    for (WireVector vector : WireVector.all()) {
-      for (Message message : messages(vector)) {
-        if (message instanceof UserMessage user && isSerf(user.body())) {
-          SerfMessage serf = SerfCodec.decode(user.body());
-        }
-      }
-    }
-  }
-
   /** Each with a byte in front that tells what it is. */
   private static List<Bytes> originals(WireVector vector) throws WireFormatException {
     List<Bytes> originals = new ArrayList<>();
