@@ -145,7 +145,7 @@ final class HeapLimitsIT {
       WanConfig wan =
           WanConfig.builder()
               .datacenters(List.of("dc1"))
-              .bind(new InetSocketAddress("127.0.0.1", 0))
+              .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
               .join(List.of(agent.wan()))
               .exports(List.of("*"))
               .build();
