@@ -232,6 +232,7 @@ public final class MajorityCheck {
     private Scope scope = Scope.SAMPLE;
     private int steps;
     private int acks;
+    private int crashed;
     private boolean reconnected;
 
     Round(long startNanos) {
@@ -306,7 +307,8 @@ public final class MajorityCheck {
     /** A refused connection shows that the host is reachable, and that the peer has crashed. */
     private void onStreamEnded(PushPullNode peer, PendingPing ping) {
       if (ping.wasRefused()) {
-        forget(peer.name());
+        crashed++;
+        exclude(peer.name());
         pingOverTcp(2);
       }
     }
@@ -332,11 +334,14 @@ public final class MajorityCheck {
 
     /**
      * Returns whether a majority is reachable. The local member counts too, so half of the peers
-     * are enough. A single unresponsive peer is always treated as a crash, even in a two-member
-     * cluster, where a partition looks the same.
+     * are enough. A member's only peer is treated as crashed, because a partition looks the same.
      */
     private boolean hasMajority() {
-      return silent.size() <= 1 || (scope == Scope.PANEL && acks >= silent.size());
+      boolean hasOnePeer = acks + crashed + silent.size() == 1;
+      return switch (scope) {
+        case SAMPLE -> silent.size() <= 1;
+        case PANEL -> acks >= silent.size() || hasOnePeer;
+      };
     }
   }
 }

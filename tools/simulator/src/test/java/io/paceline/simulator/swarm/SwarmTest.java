@@ -31,6 +31,12 @@ class SwarmTest {
     pass(40, Math.max(1, FRESH / 20));
   }
 
+  @Test
+  void a_member_is_stale_if_one_peer_crashes_while_the_other_is_partitioned() {
+    SwarmReport report = new Swarm(365_887_107_769L, 3, DURATION, null).run();
+    assertThat(report.passed()).as(report.text()).isTrue();
+  }
+
   private static void pass(int nodes, int seeds) {
     long first = ThreadLocalRandom.current().nextLong(1_000_000_000_000L);
     System.out.println(
