@@ -15,6 +15,8 @@
 
   <properties>
     <module.name>io.paceline.benchmarks.balancer</module.name>
+    <!-- Armeria adds Micrometer, and Reactor Netty then needs the version of Spring Boot 4. -->
+    <micrometer.version>1.18.0</micrometer.version>
     <!-- Not released. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
