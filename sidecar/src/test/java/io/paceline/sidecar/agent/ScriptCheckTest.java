@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** The scripts hang by stopping themselves, because the default suite has no {@code sleep}. */
 @Timeout(120)
 @DisabledOnOs(OS.WINDOWS)
 class ScriptCheckTest {
@@ -42,7 +43,8 @@ class ScriptCheckTest {
     Path pid = files.resolve("pid");
     FutureTask<CheckResult> run =
         new FutureTask<>(
-            new ScriptCheck(List.of("sh", "-c", "sleep 600 & echo $! >$0; wait", pid.toString())));
+            new ScriptCheck(
+                List.of("sh", "-c", "sh -c 'kill -STOP $$' & echo $! >$0; wait", pid.toString())));
     new Thread(run).start();
     await().until(() -> pid.toFile().length() > 0);
     ProcessHandle child =
@@ -57,8 +59,8 @@ class ScriptCheckTest {
     Files.writeString(
         files.resolve("a.hcl"),
         """
-        check { id = "disk" args = ["echo", "${fine}"] interval = "100ms" status = "failing" }
-        check { id = "slow" args = ["sleep", "600"] interval = "100ms" timeout = "10ms" }
+        check { id = "disk" args = ["sh", "-c", "echo $0", "${fine}"] interval = "100ms" status = "failing" }
+        check { id = "slow" args = ["sh", "-c", "kill -STOP $$"] interval = "100ms" timeout = "10ms" }
         """);
     String flags = "--enable-local-script-checks --data-dir " + data;
     try (Agent agent = Agents.start("a", flags + " --service-dir " + files)) {
