@@ -4,7 +4,7 @@ import io.paceline.common.memory.HeapBudget;
 import io.paceline.gossip.transport.Faults;
 import io.paceline.http.HttpApi;
 import io.paceline.http.access.Identity;
-import io.paceline.http.access.Rights;
+import io.paceline.http.access.Permissions;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.server.HttpSecurity;
@@ -18,7 +18,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A member with the agent's HTTP server. The secret of each of its tokens spells its rights. */
+/**
+ * A member with the agent's HTTP server. The secret of each of its tokens spells its permissions.
+ */
 final class EmbeddedAgent implements AutoCloseable {
   final Paceline member;
   final HttpApi api;
@@ -31,8 +33,8 @@ final class EmbeddedAgent implements AutoCloseable {
     api = HttpApi.builder(runtime.catalog(), runtime.registry(), member.name()).build();
     HttpSecurity tokens =
         new HttpSecurity(
-            secret -> Optional.of(Identity.ofToken("application", Rights.parse(secret))),
-            Rights.NONE,
+            secret -> Optional.of(Identity.ofToken("application", Permissions.parse(secret))),
+            Permissions.NONE,
             Optional.empty());
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     server =

@@ -7,7 +7,7 @@ import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.catalog.source.RoundTrips;
 import io.paceline.gossip.embedded.DefaultGossipNode;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.agent.AgentServiceApi;
 import io.paceline.http.agent.LeaseApi;
 import io.paceline.http.agent.RegistryApi;
@@ -96,9 +96,9 @@ public final class HttpApi implements HttpHandler {
     return routes;
   }
 
-  /** Returns the permission that each route requires; see {@link Router#rights}. */
-  public Map<String, Right> rights() {
-    return router.rights();
+  /** Returns the permission that each route requires; see {@link Router#permissions}. */
+  public Map<String, Permission> permissions() {
+    return router.permissions();
   }
 
   /** Asks lease holders to move to other agents. Call this before shutdown. */
@@ -255,11 +255,12 @@ public final class HttpApi implements HttpHandler {
               ? new FederatedReads(agent, passThrough.get()::forward)
               : UnaryOperator.identity();
       routes.wrapped(
-          (path, right, read) -> federated.apply(read), new CatalogApi(agent, blocking)::addTo);
+          (path, permission, read) -> federated.apply(read),
+          new CatalogApi(agent, blocking)::addTo);
       Watchers watchers = new Watchers(Watchers.PATIENCE);
       catalog.addReceiver(watchers::caughtUp);
       routes.wrapped(
-          (path, right, read) -> federated.apply(read),
+          (path, permission, read) -> federated.apply(read),
           new HealthApi(agent, blocking, watchers)::addTo);
       new PacelineApi(agent, blocking).addTo(routes);
 

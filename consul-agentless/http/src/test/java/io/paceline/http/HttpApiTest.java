@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.inmemory.InMemoryCatalog;
 import io.paceline.catalog.registry.local.ManagedRegistry;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.testing.fakes.FakeSource;
 import java.util.concurrent.CompletableFuture;
@@ -65,7 +65,7 @@ class HttpApiTest {
   void an_added_route_may_not_replace_one_of_the_api() {
     HttpApi.Builder builder =
         HttpApi.builder(catalog.front(), registry, ConsulFixture.SELF)
-            .routes(routes -> routes.get("/v1/catalog/nodes", Right.READ, api));
+            .routes(routes -> routes.get("/v1/catalog/nodes", Permission.READ, api));
     assertThatIllegalArgumentException().isThrownBy(builder::build);
   }
 

@@ -55,7 +55,7 @@ public final class AclAuthorizer implements AutoCloseable {
   private static final int THREADS = 4;
 
   /** One kind of access to one named resource (Consul: {@code ACLAuthorizationRequest}). */
-  public record Permission(String resource, String segment, String access) {
+  public record AclPermission(String resource, String segment, String access) {
     /** Formats the permission as a rule of an ACL policy. */
     @Override
     public String toString() {
@@ -67,7 +67,7 @@ public final class AclAuthorizer implements AutoCloseable {
     }
   }
 
-  private record Question(String tokenHash, Permission permission) {}
+  private record Question(String tokenHash, AclPermission permission) {}
 
   private record Decision(boolean allowed, long atNanos) {}
 
@@ -110,18 +110,18 @@ public final class AclAuthorizer implements AutoCloseable {
    *     available. Its kind is {@code DENIED} if the servers do not know the token, and {@code
    *     RATE_LIMITED} if too many requests are waiting
    */
-  public CompletableFuture<Set<Permission>> denied(
-      ConsulToken token, Collection<Permission> wanted) {
+  public CompletableFuture<Set<AclPermission>> denied(
+      ConsulToken token, Collection<AclPermission> wanted) {
     String secret = token.secret(); // read once, because the token may be rotated meanwhile
     ConsulToken fixed = secret.isEmpty() ? ConsulToken.ANONYMOUS : ConsulToken.of(secret);
     String hash = sha256(secret);
-    Set<Permission> denied = new HashSet<>();
+    Set<AclPermission> denied = new HashSet<>();
     List<Question> open =
         undecided(wanted.stream().map(one -> new Question(hash, one)).toList(), denied);
     if (open.isEmpty()) {
       return CompletableFuture.completedFuture(denied);
     }
-    CompletableFuture<Set<Permission>> result = new CompletableFuture<>();
+    CompletableFuture<Set<AclPermission>> result = new CompletableFuture<>();
     try {
       threads.execute(
           () -> {
@@ -147,7 +147,7 @@ public final class AclAuthorizer implements AutoCloseable {
    * Returns the permission checks that have no fresh decision in the cache. Adds the cached denials
    * to {@code denied}.
    */
-  private List<Question> undecided(List<Question> questions, Set<Permission> denied) {
+  private List<Question> undecided(List<Question> questions, Set<AclPermission> denied) {
     long now = servers.nanoTime();
     List<Question> open = new ArrayList<>();
     for (Question question : questions) {
@@ -167,7 +167,7 @@ public final class AclAuthorizer implements AutoCloseable {
     return since != null && decision != null && decision.atNanos() - since >= 0 ? decision : null;
   }
 
-  private void decide(ConsulToken token, List<Question> questions, Set<Permission> denied)
+  private void decide(ConsulToken token, List<Question> questions, Set<AclPermission> denied)
       throws ConsulException {
     List<Question> open = undecided(questions, denied); // an earlier caller may have asked
     for (int from = 0; from < open.size(); from += BATCH_MAX) {
@@ -211,7 +211,7 @@ public final class AclAuthorizer implements AutoCloseable {
   }
 
   /** Extends the cached decisions while the servers fail, unless the token has been deleted. */
-  private void extend(List<Question> questions, ConsulException failure, Set<Permission> denied)
+  private void extend(List<Question> questions, ConsulException failure, Set<AclPermission> denied)
       throws ConsulException {
     if (failure.kind() == Kind.DENIED) {
       acceptedAtNanos.invalidate(questions.get(0).tokenHash());
@@ -226,7 +226,7 @@ public final class AclAuthorizer implements AutoCloseable {
     }
   }
 
-  private void remember(Question question, boolean allowed, Set<Permission> denied) {
+  private void remember(Question question, boolean allowed, Set<AclPermission> denied) {
     decisions.put(question, new Decision(allowed, servers.nanoTime()));
     if (!allowed) {
       denied.add(question.permission());

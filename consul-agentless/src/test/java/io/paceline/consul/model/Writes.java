@@ -17,9 +17,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's endpoints that write. Each checks the request and the token's rights, and applies
- * the request to the state of a new Raft entry. If it throws a {@link Refusal}, the caller drops
- * that state.
+ * The leader's endpoints that write. Each checks the request and the token's permissions, and
+ * applies the request to the state of a new Raft entry. If it throws a {@link Refusal}, the caller
+ * drops that state.
  */
 record Writes(StateStore state, AclPolicy policy) {
   private static final int OPERATIONS_MAX = 128;

@@ -7,7 +7,7 @@ import io.paceline.consul.ManualClock;
 import io.paceline.consul.client.HttpTransport;
 import io.paceline.consul.client.ScriptedServer;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.proxy.AclAuthorizer.Permission;
+import io.paceline.consul.proxy.AclAuthorizer.AclPermission;
 import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulToken;
 import io.paceline.testing.Promise;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** The cache of decisions, in virtual time. The agent's tests ask a real server. */
 final class AclAuthorizerTest {
-  private static final Permission WEB = new Permission("service", "web", "write");
+  private static final AclPermission WEB = new AclPermission("service", "web", "write");
 
   private final ManualClock clock = new ManualClock();
   private final ScriptedServer consul = new ScriptedServer(ScriptedServer.always(500, ""));
@@ -75,7 +75,7 @@ final class AclAuthorizerTest {
     assertThat(allows("a")).isTrue();
     respond(403, "ACL not found");
     clock.advance(Duration.ofSeconds(30));
-    Set<Permission> other = Set.of(new Permission("service", "db", "read"));
+    Set<AclPermission> other = Set.of(new AclPermission("service", "db", "read"));
     assertThatThrownBy(() -> authorizer.denied(ConsulToken.of("a"), other).join())
         .hasMessageContaining("ACL not found");
     consul.script((request, out) -> false);
@@ -87,7 +87,7 @@ final class AclAuthorizerTest {
     respond(200, "[{\"Allow\":true}]");
     assertThat(allows("a")).isTrue();
     clock.advance(Duration.ofSeconds(1));
-    Set<Permission> other = Set.of(new Permission("service", "db", "read"));
+    Set<AclPermission> other = Set.of(new AclPermission("service", "db", "read"));
     respond(403, "ACL not found");
     assertThatThrownBy(() -> authorizer.denied(ConsulToken.of("a"), other).join())
         .hasMessageContaining("ACL not found");

@@ -15,7 +15,7 @@ import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.transport.Faults;
 import io.paceline.http.HttpApi;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.proxy.ConsulAcls;
 import io.paceline.http.proxy.PassThrough;
 import io.paceline.http.proxy.SessionNode;
@@ -402,8 +402,8 @@ public final class Agent implements AutoCloseable {
     return cause.getMessage() == null ? cause.toString() : cause.getMessage();
   }
 
-  Map<String, Right> routeRights() {
-    return api.rights();
+  Map<String, Permission> routePermissions() {
+    return api.permissions();
   }
 
   public String name() {

@@ -1,7 +1,7 @@
 package io.paceline.sidecar.api;
 
 import com.google.gson.annotations.SerializedName;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
@@ -35,15 +35,15 @@ public final class AgentProcessApi {
     routes
         .put(
             "/v1/agent/leave",
-            Right.OPERATE,
+            Permission.OPERATE,
             call -> onLeave.get().thenApply(left -> HttpReply.empty()))
         .get(
             "/v1/agent/host",
-            Right.READ,
+            Permission.READ,
             call -> CompletableFuture.completedStage(HttpReply.json(call, host())))
         .write(
             "/v1/agent/reload",
-            Right.OPERATE,
+            Permission.OPERATE,
             call -> onReload.get().thenApply(report -> reloaded(call, report)));
   }
 

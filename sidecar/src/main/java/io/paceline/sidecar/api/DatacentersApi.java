@@ -3,7 +3,7 @@ package io.paceline.sidecar.api;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceView;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.cluster.MemberJson;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
@@ -27,7 +27,7 @@ public final class DatacentersApi {
   public void addTo(Router.Builder routes) {
     routes.get(
         "/v1/paceline/datacenters",
-        Right.READ,
+        Permission.READ,
         call -> wan.status().thenApply(status -> HttpReply.json(call, overview(status))));
   }
 

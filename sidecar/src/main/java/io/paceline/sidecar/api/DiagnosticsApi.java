@@ -3,7 +3,7 @@ package io.paceline.sidecar.api;
 import io.paceline.catalog.Bytes;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.SharedThreads;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
@@ -37,9 +37,9 @@ public final class DiagnosticsApi {
 
   public void addTo(Router.Builder routes) {
     routes
-        .get("/debug/threads", Right.OPERATE, call -> command("threadPrint"))
-        .get("/debug/heap", Right.OPERATE, call -> command("gcClassHistogram"))
-        .get("/debug/jfr", Right.OPERATE, this::record);
+        .get("/debug/threads", Permission.OPERATE, call -> command("threadPrint"))
+        .get("/debug/heap", Permission.OPERATE, call -> command("gcClassHistogram"))
+        .get("/debug/jfr", Permission.OPERATE, this::record);
   }
 
   /** Runs a diagnostic command, and returns the same output as {@code jcmd}. */

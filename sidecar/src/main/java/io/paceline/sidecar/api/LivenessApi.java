@@ -2,7 +2,7 @@ package io.paceline.sidecar.api;
 
 import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.SharedThreads;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
 import java.time.Duration;
@@ -39,7 +39,7 @@ public final class LivenessApi {
   }
 
   public void addTo(Router.Builder routes) {
-    routes.get("/healthz", Right.NONE, call -> check());
+    routes.get("/healthz", Permission.NONE, call -> check());
   }
 
   private synchronized CompletableFuture<HttpReply> check() {

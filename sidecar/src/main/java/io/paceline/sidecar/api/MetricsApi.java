@@ -4,7 +4,7 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Metric;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
@@ -57,16 +57,16 @@ public final class MetricsApi {
 
   public void addTo(Router.Builder routes) {
     routes
-        .get("/metrics", Right.READ, call -> all().thenApply(this::text))
-        .get("/v1/agent/metrics", Right.READ, this::consulMetrics)
-        .get("/readyz", Right.NONE, call -> done(readiness()));
+        .get("/metrics", Permission.READ, call -> all().thenApply(this::text))
+        .get("/v1/agent/metrics", Permission.READ, this::consulMetrics)
+        .get("/readyz", Permission.NONE, call -> done(readiness()));
   }
 
   /** Adds the endpoints for the address of {@code --metrics}, where they need no token. */
   public void addWithoutTokenTo(Router.Builder routes) {
     routes
-        .get("/metrics", Right.NONE, call -> all().thenApply(this::text))
-        .get("/readyz", Right.NONE, call -> done(readiness()));
+        .get("/metrics", Permission.NONE, call -> all().thenApply(this::text))
+        .get("/readyz", Permission.NONE, call -> done(readiness()));
   }
 
   /** Returns whether {@code /readyz} would succeed. */

@@ -5,7 +5,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import io.paceline.catalog.Bytes;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class MonitorApi {
   public void addTo(Router.Builder routes) {
-    routes.get("/v1/agent/monitor", Right.OPERATE, this::monitor);
+    routes.get("/v1/agent/monitor", Permission.OPERATE, this::monitor);
   }
 
   private CompletionStage<HttpReply> monitor(HttpCall call) {

@@ -9,7 +9,7 @@ import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.metrics.MetricFamily;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
 import java.util.List;
@@ -61,7 +61,7 @@ public final class OverviewApi {
   public void addTo(Router.Builder routes) {
     routes.get(
         "/v1/paceline/overview",
-        Right.READ,
+        Permission.READ,
         call ->
             loadDownServices()
                 .thenCompose(loaded -> failures())

@@ -1,7 +1,7 @@
 package io.paceline.sidecar.api;
 
 import io.paceline.common.concurrent.SharedThreads;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
@@ -27,7 +27,8 @@ public final class OwnerTokenApi {
   }
 
   public void addTo(Router.Builder routes) {
-    routes.get(PATH, Right.NONE, call -> locate().thenApply(found -> HttpReply.json(call, found)));
+    routes.get(
+        PATH, Permission.NONE, call -> locate().thenApply(found -> HttpReply.json(call, found)));
   }
 
   /**

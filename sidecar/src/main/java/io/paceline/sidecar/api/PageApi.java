@@ -1,7 +1,7 @@
 package io.paceline.sidecar.api;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
@@ -49,9 +49,9 @@ public final class PageApi {
 
   public static void addTo(Router.Builder routes) {
     routes
-        .get("/", Right.NONE, call -> page())
-        .get("/ui", Right.NONE, call -> page())
-        .get("/ui/", Right.NONE, call -> CompletableFuture.completedStage(file(call)));
+        .get("/", Permission.NONE, call -> page())
+        .get("/ui", Permission.NONE, call -> page())
+        .get("/ui/", Permission.NONE, call -> CompletableFuture.completedStage(file(call)));
   }
 
   private static CompletionStage<HttpReply> page() {

@@ -22,7 +22,7 @@ enum ExitCode {
       8, "The data directory cannot be used: it belongs to another user, or is read-only."),
   NAME_TAKEN(9, "Another member has the agent's name. Choose another name with --node."),
   UNACKNOWLEDGED(10, "The drain is in effect, but some members have not acknowledged it in time."),
-  UNWELL(11, "The agent is running but unhealthy. 'paceline status' lists the problems.");
+  UNHEALTHY(11, "The agent is running but unhealthy. 'paceline status' lists the problems.");
 
   private final int status;
   private final String meaning;

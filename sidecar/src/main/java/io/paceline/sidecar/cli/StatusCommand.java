@@ -66,7 +66,7 @@ final class StatusCommand implements Callable<Integer> {
             AgentJson.texts(overview, "Warnings"),
             problems);
     agent.print(AgentJson.write(status), answer -> status.asText());
-    return (problems.isEmpty() ? ExitCode.OK : ExitCode.UNWELL).status();
+    return (problems.isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY).status();
   }
 
   private static List<String> named(List<JsonObject> members, String status) {

@@ -1,7 +1,7 @@
 package io.paceline.sidecar.cli;
 
 import io.paceline.common.files.FileProblem;
-import io.paceline.http.access.Rights;
+import io.paceline.http.access.Permissions;
 import io.paceline.http.server.HttpTokens;
 import io.paceline.secrets.SecretFile;
 import java.io.IOException;
@@ -45,16 +45,16 @@ final class TokengenCommand implements Callable<Integer> {
 
   @Parameters(
       index = "1",
-      paramLabel = "RIGHTS",
+      paramLabel = "PERMISSIONS",
       description =
           "'read', 'register:SERVICE', 'register:PREFIX*' or 'operate'; separate several"
               + " with commas")
-  private String rights = "";
+  private String permissions = "";
 
   @Override
   public Integer call() throws CommandFailure {
     String secret = HttpTokens.newSecret();
-    String line = HttpTokens.line(name, secret, Rights.parse(rights));
+    String line = HttpTokens.line(name, secret, Permissions.parse(permissions));
     try {
       append(line);
     } catch (IOException e) {

@@ -7,7 +7,7 @@ import io.paceline.consul.settings.ConsulToken;
 import io.paceline.consul.settings.PoolAgent;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.gossip.host.LocalAddress;
-import io.paceline.http.access.Rights;
+import io.paceline.http.access.Permissions;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.server.HttpSecurity;
 import io.paceline.http.server.HttpTokens;
@@ -362,7 +362,7 @@ public final class AgentOptions {
       listeners.put(
           address,
           new HttpSecurity(
-              first.tokens(), anonymousRights(address.getAddress()), httpCertificate(text)));
+              first.tokens(), anonymousPermissions(address.getAddress()), httpCertificate(text)));
     }
     return listeners;
   }
@@ -381,7 +381,7 @@ public final class AgentOptions {
    */
   public HttpSecurity httpSecurity(InetAddress ip) throws IOException {
     Optional<PemTls> tls = httpCertificate(required(AgentSettings.HTTP));
-    Rights anonymous = anonymousRights(ip);
+    Permissions anonymous = anonymousPermissions(ip);
     if (!values.has(AgentSettings.HTTP_TOKENS)) {
       return new HttpSecurity(HttpTokens.NONE::identify, anonymous, tls);
     }
@@ -406,7 +406,7 @@ public final class AgentOptions {
     boolean hasTokens = values.has(AgentSettings.HTTP_TOKENS);
     boolean restricts =
         get(AgentSettings.HTTP_ANONYMOUS)
-            .map(rights -> !Rights.parse(rights).coversAllServices())
+            .map(permissions -> !Permissions.parse(permissions).coversAllServices())
             .orElse(hasTokens);
     if (restricts && !hasGossipKey()) {
       warnings.add(
@@ -449,16 +449,17 @@ public final class AgentOptions {
     }
   }
 
-  private Rights anonymousRights(InetAddress ip) throws IOException {
+  private Permissions anonymousPermissions(InetAddress ip) throws IOException {
     if (values.has(AgentSettings.HTTP_ANONYMOUS)) {
       return values.naming(
-          AgentSettings.HTTP_ANONYMOUS, () -> Rights.parse(required(AgentSettings.HTTP_ANONYMOUS)));
+          AgentSettings.HTTP_ANONYMOUS,
+          () -> Permissions.parse(required(AgentSettings.HTTP_ANONYMOUS)));
     }
     if (values.has(AgentSettings.HTTP_TOKENS)) {
-      return Rights.NONE;
+      return Permissions.NONE;
     }
     if (ip.isLoopbackAddress()) {
-      return Rights.OPERATE;
+      return Permissions.OPERATE;
     }
     throw new UnsafeBindException(
         "will not serve HTTP on "

@@ -82,7 +82,7 @@ public final class AgentSettings {
       add("HTTP", "http", ADDRESS, "address for the HTTP API and the web page")
           .details(
               "Any address other than loopback requires --http-tokens or --http-anonymous. On"
-                  + " loopback, every client has all rights by default: it can register services"
+                  + " loopback, every client has all permissions by default: it can register services"
                   + " and stop the agent.");
 
   static final Setting<Path> HTTP_CERT_FILE =
@@ -164,12 +164,16 @@ public final class AgentSettings {
               "tokens of HTTP clients, from 'paceline tokengen'; required unless --http is"
                   + " loopback")
           .details(
-              "Each line of the file has the name, the hash and the rights of one token. The agent"
+              "Each line of the file has the name, the hash and the permissions of one token. The agent"
                   + " reloads the file when it changes. To serve other hosts without tokens, give"
                   + " --http-anonymous instead.");
 
   static final Setting<String> HTTP_ANONYMOUS =
-      add("Security", "http-anonymous", text("RIGHTS"), "rights of an HTTP request without a token")
+      add(
+              "Security",
+              "http-anonymous",
+              text("PERMISSIONS"),
+              "permissions of an HTTP request without a token")
           .details(
               "Examples are 'read' and 'read,register:*'. Listing or changing the gossip keys"
                   + " always requires a token.")

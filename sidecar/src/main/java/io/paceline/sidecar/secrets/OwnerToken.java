@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Authenticates the user who runs the agent, through a token in a file with mode 0600 (ADR 85). The
- * token has all rights and is valid until the process exits. Thread-safe.
+ * token has all permissions and is valid until the process exits. Thread-safe.
  */
 public final class OwnerToken implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OwnerToken.class);

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Sends the same requests with the same tokens to Consul's agent and to Paceline's. Both are called
  * {@code srv1}, and have the services {@code web} and {@code vault}. Paceline's own token has the
- * least rights that a host needs, and Consul's ACLs deny by default.
+ * least permissions that a host needs, and Consul's ACLs deny by default.
  */
 @Timeout(180)
 @Interop

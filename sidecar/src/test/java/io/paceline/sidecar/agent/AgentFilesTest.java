@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
-import io.paceline.http.access.Rights;
+import io.paceline.http.access.Permissions;
 import io.paceline.http.server.HttpTokens;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.sidecar.log.AgentLog;
@@ -65,7 +65,7 @@ class AgentFilesTest {
   @Test
   @Promise("T3")
   void an_agent_with_an_invalid_file_of_tokens_starts_and_accepts_none() throws Exception {
-    String line = HttpTokens.line("ops", "secret", Rights.OPERATE);
+    String line = HttpTokens.line("ops", "secret", Permissions.OPERATE);
     Path tokens = Secrets.write(directory.resolve("tokens"), line + "a typo\n");
     try (Agent agent = Agents.start("a", "--http-tokens " + tokens)) {
       assertThat(get(agent, "/v1/agent/self?token=secret")).startsWith("Permission denied");

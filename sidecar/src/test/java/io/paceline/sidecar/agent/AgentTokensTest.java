@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import io.paceline.catalog.registry.ServiceRegistry;
-import io.paceline.http.access.Right;
-import io.paceline.http.access.Rights;
+import io.paceline.http.access.Permission;
+import io.paceline.http.access.Permissions;
 import io.paceline.http.registration.ScopedRegistry;
 import io.paceline.http.server.HttpTokens;
 import io.paceline.sidecar.cli.Agents;
@@ -30,23 +30,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class AgentTokensTest {
-  /** The first pattern that matches a route says which right it must have. */
-  private static final List<Map.Entry<String, Right>> POLICY =
+  /** The first pattern that matches a route says which permission it must have. */
+  private static final List<Map.Entry<String, Permission>> POLICY =
       List.of(
-          Map.entry("GET /(|ui/?|healthz|readyz|v1/paceline/owner-token)", Right.NONE),
-          Map.entry("\\* /v1/operator/keyring", Right.KEYS),
-          Map.entry("GET /(debug/.*|v1/agent/monitor)", Right.OPERATE),
-          Map.entry("GET .*", Right.READ),
+          Map.entry("GET /(|ui/?|healthz|readyz|v1/paceline/owner-token)", Permission.NONE),
+          Map.entry("\\* /v1/operator/keyring", Permission.KEYS),
+          Map.entry("GET /(debug/.*|v1/agent/monitor)", Permission.OPERATE),
+          Map.entry("GET .*", Permission.READ),
           Map.entry(
               "PUT /v1/(agent/(service/|check/|maintenance)|catalog/|paceline/(drain|lease|ack)).*",
-              Right.REGISTER),
-          // These answer 501, or are passed through: see ForwardedRightsTest.
+              Permission.REGISTER),
+          // These answer 501, or are passed through: see ForwardedPermissionsTest.
           Map.entry(
               "\\* /v1/(kv/|session/|txn|query/?|acl/|agent/(token|connect)/|operator/|snapshot"
                   + "|coordinate/datacenters|connect/|config/?|discovery-chain/|peering(/|s)"
                   + "|catalog/gateway-services/|exported-services)",
-              Right.READ),
-          Map.entry(".*", Right.OPERATE));
+              Permission.READ),
+          Map.entry(".*", Permission.OPERATE));
 
   @TempDir Path directory;
 
@@ -55,12 +55,12 @@ class AgentTokensTest {
   void every_route_declares_the_right_of_its_kind_and_is_refused_without_it() throws Exception {
     Path tokens = tokens(line("read") + line("register:*"));
     try (Agent agent = Agents.start("a", "--diagnostics --http-tokens " + tokens)) {
-      assertThat(agent.routeRights()).hasSizeGreaterThan(60);
-      for (Map.Entry<String, Right> route : agent.routeRights().entrySet()) {
-        Right right = route.getValue();
-        assertThat(right).as(route.getKey()).isEqualTo(expected(route.getKey()));
+      assertThat(agent.routePermissions()).hasSizeGreaterThan(60);
+      for (Map.Entry<String, Permission> route : agent.routePermissions().entrySet()) {
+        Permission permission = route.getValue();
+        assertThat(permission).as(route.getKey()).isEqualTo(expected(route.getKey()));
         List<String> lacking =
-            switch (right) {
+            switch (permission) {
               case NONE -> List.of();
               case READ -> List.of("unknown", "register:*");
               case REGISTER -> List.of("unknown", "read");
@@ -74,7 +74,7 @@ class AgentTokensTest {
     }
   }
 
-  private static Right expected(String route) {
+  private static Permission expected(String route) {
     return POLICY.stream()
         .filter(rule -> Pattern.matches(rule.getKey(), route))
         .findFirst()
@@ -142,9 +142,10 @@ class AgentTokensTest {
     return Secrets.write(directory.resolve("tokens"), lines);
   }
 
-  /** A token whose secret is the text of its rights. */
-  private static String line(String rights) {
-    return HttpTokens.line(rights.replaceAll("\\W", ""), rights, Rights.parse(rights));
+  /** A token whose secret is the text of its permissions. */
+  private static String line(String permissions) {
+    return HttpTokens.line(
+        permissions.replaceAll("\\W", ""), permissions, Permissions.parse(permissions));
   }
 
   private static int status(Agent agent, String request, String token) throws Exception {

@@ -11,7 +11,7 @@ import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.dialect.Dialects;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.Http;
 import io.swagger.v3.parser.OpenAPIV3Parser;
@@ -44,7 +44,7 @@ class HttpApiReferenceTest {
   private static final String OWN = "/v1/paceline";
   private static final String DOCUMENT_ID = "https://paceline.invalid/openapi.json";
 
-  /** A row of the page: its requests, and their right. */
+  /** A row of the page: its requests, and their permission. */
   private static final Pattern ROW =
       Pattern.compile(
           "(?m)^\\| (`.*?`) \\| (none|read|register|operate|operate, with a token) \\|");
@@ -75,7 +75,7 @@ class HttpApiReferenceTest {
 
   @Test
   void the_description_has_exactly_the_routers_own_routes_with_their_rights() {
-    Map<String, Right> routed = new TreeMap<>(agent.routeRights());
+    Map<String, Permission> routed = new TreeMap<>(agent.routePermissions());
     routed.keySet().removeIf(route -> !route.contains(OWN));
     assertThat(describedRoutes()).containsExactlyInAnyOrderEntriesOf(routed);
   }
@@ -83,18 +83,19 @@ class HttpApiReferenceTest {
   @Test
   void the_page_has_every_other_route_with_its_right() throws Exception {
     String page = Files.readString(PAGE);
-    Map<String, Right> listed = new TreeMap<>();
+    Map<String, Permission> listed = new TreeMap<>();
     for (Matcher row = ROW.matcher(page); row.find(); ) {
-      Right right = row.group(2).endsWith("token") ? Right.KEYS : right(row.group(2));
+      Permission permission =
+          row.group(2).endsWith("token") ? Permission.KEYS : permission(row.group(2));
       for (Matcher request = REQUEST.matcher(row.group(1)); request.find(); ) {
         String method = request.group(1) == null ? "*" : request.group(1);
-        listed.put(route(method, request.group(2)), right);
+        listed.put(route(method, request.group(2)), permission);
       }
     }
-    assertThat(agent.routeRights()).containsAllEntriesOf(listed);
+    assertThat(agent.routePermissions()).containsAllEntriesOf(listed);
 
     String unimplemented = page.split("### Endpoints that Paceline does not implement")[1];
-    for (String route : agent.routeRights().keySet()) {
+    for (String route : agent.routePermissions().keySet()) {
       if (!listed.containsKey(route) && !route.contains(OWN)) {
         String path = route.split(" ")[1];
         assertThat(send("GET", path, "").statusCode()).as("unlisted %s", route).isEqualTo(501);
@@ -229,18 +230,18 @@ class HttpApiReferenceTest {
     }
   }
 
-  private Map<String, Right> describedRoutes() {
-    Map<String, Right> routes = new TreeMap<>();
+  private Map<String, Permission> describedRoutes() {
+    Map<String, Permission> routes = new TreeMap<>();
     for (Map.Entry<String, JsonNode> path : document.path("paths").properties()) {
       for (Map.Entry<String, JsonNode> operation : path.getValue().properties()) {
         Set<String> scopes = new HashSet<>();
         for (JsonNode alternative : operation.getValue().required("security")) {
           alternative.forEach(scheme -> scheme.forEach(scope -> scopes.add(scope.asText())));
         }
-        assertThat(scopes).as("rights of %s", path.getKey()).hasSizeLessThan(2);
+        assertThat(scopes).as("permissions of %s", path.getKey()).hasSizeLessThan(2);
         routes.put(
             route(operation.getKey(), path.getKey()),
-            right(scopes.stream().findAny().orElse("none")));
+            permission(scopes.stream().findAny().orElse("none")));
       }
     }
     return routes;
@@ -255,8 +256,8 @@ class HttpApiReferenceTest {
     return path.replaceFirst("\\{\\w+}$", "");
   }
 
-  private static Right right(String name) {
-    return Right.valueOf(name.toUpperCase(Locale.ROOT));
+  private static Permission permission(String name) {
+    return Permission.valueOf(name.toUpperCase(Locale.ROOT));
   }
 
   /** A key as part of a JSON pointer (RFC 6901). */

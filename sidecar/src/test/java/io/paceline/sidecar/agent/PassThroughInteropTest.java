@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.Gson;
 import com.google.gson.JsonParser;
 import com.sun.net.httpserver.HttpServer;
-import io.paceline.http.access.Rights;
+import io.paceline.http.access.Permissions;
 import io.paceline.http.server.HttpTokens;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.ConsulProcess;
@@ -304,7 +304,7 @@ class PassThroughInteropTest {
     Path file =
         Files.writeString(
             Files.createTempFile(directory, "http", ""),
-            HttpTokens.line("app", secret, Rights.parse("read,register:*")));
+            HttpTokens.line("app", secret, Permissions.parse("read,register:*")));
     try (Agent guarded =
         Agents.start(
             "guarded",
@@ -339,7 +339,7 @@ class PassThroughInteropTest {
     Path tokens =
         Files.writeString(
             Files.createTempFile(directory, "http", ""),
-            HttpTokens.line("web", secret, Rights.parse("read,register:web")));
+            HttpTokens.line("web", secret, Permissions.parse("read,register:web")));
     try (Agent scoped =
         Agents.start(
             "scoped",

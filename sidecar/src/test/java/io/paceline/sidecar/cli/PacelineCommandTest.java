@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.http.access.Identity;
-import io.paceline.http.access.Rights;
+import io.paceline.http.access.Permissions;
 import io.paceline.http.server.HttpTokens;
 import io.paceline.secrets.KeyFile;
 import io.paceline.testing.Promise;
@@ -90,7 +90,7 @@ class PacelineCommandTest {
     String written = Files.readString(file);
     assertThat(written).doesNotContain(secret);
     assertThat(HttpTokens.parse(written).identify(secret))
-        .contains(Identity.ofToken("web", Rights.parse("read,register:web")));
+        .contains(Identity.ofToken("web", Permissions.parse("read,register:web")));
     assertThat(run("tokengen", "--file", file.toString(), "web", "read")).isEqualTo(4);
     assertThat(run("tokengen", "--file", file.toString(), "db", "write")).isEqualTo(2);
     assertThat(file).hasContent(written);
@@ -156,7 +156,7 @@ class PacelineCommandTest {
             ExitCode.AGENT_UNREACHABLE, // of other commands
             ExitCode.REFUSED,
             ExitCode.UNACKNOWLEDGED,
-            ExitCode.UNWELL);
+            ExitCode.UNHEALTHY);
     String others =
         EnumSet.complementOf(restarted).stream()
             .map(code -> Integer.toString(code.status()))

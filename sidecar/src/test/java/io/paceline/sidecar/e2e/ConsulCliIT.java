@@ -2,7 +2,7 @@ package io.paceline.sidecar.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.http.access.Rights;
+import io.paceline.http.access.Permissions;
 import io.paceline.http.server.HttpTokens;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
@@ -37,7 +37,8 @@ class ConsulCliIT {
     String secret = HttpTokens.newSecret();
     Path token = Secrets.write(directory.resolve("token"), secret);
     Path tokens =
-        Secrets.write(directory.resolve("tokens"), HttpTokens.line("cli", secret, Rights.OPERATE));
+        Secrets.write(
+            directory.resolve("tokens"), HttpTokens.line("cli", secret, Permissions.OPERATE));
     Path definition = Files.writeString(directory.resolve("web.json"), DEFINITION);
     try (RunningAgent agent =
         RunningAgent.start(directory, "a", "--http-tokens", tokens.toString())) {

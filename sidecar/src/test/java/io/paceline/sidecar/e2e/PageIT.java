@@ -3,7 +3,7 @@ package io.paceline.sidecar.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.http.access.Rights;
+import io.paceline.http.access.Permissions;
 import io.paceline.http.server.HttpTokens;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
@@ -246,7 +246,7 @@ class PageIT {
   void asks_for_the_token_of_an_agent_that_has_one() throws IOException {
     Path file =
         Secrets.write(
-            directory.resolve("tokens"), HttpTokens.line("page", TOKEN, Rights.parse("read")));
+            directory.resolve("tokens"), HttpTokens.line("page", TOKEN, Permissions.parse("read")));
     try (RunningAgent guarded =
         RunningAgent.start(directory, "guarded", "--http-tokens", file.toString())) {
       browser.open("http://" + guarded.http());

@@ -103,7 +103,7 @@ class HttpOptionsTest {
         .hasMessageContaining("noise has no certificate")
         .hasMessageNotContaining("a5ecret");
     assertThat(Agents.error(4, "--http-tokens " + noise))
-        .contains("line 1: expected NAME sha256:HASH RIGHTS")
+        .contains("line 1: expected NAME sha256:HASH PERMISSIONS")
         .doesNotContain("a5ecret");
   }
 

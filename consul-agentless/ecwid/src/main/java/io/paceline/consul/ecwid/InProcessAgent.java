@@ -8,7 +8,7 @@ import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.http.HttpApi;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.proxy.PassThrough;
 import io.paceline.http.routing.HttpCall;
@@ -52,7 +52,10 @@ final class InProcessAgent implements AutoCloseable {
         HttpReply.text(501, "this endpoint needs a Consul agent, and this client has none");
     local =
         routes
-            .any("/v1/agent/", Right.OPERATE, call -> CompletableFuture.completedStage(unsupported))
+            .any(
+                "/v1/agent/",
+                Permission.OPERATE,
+                call -> CompletableFuture.completedStage(unsupported))
             .build();
   }
 

@@ -7,36 +7,36 @@ import java.util.Optional;
 @AutoValue
 public abstract class Identity {
   /** The identity of code in the agent's own process, which has all permissions. */
-  public static final Identity IN_PROCESS = ofToken("in-process", Rights.OPERATE);
+  public static final Identity IN_PROCESS = ofToken("in-process", Permissions.OPERATE);
 
   /**
    * The OS user that runs the agent and can read its files. The name is not valid in a token file,
    * so it cannot clash with another token.
    */
-  public static final Identity OWNER = ofToken("(owner)", Rights.OPERATE);
+  public static final Identity OWNER = ofToken("(owner)", Permissions.OPERATE);
 
   Identity() {}
 
   /** Returns the identity of a client that presented the named token. */
-  public static Identity ofToken(String name, Rights rights) {
-    return new AutoValue_Identity(Optional.of(name), rights);
+  public static Identity ofToken(String name, Permissions permissions) {
+    return new AutoValue_Identity(Optional.of(name), permissions);
   }
 
   /** Returns the identity of a client without a recognized token. */
-  public static Identity anonymous(Rights rights) {
-    return new AutoValue_Identity(Optional.empty(), rights);
+  public static Identity anonymous(Permissions permissions) {
+    return new AutoValue_Identity(Optional.empty(), permissions);
   }
 
   /** Returns the token name, or empty for an anonymous client. */
   public abstract Optional<String> tokenName();
 
   /** Returns the client's permissions. */
-  public abstract Rights rights();
+  public abstract Permissions permissions();
 
   /** Returns whether the client has the given permission. */
-  public boolean has(Right right) {
-    Rights granted = rights();
-    return switch (right) {
+  public boolean has(Permission permission) {
+    Permissions granted = permissions();
+    return switch (permission) {
       case NONE -> true;
       case READ -> granted.operate() || granted.read();
       case REGISTER -> granted.operate() || !granted.services().isEmpty();

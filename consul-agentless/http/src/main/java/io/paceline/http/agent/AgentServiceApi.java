@@ -14,7 +14,7 @@ import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.NullIfEmpty;
 import io.paceline.consul.json.RawJson;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.blocking.ContentHash;
 import io.paceline.http.health.ShownChecks;
@@ -85,14 +85,14 @@ public final class AgentServiceApi {
 
   public void addTo(Router.Builder routes) {
     routes
-        .get("/v1/agent/service/", Right.READ, this::watchService)
+        .get("/v1/agent/service/", Permission.READ, this::watchService)
         .get(
             "/v1/agent/health/service/id/",
-            Right.READ,
+            Permission.READ,
             c -> CompletableFuture.completedStage(byId(c)))
         .get(
             "/v1/agent/health/service/name/",
-            Right.READ,
+            Permission.READ,
             c -> CompletableFuture.completedStage(byName(c)));
   }
 

@@ -8,7 +8,7 @@ import io.paceline.catalog.registry.local.RegisteredService;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.CheckTypeJson;
 import io.paceline.consul.json.ConsulJson;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.filter.ConsulFilters;
 import io.paceline.http.health.ShownChecks;
@@ -39,15 +39,27 @@ final class ChecksApi {
 
   void addTo(Router.Builder routes) {
     routes
-        .get("/v1/agent/checks", Right.READ, call -> CompletableFuture.completedStage(list(call)))
-        .write("/v1/agent/check/register", Right.REGISTER, this::register)
-        .write("/v1/agent/check/deregister/", Right.REGISTER, this::deregister)
-        .write("/v1/agent/check/pass/", Right.REGISTER, call -> report(call, HealthStatus.PASSING))
-        .write("/v1/agent/check/warn/", Right.REGISTER, call -> report(call, HealthStatus.WARNING))
-        .write("/v1/agent/check/fail/", Right.REGISTER, call -> report(call, HealthStatus.CRITICAL))
-        .write("/v1/agent/check/update/", Right.REGISTER, this::update)
-        .write("/v1/agent/service/maintenance/", Right.REGISTER, this::serviceMaintenance)
-        .write("/v1/agent/maintenance", Right.REGISTER, this::nodeMaintenance);
+        .get(
+            "/v1/agent/checks",
+            Permission.READ,
+            call -> CompletableFuture.completedStage(list(call)))
+        .write("/v1/agent/check/register", Permission.REGISTER, this::register)
+        .write("/v1/agent/check/deregister/", Permission.REGISTER, this::deregister)
+        .write(
+            "/v1/agent/check/pass/",
+            Permission.REGISTER,
+            call -> report(call, HealthStatus.PASSING))
+        .write(
+            "/v1/agent/check/warn/",
+            Permission.REGISTER,
+            call -> report(call, HealthStatus.WARNING))
+        .write(
+            "/v1/agent/check/fail/",
+            Permission.REGISTER,
+            call -> report(call, HealthStatus.CRITICAL))
+        .write("/v1/agent/check/update/", Permission.REGISTER, this::update)
+        .write("/v1/agent/service/maintenance/", Permission.REGISTER, this::serviceMaintenance)
+        .write("/v1/agent/maintenance", Permission.REGISTER, this::nodeMaintenance);
   }
 
   private HttpReply list(HttpCall call) {

@@ -7,7 +7,7 @@ import io.paceline.catalog.registry.local.RegistryDraft;
 import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.consul.json.AcknowledgementsJson;
 import io.paceline.consul.json.GoDuration;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.registration.ScopedRegistry;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
@@ -44,8 +44,8 @@ final class DrainApi {
   }
 
   void addTo(Router.Builder routes) {
-    routes.write("/v1/paceline/drain/", Right.REGISTER, this::drainOne);
-    routes.write("/v1/paceline/drain", Right.REGISTER, call -> drain(call, DrainApi::ownIds));
+    routes.write("/v1/paceline/drain/", Permission.REGISTER, this::drainOne);
+    routes.write("/v1/paceline/drain", Permission.REGISTER, call -> drain(call, DrainApi::ownIds));
   }
 
   /** Drains one instance. An empty ID is rejected, since it may be an unset shell variable. */

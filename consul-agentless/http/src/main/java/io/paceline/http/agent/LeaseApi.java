@@ -12,7 +12,7 @@ import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.consul.json.AcknowledgementsJson;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.LeaseJson;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.registration.Registration;
@@ -86,9 +86,9 @@ public final class LeaseApi {
 
   public void addTo(Router.Builder routes) {
     routes
-        .write("/v1/paceline/lease", Right.REGISTER, this::register)
-        .put("/v1/paceline/lease/", Right.REGISTER, this::renew)
-        .put("/v1/paceline/acknowledged", Right.REGISTER, this::acknowledged);
+        .write("/v1/paceline/lease", Permission.REGISTER, this::register)
+        .put("/v1/paceline/lease/", Permission.REGISTER, this::renew)
+        .put("/v1/paceline/acknowledged", Permission.REGISTER, this::acknowledged);
   }
 
   private CompletionStage<HttpReply> register(HttpCall call) {

@@ -4,7 +4,7 @@ import io.paceline.catalog.registry.local.ManagedRegistry;
 import io.paceline.consul.json.AgentServiceJson;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.ServiceDefinitionJson;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.filter.ConsulFilters;
 import io.paceline.http.local.LocalAgent;
@@ -56,11 +56,11 @@ public final class RegistryApi {
     routes
         .get(
             "/v1/agent/services",
-            Right.READ,
+            Permission.READ,
             call -> CompletableFuture.completedStage(services(call)))
-        .write("/v1/agent/service/register", Right.REGISTER, this::register)
+        .write("/v1/agent/service/register", Permission.REGISTER, this::register)
         .alsoPost("/v1/agent/service/register")
-        .write("/v1/agent/service/deregister/", Right.REGISTER, this::deregister);
+        .write("/v1/agent/service/deregister/", Permission.REGISTER, this::deregister);
     new ChecksApi(registry, node, targets).addTo(routes);
     new DrainApi(registry).addTo(routes);
   }

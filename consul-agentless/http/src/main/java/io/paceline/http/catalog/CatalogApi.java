@@ -11,7 +11,7 @@ import io.paceline.consul.json.NodeServicesJson;
 import io.paceline.consul.json.RawJson;
 import io.paceline.consul.json.ServiceJson;
 import io.paceline.consul.json.ServiceNodeJson;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.blocking.LatestInput;
 import io.paceline.http.filter.ConsulFilters;
@@ -50,17 +50,17 @@ public final class CatalogApi {
   public void addTo(Router.Builder routes) {
     routes.get(
         "/v1/catalog/datacenters",
-        Right.READ,
+        Permission.READ,
         call -> federated().thenApply(federated -> datacenters(call, federated)));
     routes.get(
         "/v1/catalog/service/",
-        Right.READ,
+        Permission.READ,
         imports.ofService(
             call ->
                 blocking.answer(call, this::service, now -> CatalogRead.inputs(now, call.rest()))));
     routes.get(
         "/v1/catalog/nodes",
-        Right.READ,
+        Permission.READ,
         imports.ofAll(
             call ->
                 blocking.answer(
@@ -70,14 +70,14 @@ public final class CatalogApi {
     HttpHandler listing = call -> blocking.answer(call, this::services, CatalogSnapshot::version);
     routes.get(
         "/v1/catalog/services",
-        Right.READ,
+        Permission.READ,
         call -> (usesDirectory(call) ? listing : imports.ofAll(listing)).handle(call));
     get(routes, "/v1/catalog/node/", this::node);
     get(routes, "/v1/catalog/node-services/", this::nodeServices);
     for (String mesh : List.of("catalog/connect/", "health/connect/", "health/ingress/")) {
       routes.get(
           "/v1/" + mesh,
-          Right.READ,
+          Permission.READ,
           imports.ofService(
               call ->
                   blocking.answer(
@@ -89,7 +89,7 @@ public final class CatalogApi {
   private void get(Router.Builder routes, String path, Function<HttpCall, HttpReply> read) {
     routes.get(
         path,
-        Right.READ,
+        Permission.READ,
         imports.ofAll(call -> blocking.answer(call, read, CatalogSnapshot::version)));
   }
 

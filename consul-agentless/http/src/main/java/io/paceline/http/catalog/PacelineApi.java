@@ -8,7 +8,7 @@ import io.paceline.catalog.balancer.eligibility.SelectionContext;
 import io.paceline.catalog.balancer.eligibility.SelectionPolicy;
 import io.paceline.catalog.balancer.eligibility.SelectionPolicy.Locality;
 import io.paceline.catalog.balancer.eligibility.Selector;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.routing.HttpCall;
@@ -35,12 +35,12 @@ public final class PacelineApi {
     routes
         .get(
             "/v1/paceline/services",
-            Right.READ,
+            Permission.READ,
             imports.ofNamed(
                 call -> blocking.answer(call, this::services, CatalogSnapshot::version)))
         .get(
             "/v1/paceline/choose/",
-            Right.READ,
+            Permission.READ,
             imports.ofService(
                 call -> true, call -> CompletableFuture.completedStage(choose(call))));
   }

@@ -7,7 +7,7 @@ import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.front.Scope;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
@@ -60,7 +60,7 @@ public final class ChangesApi {
   }
 
   public void addTo(Router.Builder routes) {
-    routes.get("/v1/paceline/changes", Right.READ, this::follow);
+    routes.get("/v1/paceline/changes", Permission.READ, this::follow);
   }
 
   private CompletionStage<HttpReply> follow(HttpCall call) {

@@ -7,7 +7,7 @@ import io.paceline.gossip.cluster.QueryProgress.Finished;
 import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.swim.SuspicionEvent;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
@@ -38,13 +38,13 @@ public final class ClusterApi {
 
   public void addTo(Router.Builder routes) {
     routes
-        .write("/v1/agent/force-leave/", Right.OPERATE, this::forceLeave)
-        .write("/v1/paceline/bootstrap", Right.OPERATE, call -> bootstrap())
-        .get("/v1/paceline/members", Right.READ, this::members)
-        .get("/v1/paceline/why/", Right.READ, this::why)
-        .get("/v1/paceline/rtt/", Right.READ, this::rtt)
-        .put("/v1/paceline/query/", Right.OPERATE, this::query)
-        .write("/v1/paceline/tags", Right.OPERATE, this::setTags);
+        .write("/v1/agent/force-leave/", Permission.OPERATE, this::forceLeave)
+        .write("/v1/paceline/bootstrap", Permission.OPERATE, call -> bootstrap())
+        .get("/v1/paceline/members", Permission.READ, this::members)
+        .get("/v1/paceline/why/", Permission.READ, this::why)
+        .get("/v1/paceline/rtt/", Permission.READ, this::rtt)
+        .put("/v1/paceline/query/", Permission.OPERATE, this::query)
+        .write("/v1/paceline/tags", Permission.OPERATE, this::setTags);
   }
 
   private CompletionStage<HttpReply> forceLeave(HttpCall call) {

@@ -11,7 +11,7 @@ import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.Ignored;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.message.Coordinate;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.blocking.LatestInput;
 import io.paceline.http.catalog.CatalogRead;
@@ -62,9 +62,9 @@ public final class CoordinateApi {
   public void addTo(Router.Builder routes) {
     HttpHandler read = new ImportingReads(agent).ofAll(this::read);
     routes
-        .get("/v1/coordinate/nodes", Right.READ, read)
-        .get("/v1/coordinate/node/", Right.READ, read)
-        .put("/v1/coordinate/update", Right.OPERATE, this::update);
+        .get("/v1/coordinate/nodes", Permission.READ, read)
+        .get("/v1/coordinate/node/", Permission.READ, read)
+        .put("/v1/coordinate/update", Permission.OPERATE, this::update);
   }
 
   /**

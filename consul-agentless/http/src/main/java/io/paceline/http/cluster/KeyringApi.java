@@ -8,7 +8,7 @@ import io.paceline.consul.json.Ignored;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.wire.KeyFingerprint;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
@@ -35,7 +35,7 @@ public final class KeyringApi {
   }
 
   public void addTo(Router.Builder routes) {
-    routes.any("/v1/operator/keyring", Right.KEYS, this::operate);
+    routes.any("/v1/operator/keyring", Permission.KEYS, this::operate);
   }
 
   private CompletionStage<HttpReply> operate(HttpCall call) {

@@ -5,7 +5,7 @@ import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.filter.ConsulFilters;
 import io.paceline.http.local.Datacenters;
 import io.paceline.http.local.LocalAgent;
@@ -40,11 +40,16 @@ public final class MembersApi {
 
   public void addTo(Router.Builder routes) {
     routes
-        .get("/v1/agent/members", Right.READ, this::members)
-        .write("/v1/agent/join/", Right.OPERATE, this::join)
+        .get("/v1/agent/members", Permission.READ, this::members)
+        .write("/v1/agent/join/", Permission.OPERATE, this::join)
         .get(
-            "/v1/status/leader", Right.READ, call -> CompletableFuture.completedStage(leader(call)))
-        .get("/v1/status/peers", Right.READ, call -> CompletableFuture.completedStage(peers(call)));
+            "/v1/status/leader",
+            Permission.READ,
+            call -> CompletableFuture.completedStage(leader(call)))
+        .get(
+            "/v1/status/peers",
+            Permission.READ,
+            call -> CompletableFuture.completedStage(peers(call)));
   }
 
   /** Lists the members, or the gateways of all datacenters if {@code ?wan} is set. */

@@ -7,7 +7,7 @@ import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
@@ -50,10 +50,11 @@ public final class SelfApi {
 
   public void addTo(Router.Builder routes) {
     routes
-        .get("/v1/agent/self", Right.READ, call -> CompletableFuture.completedStage(self(call)))
+        .get(
+            "/v1/agent/self", Permission.READ, call -> CompletableFuture.completedStage(self(call)))
         .get(
             "/v1/agent/version",
-            Right.READ,
+            Permission.READ,
             call -> CompletableFuture.completedStage(version(call)));
   }
 

@@ -4,7 +4,7 @@ import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.Bytes;
 import io.paceline.consul.json.RawJson;
 import io.paceline.gossip.GossipNode;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.blocking.QueryIndexes;
 import io.paceline.http.local.Datacenters;
@@ -38,8 +38,8 @@ public final class EventApi {
 
   public void addTo(Router.Builder routes) {
     routes
-        .put("/v1/event/fire/", Right.OPERATE, this::fire)
-        .get("/v1/event/list", Right.READ, this::list);
+        .put("/v1/event/fire/", Permission.OPERATE, this::fire)
+        .get("/v1/event/list", Permission.READ, this::list);
   }
 
   /** Fires an event and waits for local delivery, because its ID depends on the Lamport time. */

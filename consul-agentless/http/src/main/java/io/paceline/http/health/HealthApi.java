@@ -7,7 +7,7 @@ import io.paceline.catalog.snapshot.ChangeToken;
 import io.paceline.catalog.snapshot.DrainCheck;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.HealthEntryJson;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.blocking.LatestInput;
 import io.paceline.http.blocking.Watchers;
@@ -49,9 +49,9 @@ public final class HealthApi {
   public void addTo(Router.Builder routes) {
     routes.get(
         "/v1/health/service/",
-        Right.READ,
+        Permission.READ,
         imports.ofService(CatalogRead::passing, ofService(this::service)));
-    routes.get("/v1/health/checks/", Right.READ, imports.ofService(ofService(this::checks)));
+    routes.get("/v1/health/checks/", Permission.READ, imports.ofService(ofService(this::checks)));
     get(routes, "/v1/health/node/", this::node);
     get(routes, "/v1/health/state/", this::state);
     get(routes, "/v1/paceline/health", this::everything);
@@ -78,7 +78,7 @@ public final class HealthApi {
                     List.of(
                         withChecks(now.version(), ChangeToken.of(outputs())),
                         agent.registry().nodeChecks()));
-    routes.get(path, Right.READ, imports.ofAll(watchers.tracking(held)));
+    routes.get(path, Permission.READ, imports.ofAll(watchers.tracking(held)));
   }
 
   /** Combines catalog cache inputs with the state that {@link ShownChecks} depends on. */

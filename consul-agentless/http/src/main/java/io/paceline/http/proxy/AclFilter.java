@@ -9,7 +9,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.paceline.catalog.Bytes;
 import io.paceline.consul.json.RawJson;
-import io.paceline.consul.proxy.AclAuthorizer.Permission;
+import io.paceline.consul.proxy.AclAuthorizer.AclPermission;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
 import java.util.HashSet;
@@ -23,8 +23,8 @@ import java.util.function.Predicate;
  */
 record AclFilter(HttpCall call, Bytes body) {
   /** Returns the permissions needed to see the whole response. */
-  Set<Permission> needed() {
-    Set<Permission> needed = new HashSet<>();
+  Set<AclPermission> needed() {
+    Set<AclPermission> needed = new HashSet<>();
     filter(
         permission -> {
           needed.add(permission);
@@ -33,12 +33,12 @@ record AclFilter(HttpCall call, Bytes body) {
     return Set.copyOf(needed);
   }
 
-  Bytes without(Set<Permission> denied) {
+  Bytes without(Set<AclPermission> denied) {
     JsonElement kept = filter(permission -> !denied.contains(permission));
     return HttpReply.json(call, new RawJson(kept.toString())).body();
   }
 
-  private JsonElement filter(Predicate<Permission> allowed) {
+  private JsonElement filter(Predicate<AclPermission> allowed) {
     JsonElement json = JsonParser.parseString(body.utf8());
     if (!json.isJsonObject() || call.path().startsWith("/v1/agent/")) {
       filterEntries(json, allowed);
@@ -52,7 +52,7 @@ record AclFilter(HttpCall call, Bytes body) {
     return json;
   }
 
-  private void filterEntries(JsonElement entries, Predicate<Permission> allowed) {
+  private void filterEntries(JsonElement entries, Predicate<AclPermission> allowed) {
     Predicate<JsonElement> hidden = entry -> !isReadable(entry.getAsJsonObject(), allowed);
     if (entries.isJsonArray()) {
       entries.getAsJsonArray().asList().removeIf(hidden);
@@ -62,7 +62,7 @@ record AclFilter(HttpCall call, Bytes body) {
   }
 
   /** Checks read access. Under {@code /v1/agent/}, {@code service:read} also covers checks. */
-  private boolean isReadable(JsonObject entry, Predicate<Permission> allowed) {
+  private boolean isReadable(JsonObject entry, Predicate<AclPermission> allowed) {
     if (call.path().equals(RoutePermissions.MEMBERS)) {
       return allowed.test(readNode(entry.get("Name").getAsString()));
     }

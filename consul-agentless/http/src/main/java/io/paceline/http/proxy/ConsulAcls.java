@@ -12,11 +12,11 @@ import io.paceline.common.concurrent.Futures;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.proxy.AclAuthorizer;
-import io.paceline.consul.proxy.AclAuthorizer.Permission;
+import io.paceline.consul.proxy.AclAuthorizer.AclPermission;
 import io.paceline.consul.settings.ConsulToken;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.http.access.Identity;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.blocking.RequestPool;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpHandler;
@@ -58,7 +58,7 @@ public final class ConsulAcls implements AutoCloseable {
    * Caches the permissions needed to read each body, keyed by identity. Most bodies come from the
    * response cache, so they are parsed only once.
    */
-  private final Cache<Bytes, Set<Permission>> neededFor =
+  private final Cache<Bytes, Set<AclPermission>> neededFor =
       Caffeine.newBuilder().weakKeys().maximumSize(BODIES_MAX).executor(Runnable::run).build();
 
   /**
@@ -97,15 +97,15 @@ public final class ConsulAcls implements AutoCloseable {
    */
   public Router.Wrapper guard(ManagedRegistry registry, String agent) {
     RoutePermissions permissions = new RoutePermissions(registry);
-    return (route, right, handler) -> {
+    return (route, permission, handler) -> {
       HttpHandler open = guardCatalog(route, handler, permissions);
       HttpHandler guarded =
           route.equals(RoutePermissions.EVENTS)
               ? call -> vet(call, open, (token, reply) -> filter(call, token, reply))
               : permissions
-                  .toOperate(route, right, agent)
+                  .toOperate(route, permission, agent)
                   .<HttpHandler>map(
-                      needed -> call -> operate(call, right, open, needed.apply(call)))
+                      needed -> call -> operate(call, permission, open, needed.apply(call)))
                   .orElse(open);
       return call -> (protectsAgentFrom(call) ? guarded : open).handle(call);
     };
@@ -150,10 +150,10 @@ public final class ConsulAcls implements AutoCloseable {
 
   /** Returns whether the servers must authorize a catalog request. */
   private boolean needsDecision(HttpCall call) {
-    return (aclEnabled && !isOwner(call)) || couldBorrowRights(tokenOf(call));
+    return (aclEnabled && !isOwner(call)) || couldBorrowPermissions(tokenOf(call));
   }
 
-  private boolean couldBorrowRights(ConsulToken caller) {
+  private boolean couldBorrowPermissions(ConsulToken caller) {
     return differs(caller, authorizer.ownToken().secret());
   }
 
@@ -180,8 +180,8 @@ public final class ConsulAcls implements AutoCloseable {
    * afterwards, because it may need the request's headers.
    */
   private CompletionStage<HttpReply> operate(
-      HttpCall call, Right right, HttpHandler handler, Set<Permission> needed) {
-    return right == Right.READ
+      HttpCall call, Permission permission, HttpHandler handler, Set<AclPermission> needed) {
+    return permission == Permission.READ
         ? vet(call, handler, (token, reply) -> release(reply, require(call, token, needed)))
         : require(call, tokenOf(call), needed)
             .thenComposeAsync(ok -> handler.handle(call), RequestPool.EXECUTOR);
@@ -190,7 +190,7 @@ public final class ConsulAcls implements AutoCloseable {
   // Writes.
 
   private CompletionStage<HttpReply> write(
-      HttpCall call, HttpHandler handler, RoutePermissions permissions, Set<Permission> needed) {
+      HttpCall call, HttpHandler handler, RoutePermissions permissions, Set<AclPermission> needed) {
     Optional<String> given = call.aclToken();
     ConsulToken caller = tokenOf(call);
     boolean vetted =
@@ -204,11 +204,11 @@ public final class ConsulAcls implements AutoCloseable {
     }
     // In Consul too, write access to a node allows removing all of its services.
     if (vetted && needed.stream().noneMatch(RoutePermissions::isOfNode)) {
-      call.caller().restrictTo(needed.stream().map(Permission::segment).collect(toSet()));
+      call.caller().restrictTo(needed.stream().map(AclPermission::segment).collect(toSet()));
     }
     HttpCall later = given.map(secret -> withToken(call, secret)).orElse(call);
     CompletableFuture<Void> allowed = vetted ? require(call, caller, needed) : Futures.DONE;
-    if (registers && given.isEmpty() && caller.isPresent() && couldBorrowRights(caller)) {
+    if (registers && given.isEmpty() && caller.isPresent() && couldBorrowPermissions(caller)) {
       // Consul would use the default token. We prefer the agent's token, which picks up rotations,
       // but it may be a node identity without service:write.
       HttpCall withDefault = withToken(call, caller.secret());
@@ -233,7 +233,7 @@ public final class ConsulAcls implements AutoCloseable {
    * quick response, the registration is accepted, because Consul checks it anyway.
    */
   private CompletableFuture<Void> foresee(
-      HttpCall call, ConsulToken writer, Set<Permission> needed) {
+      HttpCall call, ConsulToken writer, Set<AclPermission> needed) {
     return authorizer
         .denied(writer, needed)
         .exceptionally(failure -> Set.of())
@@ -292,18 +292,19 @@ public final class ConsulAcls implements AutoCloseable {
   // Authorization.
 
   private CompletableFuture<Void> require(
-      HttpCall call, ConsulToken token, Set<Permission> needed) {
+      HttpCall call, ConsulToken token, Set<AclPermission> needed) {
     return denied(token, needed)
         .thenAccept(denied -> refuseAny(call, "has no Consul token with", denied));
   }
 
-  private static void refuseAny(HttpCall call, String reason, Set<Permission> denied) {
+  private static void refuseAny(HttpCall call, String reason, Set<AclPermission> denied) {
     if (!denied.isEmpty()) {
       throw call.refuse(reason + " the rule " + denied.iterator().next());
     }
   }
 
-  private CompletableFuture<Set<Permission>> denied(ConsulToken token, Set<Permission> needed) {
+  private CompletableFuture<Set<AclPermission>> denied(
+      ConsulToken token, Set<AclPermission> needed) {
     return authorizer
         .denied(token, needed)
         .exceptionallyCompose(

@@ -9,7 +9,7 @@ import io.paceline.consul.proxy.ConsulProxy;
 import io.paceline.consul.proxy.ForwardedRequest;
 import io.paceline.consul.settings.ConsulToken;
 import io.paceline.consul.status.ConsulException;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.blocking.RequestPool;
 import io.paceline.http.routing.HttpCall;
@@ -71,12 +71,12 @@ public final class PassThrough implements AutoCloseable {
 
   /** Adds the endpoints that are forwarded. */
   public void addTo(Router.Builder routes) {
-    MissingStoreApi.STORE_PATHS.forEach(path -> routes.any(path, Right.READ, this::forward));
+    MissingStoreApi.STORE_PATHS.forEach(path -> routes.any(path, Permission.READ, this::forward));
     sessionNode.ifPresent(node -> addSessions(routes, node));
     if (catalogWrites) {
       routes
-          .put("/v1/catalog/register", Right.REGISTER, this::forward)
-          .put("/v1/catalog/deregister", Right.REGISTER, this::forward);
+          .put("/v1/catalog/register", Permission.REGISTER, this::forward)
+          .put("/v1/catalog/deregister", Permission.REGISTER, this::forward);
     }
   }
 
@@ -94,14 +94,17 @@ public final class PassThrough implements AutoCloseable {
 
   private void addSessions(Router.Builder routes, SessionNode node) {
     routes
-        .put("/v1/session/create", Right.REGISTER, call -> forward(call, node.assign(call.body())))
+        .put(
+            "/v1/session/create",
+            Permission.REGISTER,
+            call -> forward(call, node.assign(call.body())))
         .get(
             "/v1/session/list",
-            Right.READ,
+            Permission.READ,
             call -> forward(call).thenApply(node::withoutOwnSession))
         .get(
             SESSIONS_OF_NODE,
-            Right.READ,
+            Permission.READ,
             call ->
                 sessionsOf(node.nameInConsul(call.rest()), call)
                     .thenApply(node::withoutOwnSession));
@@ -124,7 +127,7 @@ public final class PassThrough implements AutoCloseable {
   }
 
   private CompletionStage<HttpReply> forward(HttpCall call, CompletableFuture<Bytes> body) {
-    CompletableFuture<Void> permitted = ForwardedRights.require(call, this::deniesByDefault);
+    CompletableFuture<Void> permitted = ForwardedPermissions.require(call, this::deniesByDefault);
     if (call.path().startsWith("/v1/session/renew/")) {
       call.caller().changesNothing();
     }

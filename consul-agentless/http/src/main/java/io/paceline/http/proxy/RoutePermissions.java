@@ -9,8 +9,8 @@ import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.LeaseJson;
 import io.paceline.consul.json.RegisterJson;
 import io.paceline.consul.json.ServiceDefinitionJson;
-import io.paceline.consul.proxy.AclAuthorizer.Permission;
-import io.paceline.http.access.Right;
+import io.paceline.consul.proxy.AclAuthorizer.AclPermission;
+import io.paceline.http.access.Permission;
 import io.paceline.http.routing.HttpCall;
 import java.util.LinkedHashSet;
 import java.util.Locale;
@@ -29,26 +29,26 @@ record RoutePermissions(ManagedRegistry registry) {
   static final String MEMBERS = "/v1/agent/members";
   static final String EVENTS = "/v1/event/list";
 
-  private static final Set<Permission> READ_ALL = Set.of(readService(""), readNode(""));
+  private static final Set<AclPermission> READ_ALL = Set.of(readService(""), readNode(""));
 
-  static Permission readService(String name) {
-    return new Permission("service", name, "read");
+  static AclPermission readService(String name) {
+    return new AclPermission("service", name, "read");
   }
 
-  static Permission readNode(String name) {
-    return new Permission("node", name, "read");
+  static AclPermission readNode(String name) {
+    return new AclPermission("node", name, "read");
   }
 
-  static Permission readEvent(String name) {
-    return new Permission("event", name, "read");
+  static AclPermission readEvent(String name) {
+    return new AclPermission("event", name, "read");
   }
 
-  static boolean isOfNode(Permission permission) {
+  static boolean isOfNode(AclPermission permission) {
     return permission.resource().equals("node");
   }
 
-  private static Permission writeService(String name) {
-    return new Permission("service", name, "write");
+  private static AclPermission writeService(String name) {
+    return new AclPermission("service", name, "write");
   }
 
   /** Returns whether the route's responses go through an {@link AclFilter}. */
@@ -67,7 +67,7 @@ record RoutePermissions(ManagedRegistry registry) {
   /**
    * Returns the permissions of a route whose response is rejected as a whole instead of filtered.
    */
-  Optional<Function<HttpCall, Set<Permission>>> toRead(String route) {
+  Optional<Function<HttpCall, Set<AclPermission>>> toRead(String route) {
     return switch (route) {
       case "/v1/agent/service/", "/v1/agent/health/service/id/" ->
           needs(call -> nameOf(call.rest()).map(RoutePermissions::readService));
@@ -89,9 +89,9 @@ record RoutePermissions(ManagedRegistry registry) {
    * Returns the permissions of a route that changes the registry. The node is the agent's node in
    * Consul.
    */
-  Optional<Function<HttpCall, Set<Permission>>> toWrite(String route, String node) {
-    Permission ofNode = new Permission("node", node, "write");
-    Function<String, Stream<Permission>> ofOwner =
+  Optional<Function<HttpCall, Set<AclPermission>>> toWrite(String route, String node) {
+    AclPermission ofNode = new AclPermission("node", node, "write");
+    Function<String, Stream<AclPermission>> ofOwner =
         id -> id.equals(RegisteredService.NODE) ? Stream.of(ofNode) : toChange(id);
     return switch (route) {
       case REGISTER ->
@@ -135,7 +135,8 @@ record RoutePermissions(ManagedRegistry registry) {
    *
    * @param agent the agent's name, which {@code agent} rules match
    */
-  Optional<Function<HttpCall, Set<Permission>>> toOperate(String route, Right right, String agent) {
+  Optional<Function<HttpCall, Set<AclPermission>>> toOperate(
+      String route, Permission permission, String agent) {
     return switch (route) {
       case "/v1/status/leader",
           "/v1/status/peers",
@@ -144,24 +145,25 @@ record RoutePermissions(ManagedRegistry registry) {
           EVENTS ->
           Optional.empty();
       case "/v1/agent/host", "/debug/threads", "/debug/heap", "/debug/jfr" ->
-          needs(call -> Stream.of(new Permission("operator", "", "read")));
+          needs(call -> Stream.of(new AclPermission("operator", "", "read")));
       // This request changes nothing, but its response may name members.
       case "/v1/paceline/acknowledged" -> needs(call -> Stream.of(readNode("")));
       case "/v1/agent/force-leave/" ->
-          needs(call -> Stream.of(new Permission("operator", "", "write")));
+          needs(call -> Stream.of(new AclPermission("operator", "", "write")));
       case "/v1/event/fire/" ->
-          needs(call -> Stream.of(new Permission("event", call.rest(), "write")));
+          needs(call -> Stream.of(new AclPermission("event", call.rest(), "write")));
       case "/v1/paceline/changes" ->
           needs(call -> showsEvents(call) ? Stream.of(readEvent("")) : Stream.empty());
       default ->
-          right == Right.NONE
+          permission == Permission.NONE
                   || isFiltered(route)
                   || toRead(route).isPresent()
                   || toWrite(route, agent).isPresent()
               ? Optional.empty()
               : needs(
                   call ->
-                      Stream.of(new Permission("agent", agent, call.isRead() ? "read" : "write")));
+                      Stream.of(
+                          new AclPermission("agent", agent, call.isRead() ? "read" : "write")));
     };
   }
 
@@ -173,15 +175,15 @@ record RoutePermissions(ManagedRegistry registry) {
   }
 
   /** Returns the tokens with which the services of these permissions are written to Consul. */
-  Stream<ServiceToken> tokensOf(Set<Permission> permissions) {
+  Stream<ServiceToken> tokensOf(Set<AclPermission> permissions) {
     return registry.registrations().stream()
         .filter(instance -> permissions.contains(writeService(instance.service())))
         .flatMap(
             instance -> registry.service(instance.id()).flatMap(RegisteredService::token).stream());
   }
 
-  private static Optional<Function<HttpCall, Set<Permission>>> needs(
-      Function<HttpCall, Stream<Permission>> needed) {
+  private static Optional<Function<HttpCall, Set<AclPermission>>> needs(
+      Function<HttpCall, Stream<AclPermission>> needed) {
     return Optional.of(
         needed.andThen(all -> all.collect(Collectors.toCollection(LinkedHashSet::new))));
   }
@@ -190,7 +192,7 @@ record RoutePermissions(ManagedRegistry registry) {
    * Returns the permissions to register a service, which may replace a service of another name.
    * Consul ignores the case of IDs.
    */
-  private Stream<Permission> toRegister(ServiceDefinitionJson definition) {
+  private Stream<AclPermission> toRegister(ServiceDefinitionJson definition) {
     ServiceInstance instance = definition.toInstance();
     return Stream.concat(
             Stream.of(instance),
@@ -199,17 +201,17 @@ record RoutePermissions(ManagedRegistry registry) {
         .map(service -> writeService(service.service()));
   }
 
-  private Stream<Permission> toRegister(RegisterJson json) {
+  private Stream<AclPermission> toRegister(RegisterJson json) {
     return Stream.concat(
         Stream.ofNullable(json.service()).flatMap(service -> toRegister(service.toDefinition())),
         json.allChecks().stream().flatMap(check -> toChange(check.serviceId())));
   }
 
-  private Stream<Permission> toChange(String serviceId) {
+  private Stream<AclPermission> toChange(String serviceId) {
     return nameOf(serviceId).map(RoutePermissions::writeService);
   }
 
-  private Stream<Permission> toChangeOwnServices() {
+  private Stream<AclPermission> toChangeOwnServices() {
     return registry.registrations().stream()
         .filter(instance -> instance.externalNode().isEmpty())
         .flatMap(instance -> toChange(instance.id()));

@@ -15,7 +15,7 @@ import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.DeregisterJson;
 import io.paceline.consul.json.RegisterJson;
 import io.paceline.consul.json.ServiceJson;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.local.Datacenters;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.routing.HttpCall;
@@ -49,8 +49,8 @@ public final class CatalogWriteApi {
 
   public void addTo(Router.Builder routes) {
     routes
-        .write("/v1/catalog/register", Right.REGISTER, this::register)
-        .write("/v1/catalog/deregister", Right.REGISTER, this::deregister);
+        .write("/v1/catalog/register", Permission.REGISTER, this::register)
+        .write("/v1/catalog/deregister", Permission.REGISTER, this::deregister);
   }
 
   /**

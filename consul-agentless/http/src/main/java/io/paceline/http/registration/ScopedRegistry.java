@@ -13,7 +13,7 @@ import io.paceline.catalog.registry.local.ServiceToken;
 import io.paceline.catalog.snapshot.DrainCheck;
 import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.catalog.snapshot.Origin;
-import io.paceline.http.access.Rights;
+import io.paceline.http.access.Permissions;
 import io.paceline.http.routing.HttpCall;
 import java.time.Duration;
 import java.util.Collections;
@@ -43,13 +43,13 @@ public final class ScopedRegistry {
 
   private final ManagedRegistry registry;
   private final HttpCall call;
-  private final Rights rights;
+  private final Permissions permissions;
   private final Optional<Set<String>> restriction;
 
   public ScopedRegistry(ManagedRegistry registry, HttpCall call) {
     this.registry = registry;
     this.call = call;
-    this.rights = call.caller().identity().rights();
+    this.permissions = call.caller().identity().permissions();
     this.restriction = call.caller().restriction();
   }
 
@@ -68,7 +68,7 @@ public final class ScopedRegistry {
   }
 
   private boolean isLimited() {
-    return !rights.coversAllServices() || restriction.isPresent();
+    return !permissions.coversAllServices() || restriction.isPresent();
   }
 
   /** Runs {@link ManagedRegistry#report}. Only status changes are written to the audit log. */
@@ -95,7 +95,7 @@ public final class ScopedRegistry {
 
   private void requireCovered(String id, ServiceInstance record) {
     boolean node = isNode(id, record);
-    if (node ? !rights.coversAllServices() : !rights.covers(record.service())) {
+    if (node ? !permissions.coversAllServices() : !permissions.covers(record.service())) {
       throw call.refuse("lacks the register:" + (node ? "*" : record.service()) + " permission");
     }
     if (restriction.isPresent() && (node || !restriction.get().contains(record.service()))) {

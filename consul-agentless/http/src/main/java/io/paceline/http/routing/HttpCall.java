@@ -3,7 +3,7 @@ package io.paceline.http.routing;
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.Bytes;
 import io.paceline.http.access.Identity;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -77,12 +77,12 @@ public abstract class HttpCall {
    *
    * @throws HttpProblem with status 403 if the client lacks it
    */
-  public void require(Right right) {
-    if (!caller().identity().has(right)) {
+  public void require(Permission permission) {
+    if (!caller().identity().has(permission)) {
       throw refuse(
-          right == Right.KEYS
+          permission == Permission.KEYS
               ? "needs a token with the operate permission"
-              : "lacks the " + right.name().toLowerCase(Locale.ROOT) + " permission");
+              : "lacks the " + permission.name().toLowerCase(Locale.ROOT) + " permission");
     }
   }
 

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.common.concurrent.Futures;
 import io.paceline.consul.json.UnsupportedFieldException;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * ends in {@code /} matches all paths below it; the remainder is {@link HttpCall#rest}. The route
  * {@code /} matches only itself. Immutable and thread-safe.
  *
- * <p>Every route declares a {@link Right}. The router rejects clients that lack it, and writes
+ * <p>Every route declares a {@link Permission}. The router rejects clients that lack it, and writes
  * every change to the audit log.
  */
 public final class Router implements HttpHandler {
@@ -29,10 +29,11 @@ public final class Router implements HttpHandler {
 
   private static final String ANY = "*";
 
-  private record Route(String method, boolean alsoPost, Right right, HttpHandler handler) {
+  private record Route(
+      String method, boolean alsoPost, Permission permission, HttpHandler handler) {
     List<String> methods() {
       // Probes such as wget --spider send HEAD. The API rejects it, as Consul does.
-      if (method.equals("GET") && right == Right.NONE) {
+      if (method.equals("GET") && permission == Permission.NONE) {
         return List.of(method, "HEAD");
       }
       return alsoPost ? List.of(method, "POST") : List.of(method);
@@ -55,10 +56,11 @@ public final class Router implements HttpHandler {
   }
 
   /** Returns each route's permission, keyed like {@code GET /metrics} ({@code *}: any method). */
-  public Map<String, Right> rights() {
-    Map<String, Right> rights = new LinkedHashMap<>();
-    routes.forEach((path, route) -> rights.put(route.method() + " " + path, route.right()));
-    return rights;
+  public Map<String, Permission> permissions() {
+    Map<String, Permission> permissions = new LinkedHashMap<>();
+    routes.forEach(
+        (path, route) -> permissions.put(route.method() + " " + path, route.permission()));
+    return permissions;
   }
 
   /** Handles a request. The stage never fails: errors become 4xx or 5xx responses. */
@@ -90,7 +92,7 @@ public final class Router implements HttpHandler {
           HttpReply.text(405, "method " + call.method() + " not allowed")
               .withHeader("Allow", allow(route)));
     }
-    call.require(route.right());
+    call.require(route.permission());
     CompletionStage<HttpReply> reply =
         route.handler().handle(call.withRest(call.path().substring(key.length())));
     return call.isRead() ? reply : reply.thenApply(made -> audited(call, made));
@@ -145,7 +147,7 @@ public final class Router implements HttpHandler {
   @FunctionalInterface
   public interface Wrapper {
     /** Returns the handler to use in place of the original. */
-    HttpHandler wrap(String path, Right right, HttpHandler handler);
+    HttpHandler wrap(String path, Permission permission, HttpHandler handler);
   }
 
   /** Collects routes; each path has one handler. */
@@ -154,7 +156,7 @@ public final class Router implements HttpHandler {
 
     private Supplier<CompletionStage<Void>> visible = () -> CompletableFuture.completedStage(null);
 
-    private Wrapper wrapper = (path, right, handler) -> handler;
+    private Wrapper wrapper = (path, permission, handler) -> handler;
 
     private Builder() {}
 
@@ -165,7 +167,8 @@ public final class Router implements HttpHandler {
     public Builder wrapped(Wrapper around, Consumer<Builder> adder) {
       Wrapper before = wrapper;
       wrapper =
-          (path, right, handler) -> around.wrap(path, right, before.wrap(path, right, handler));
+          (path, permission, handler) ->
+              around.wrap(path, permission, before.wrap(path, permission, handler));
       adder.accept(this);
       wrapper = before;
       return this;
@@ -178,21 +181,21 @@ public final class Router implements HttpHandler {
     }
 
     /** Adds a route for GET. */
-    public Builder get(String path, Right right, HttpHandler handler) {
-      return add("GET", path, right, handler);
+    public Builder get(String path, Permission permission, HttpHandler handler) {
+      return add("GET", path, permission, handler);
     }
 
     /** Adds a route for PUT. */
-    public Builder put(String path, Right right, HttpHandler handler) {
-      return add("PUT", path, right, handler);
+    public Builder put(String path, Permission permission, HttpHandler handler) {
+      return add("PUT", path, permission, handler);
     }
 
     /** Adds a PUT route that responds only once its change is visible to reads. */
-    public Builder write(String path, Right right, HttpHandler handler) {
+    public Builder write(String path, Permission permission, HttpHandler handler) {
       Supplier<CompletionStage<Void>> awaited = visible;
       return put(
           path,
-          right,
+          permission,
           call ->
               handler.handle(call).thenCompose(reply -> awaited.get().thenApply(shown -> reply)));
     }
@@ -204,23 +207,24 @@ public final class Router implements HttpHandler {
     public Builder alsoPost(String path) {
       Route route = requireNonNull(routes.get(path), path);
       routes.put(
-          path, new Route(route.method(), /* alsoPost= */ true, route.right(), route.handler()));
+          path,
+          new Route(route.method(), /* alsoPost= */ true, route.permission(), route.handler()));
       return this;
     }
 
     /** Adds a route for all methods. The handler may {@link HttpCall#require} more permissions. */
-    public Builder any(String path, Right right, HttpHandler handler) {
-      return add(ANY, path, right, handler);
+    public Builder any(String path, Permission permission, HttpHandler handler) {
+      return add(ANY, path, permission, handler);
     }
 
-    private Builder add(String method, String path, Right right, HttpHandler handler) {
+    private Builder add(String method, String path, Permission permission, HttpHandler handler) {
       if (routes.putIfAbsent(
               path,
               new Route(
                   method,
                   /* alsoPost= */ false,
-                  requireNonNull(right, "right"),
-                  wrapper.wrap(path, right, handler)))
+                  requireNonNull(permission, "permission"),
+                  wrapper.wrap(path, permission, handler)))
           != null) {
         throw new IllegalArgumentException("two routes for " + path);
       }

@@ -8,8 +8,8 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.paceline.consul.settings.PoolAgent;
 import io.paceline.http.access.AuditLog;
 import io.paceline.http.access.Identity;
-import io.paceline.http.access.Right;
-import io.paceline.http.access.Rights;
+import io.paceline.http.access.Permission;
+import io.paceline.http.access.Permissions;
 import io.paceline.http.routing.HttpCaller;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -40,7 +40,7 @@ final class AccessGuard {
   /**
    * The client of a request.
    *
-   * @param isCurrent whether its token still has the same name and rights
+   * @param isCurrent whether its token still has the same name and permissions
    */
   record Client(HttpCaller caller, BooleanSupplier isCurrent) {}
 
@@ -72,17 +72,17 @@ final class AccessGuard {
       return Optional.of(Rejection.FOREIGN_PAGE);
     }
     // A browser always sends Host, so an HTTP/1.0 probe without one is not DNS rebinding.
-    if (hasRightsWithoutToken(client) && !hosts.isEmpty() && !host.admits(hosts.get(0))) {
+    if (hasPermissionsWithoutToken(client) && !hosts.isEmpty() && !host.admits(hosts.get(0))) {
       return Optional.of(Rejection.FOREIGN_HOST);
     }
     // Clients without write access must not be able to exhaust the request body budget.
-    return !client.has(Right.REGISTER) && hasBody(request)
-        ? Optional.of(Rejection.BODY_WITHOUT_RIGHT)
+    return !client.has(Permission.REGISTER) && hasBody(request)
+        ? Optional.of(Rejection.BODY_WITHOUT_PERMISSION)
         : Optional.empty();
   }
 
-  private static boolean hasRightsWithoutToken(Identity client) {
-    return client.tokenName().isEmpty() && !client.rights().equals(Rights.NONE);
+  private static boolean hasPermissionsWithoutToken(Identity client) {
+    return client.tokenName().isEmpty() && !client.permissions().equals(Permissions.NONE);
   }
 
   private static boolean hasBody(HttpRequest request) {

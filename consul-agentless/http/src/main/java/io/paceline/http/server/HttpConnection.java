@@ -113,7 +113,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   /** Counts a rejected request. Its query is not logged, because it may hold a token. */
   private void count(ChannelHandlerContext ctx, Rejection cause, HttpCall call) {
-    if (cause == Rejection.BODY_WITHOUT_RIGHT) {
+    if (cause == Rejection.BODY_WITHOUT_PERMISSION) {
       call.auditRefusal("lacks the register and operate permissions");
     } else {
       faults.count(cause.kind(), ctx.channel().remoteAddress(), call.toString());

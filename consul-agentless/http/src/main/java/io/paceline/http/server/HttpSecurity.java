@@ -2,7 +2,7 @@ package io.paceline.http.server;
 
 import io.paceline.common.tls.PemTls;
 import io.paceline.http.access.Identity;
-import io.paceline.http.access.Rights;
+import io.paceline.http.access.Permissions;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -10,14 +10,14 @@ import java.util.function.Function;
  * A server's authentication and encryption.
  *
  * @param tokens looks up a token by its secret; called for each request
- * @param anonymous the rights of a request without such a token
+ * @param anonymous the permissions of a request without such a token
  * @param tls the certificate and key for HTTPS
  */
 public record HttpSecurity(
-    Function<String, Optional<Identity>> tokens, Rights anonymous, Optional<PemTls> tls) {
+    Function<String, Optional<Identity>> tokens, Permissions anonymous, Optional<PemTls> tls) {
   /** No token and no TLS, for a server on loopback. */
   public static final HttpSecurity NONE =
-      new HttpSecurity(HttpTokens.NONE::identify, Rights.OPERATE, Optional.empty());
+      new HttpSecurity(HttpTokens.NONE::identify, Permissions.OPERATE, Optional.empty());
 
   /** Returns a copy that also accepts the given tokens. */
   public HttpSecurity withTokens(Function<String, Optional<Identity>> more) {

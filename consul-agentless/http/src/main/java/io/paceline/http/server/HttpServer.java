@@ -32,7 +32,7 @@ import io.paceline.common.memory.HeapShare;
 import io.paceline.common.ratelimit.ConnectionSlots;
 import io.paceline.common.tls.PemTls;
 import io.paceline.gossip.transport.Faults;
-import io.paceline.http.access.Rights;
+import io.paceline.http.access.Permissions;
 import io.paceline.http.routing.HttpHandler;
 import java.io.IOException;
 import java.net.BindException;
@@ -102,7 +102,7 @@ public final class HttpServer implements AutoCloseable {
         ListenException.Protocol.METRICS,
         address,
         handler,
-        new HttpSecurity(HttpTokens.NONE::identify, Rights.NONE, Optional.empty()),
+        new HttpSecurity(HttpTokens.NONE::identify, Permissions.NONE, Optional.empty()),
         faults,
         HttpLimits.READ_DEADLINE,
         HttpLimits.IDLE_MAX,

@@ -1,7 +1,7 @@
 package io.paceline.http.server;
 
 import io.paceline.http.access.Identity;
-import io.paceline.http.access.Rights;
+import io.paceline.http.access.Permissions;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
  *
  * <pre>web sha256:9f86d081884c7d65... read,register:web</pre>
  *
- * <p>Lines with the same name and rights are one token with several secrets. This allows rotating a
- * secret without changing the origin of the token's registrations. Immutable.
+ * <p>Lines with the same name and permissions are one token with several secrets. This allows
+ * rotating a secret without changing the origin of the token's registrations. Immutable.
  */
 public final class HttpTokens {
   /*
@@ -75,11 +75,12 @@ public final class HttpTokens {
       String[] fields, Map<String, Identity> byHash, Map<String, Identity> byName) {
     if (fields.length != 3 || !HASH.matcher(fields[1]).matches()) {
       throw new IllegalArgumentException(
-          "expected NAME sha256:HASH RIGHTS, as 'paceline tokengen' writes it");
+          "expected NAME sha256:HASH PERMISSIONS, as 'paceline tokengen' writes it");
     }
-    Identity identity = Identity.ofToken(validName(fields[0]), Rights.parse(fields[2]));
+    Identity identity = Identity.ofToken(validName(fields[0]), Permissions.parse(fields[2]));
     if (!byName.computeIfAbsent(fields[0], name -> identity).equals(identity)) {
-      throw new IllegalArgumentException("an earlier line has the same name with other rights");
+      throw new IllegalArgumentException(
+          "an earlier line has the same name with other permissions");
     }
     if (byHash.put(fields[1], identity) != null) {
       throw new IllegalArgumentException("an earlier line has the same hash");
@@ -106,8 +107,8 @@ public final class HttpTokens {
    *
    * @throws IllegalArgumentException if the name is invalid
    */
-  public static String line(String name, String secret, Rights rights) {
-    return validName(name) + " " + hash(secret) + " " + rights + "\n";
+  public static String line(String name, String secret, Permissions permissions) {
+    return validName(name) + " " + hash(secret) + " " + permissions + "\n";
   }
 
   /** Returns the token with this secret. */

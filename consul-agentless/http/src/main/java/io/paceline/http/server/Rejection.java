@@ -10,7 +10,8 @@ enum Rejection {
   FOREIGN_HOST(403, "the Host header does not name this agent"),
   NOT_A_SERVER(503, "this is a Paceline agent, and not a Consul server"),
   FOREIGN_PAGE(403, "POST from web pages is not allowed"),
-  BODY_WITHOUT_RIGHT(403, "Permission denied: a change needs the register or operate permission"),
+  BODY_WITHOUT_PERMISSION(
+      403, "Permission denied: a change needs the register or operate permission"),
   BODY_TOO_LONG(413, "the body exceeds " + HttpLimits.BODY_BYTES_MAX + " bytes"),
   LINE_TOO_LONG(414, "the request line exceeds " + HttpLimits.REQUEST_LINE_BYTES_MAX + " bytes"),
   HEADERS_TOO_LONG(

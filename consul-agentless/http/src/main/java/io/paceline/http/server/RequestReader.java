@@ -38,7 +38,7 @@ final class RequestReader {
    * @param call without its body if it was rejected
    * @param rejection why it was rejected, if it was
    * @param keepAlive whether the client may send another one
-   * @param tokenIsCurrent whether the client's token still has the same name and rights
+   * @param tokenIsCurrent whether the client's token still has the same name and permissions
    */
   record Received(
       HttpCall call,

@@ -1,7 +1,7 @@
 package io.paceline.http.unsupported;
 
 import io.paceline.common.ratelimit.TokenBucket;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
@@ -36,7 +36,7 @@ public final class MissingStoreApi {
   private final Map<String, TokenBucket> warnings = new HashMap<>();
 
   public void addTo(Router.Builder routes) {
-    STORE_PATHS.forEach(api -> routes.any(api, Right.READ, call -> reject(api, call)));
+    STORE_PATHS.forEach(api -> routes.any(api, Permission.READ, call -> reject(api, call)));
   }
 
   /** A blocking query is held for its wait time, so that a watcher does not spin. */

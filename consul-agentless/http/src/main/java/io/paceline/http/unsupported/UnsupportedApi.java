@@ -1,6 +1,6 @@
 package io.paceline.http.unsupported;
 
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
@@ -27,7 +27,7 @@ public final class UnsupportedApi {
         "coordinate/datacenters");
     routes.get(
         "/v1/agent/metrics/stream",
-        Right.READ,
+        Permission.READ,
         call -> missing("Paceline does not stream metrics: read /metrics"));
     refuse(routes, MESH, "connect/", "agent/connect/", "config", "config/", "discovery-chain/");
     refuse(routes, MESH, "catalog/gateway-services/", "peering/", "peerings", "exported-services");
@@ -35,7 +35,7 @@ public final class UnsupportedApi {
 
   private static void refuse(Router.Builder routes, String reason, String... paths) {
     for (String path : paths) {
-      routes.any("/v1/" + path, Right.READ, call -> missing(reason));
+      routes.any("/v1/" + path, Permission.READ, call -> missing(reason));
     }
   }
 

@@ -11,12 +11,12 @@ public final class TestClient implements AuditLog {
   public final List<String> audited = new CopyOnWriteArrayList<>();
   private final Identity identity;
 
-  public TestClient(String rights) {
-    this("t", rights);
+  public TestClient(String permissions) {
+    this("t", permissions);
   }
 
-  public TestClient(String name, String rights) {
-    identity = Identity.ofToken(name, Rights.parse(rights));
+  public TestClient(String name, String permissions) {
+    identity = Identity.ofToken(name, Permissions.parse(permissions));
   }
 
   /** See {@link TestAgent#call}. */

@@ -10,7 +10,7 @@ import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulToken;
 import io.paceline.http.HttpApi;
 import io.paceline.http.TestAgent;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.access.TestClient;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.testing.Promise;
@@ -98,7 +98,7 @@ class ConsulAclsTest {
   @Test
   void an_application_waits_for_acknowledgements_without_the_right_to_operate_the_agent() {
     String route = "/v1/paceline/acknowledged";
-    var needed = new RoutePermissions(agent.registry()).toOperate(route, Right.REGISTER, "a");
+    var needed = new RoutePermissions(agent.registry()).toOperate(route, Permission.REGISTER, "a");
 
     assertThat(needed.orElseThrow().apply(client.call("PUT", route, "")))
         .containsExactly(RoutePermissions.readNode(""));

@@ -1,7 +1,7 @@
 package io.paceline.http.registration;
 
 import io.paceline.http.TestAgent;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +15,7 @@ final class Rejections {
         Router.builder()
             .put(
                 "/a",
-                Right.REGISTER,
+                Permission.REGISTER,
                 call -> {
                   reading.run();
                   return CompletableFuture.completedStage(HttpReply.empty());

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.paceline.catalog.Bytes;
 import io.paceline.http.access.AuditLog;
 import io.paceline.http.access.Identity;
-import io.paceline.http.access.Right;
-import io.paceline.http.access.Rights;
+import io.paceline.http.access.Permission;
+import io.paceline.http.access.Permissions;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -15,18 +15,21 @@ import org.junit.jupiter.api.Test;
 class RouterTest {
   private final Router router =
       Router.builder()
-          .get("/healthz", Right.NONE, call -> echo("ok", call))
-          .get("/v1/things", Right.READ, call -> echo("things", call))
-          .get("/v1/thing/", Right.READ, call -> echo("thing", call))
-          .put("/v1/thing/register", Right.OPERATE, call -> echo("register", call))
-          .get("/v1/throws", Right.READ, call -> fail(new IllegalStateException("secret detail")))
+          .get("/healthz", Permission.NONE, call -> echo("ok", call))
+          .get("/v1/things", Permission.READ, call -> echo("things", call))
+          .get("/v1/thing/", Permission.READ, call -> echo("thing", call))
+          .put("/v1/thing/register", Permission.OPERATE, call -> echo("register", call))
+          .get(
+              "/v1/throws",
+              Permission.READ,
+              call -> fail(new IllegalStateException("secret detail")))
           .get(
               "/v1/refuses",
-              Right.READ,
+              Permission.READ,
               call -> fail(new IllegalArgumentException("port (-1) must be 0")))
           .get(
               "/v1/late",
-              Right.READ,
+              Permission.READ,
               call -> CompletableFuture.failedStage(new HttpProblem(409, "taken")))
           .build();
 
@@ -96,8 +99,8 @@ class RouterTest {
 
   @Test
   void two_routes_for_one_path_are_a_bug() {
-    Router.Builder routes = Router.builder().get("/a", Right.READ, call -> echo("a", call));
-    assertThatThrownBy(() -> routes.put("/a", Right.OPERATE, call -> echo("b", call)))
+    Router.Builder routes = Router.builder().get("/a", Permission.READ, call -> echo("a", call));
+    assertThatThrownBy(() -> routes.put("/a", Permission.OPERATE, call -> echo("b", call)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("/a");
   }
@@ -127,7 +130,7 @@ class RouterTest {
         new HttpCaller(
             name -> null,
             token -> false,
-            Identity.ofToken("r", Rights.parse("read")),
+            Identity.ofToken("r", Permissions.parse("read")),
             AuditLog.NONE);
     HttpCall call = HttpCall.of("PUT", "/v1/thing/register", "", Map.of(), Bytes.EMPTY, reader);
     HttpReply reply = router.handle(call).toCompletableFuture().join();
@@ -142,8 +145,8 @@ class RouterTest {
     Router routes =
         Router.builder()
             .afterWrite(() -> visible)
-            .write("/write", Right.OPERATE, call -> echo("write", call))
-            .put("/put", Right.OPERATE, call -> echo("put", call))
+            .write("/write", Permission.OPERATE, call -> echo("write", call))
+            .put("/put", Permission.OPERATE, call -> echo("put", call))
             .build();
     var write = routes.handle(HttpCall.of("PUT", "/write", "", Map.of(), Bytes.EMPTY));
     assertThat(routes.handle(HttpCall.of("PUT", "/put", "", Map.of(), Bytes.EMPTY))).isCompleted();

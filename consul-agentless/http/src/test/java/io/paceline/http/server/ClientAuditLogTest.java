@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.entry;
 import io.paceline.gossip.transport.Faults;
 import io.paceline.http.access.AuditLog;
 import io.paceline.http.access.Identity;
-import io.paceline.http.access.Rights;
+import io.paceline.http.access.Permissions;
 import io.paceline.testing.Promise;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,10 +22,11 @@ class ClientAuditLogTest {
         new ClientAuditLog(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), faults);
 
     for (int i = 0; i < 100; i++) {
-      audit.refused(Identity.anonymous(Rights.NONE), "GET /metrics", "lacks the read permission");
+      audit.refused(
+          Identity.anonymous(Permissions.NONE), "GET /metrics", "lacks the read permission");
     }
     audit.refused(
-        Identity.ofToken("web", Rights.NONE), "GET /metrics", "lacks the read permission");
+        Identity.ofToken("web", Permissions.NONE), "GET /metrics", "lacks the read permission");
 
     assertThat(faults.counts())
         .containsOnly(

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.entry;
 import io.paceline.catalog.Bytes;
 import io.paceline.common.memory.HeapBudget;
 import io.paceline.gossip.transport.Faults;
-import io.paceline.http.access.Right;
-import io.paceline.http.access.Rights;
+import io.paceline.http.access.Permission;
+import io.paceline.http.access.Permissions;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpHandler;
 import io.paceline.http.routing.HttpReply;
@@ -154,7 +154,8 @@ class HttpServerTest {
   @Promise("L7")
   void request_is_rejected_by_its_headers_before_its_body_is_there() throws IOException {
     server.close();
-    server = HttpServer.start(LOOPBACK, routes(), withToken(Rights.NONE), faults, new HeapBudget());
+    server =
+        HttpServer.start(LOOPBACK, routes(), withToken(Permissions.NONE), faults, new HeapBudget());
     String head = "PUT /x?token=guess HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\n";
     assertThat(exchange(head + "unf")).startsWith("HTTP/1.1 403 ");
     assertThat(exchange(head.replace("9", "2000000"))).startsWith("HTTP/1.1 403 ");
@@ -203,7 +204,8 @@ class HttpServerTest {
   @Promise("T3")
   void token_is_required_and_permits_any_host_name() throws IOException {
     server.close();
-    server = HttpServer.start(LOOPBACK, routes(), withToken(Rights.NONE), faults, new HeapBudget());
+    server =
+        HttpServer.start(LOOPBACK, routes(), withToken(Permissions.NONE), faults, new HeapBudget());
     assertThat(exchange(GET_AND_CLOSE))
         .startsWith("HTTP/1.1 403 ")
         .endsWith("lacks the read permission");
@@ -227,7 +229,7 @@ class HttpServerTest {
     server.close();
     server =
         HttpServer.start(
-            LOOPBACK, routes(), withToken(Rights.parse("read")), faults, new HeapBudget());
+            LOOPBACK, routes(), withToken(Permissions.parse("read")), faults, new HeapBudget());
     assertThat(exchange(with("X-Consul-Token: of-consul"))).startsWith("HTTP/1.1 200 ");
     assertThat(exchange(GET_AND_CLOSE.replace("localhost", "evil.example")))
         .startsWith("HTTP/1.1 403 ");
@@ -238,7 +240,8 @@ class HttpServerTest {
   @Promise("C3")
   void only_a_token_of_consul_is_forwarded_and_it_may_have_rights_too() throws IOException {
     server.close();
-    server = HttpServer.start(LOOPBACK, routes(), withToken(Rights.NONE), faults, new HeapBudget());
+    server =
+        HttpServer.start(LOOPBACK, routes(), withToken(Permissions.NONE), faults, new HeapBudget());
     String ours = "X-Consul-Token: " + SECRET + "\r\nAuthorization: Bearer ";
     assertThat(exchange(with(ours + "of-consul"))).endsWith("token a forwards of-consul");
     assertThat(exchange(with(ours + HttpTokens.newSecret()))).endsWith("token a forwards nothing");
@@ -252,13 +255,16 @@ class HttpServerTest {
                 HttpReply.text(
                     200,
                     call.caller().identity() + " forwards " + call.aclToken().orElse("nothing")));
-    return Router.builder().get("/x", Right.READ, who).get("/healthz", Right.NONE, who).build();
+    return Router.builder()
+        .get("/x", Permission.READ, who)
+        .get("/healthz", Permission.NONE, who)
+        .build();
   }
 
-  private static HttpSecurity withToken(Rights anonymous) {
+  private static HttpSecurity withToken(Permissions anonymous) {
     String file =
-        HttpTokens.line("a", SECRET, Rights.OPERATE)
-            + HttpTokens.line("b", "listed", Rights.OPERATE);
+        HttpTokens.line("a", SECRET, Permissions.OPERATE)
+            + HttpTokens.line("b", "listed", Permissions.OPERATE);
     return new HttpSecurity(HttpTokens.parse(file)::identify, anonymous, Optional.empty());
   }
 

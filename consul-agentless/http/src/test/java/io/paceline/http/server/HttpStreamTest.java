@@ -7,7 +7,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.common.memory.HeapBudget;
 import io.paceline.gossip.transport.Faults;
 import io.paceline.http.access.Identity;
-import io.paceline.http.access.Rights;
+import io.paceline.http.access.Permissions;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.HttpStream;
 import io.paceline.testing.Promise;
@@ -30,7 +30,8 @@ class HttpStreamTest {
 
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private final HttpStream stream = new HttpStream(self -> closed.complete(null));
-  private volatile HttpTokens tokens = HttpTokens.of("s", Identity.ofToken("t", Rights.OPERATE));
+  private volatile HttpTokens tokens =
+      HttpTokens.of("s", Identity.ofToken("t", Permissions.OPERATE));
   private HttpServer server;
 
   @BeforeEach

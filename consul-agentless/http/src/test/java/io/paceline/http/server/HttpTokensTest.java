@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.paceline.http.access.Identity;
-import io.paceline.http.access.Rights;
+import io.paceline.http.access.Permissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -17,17 +17,18 @@ class HttpTokensTest {
   void a_token_is_found_by_its_secret_and_not_by_its_hash() {
     HttpTokens tokens = HttpTokens.parse("# shop\n\nweb  " + HASH + " read,register:web # v2\r\n");
     assertThat(tokens.identify("abc"))
-        .contains(Identity.ofToken("web", Rights.parse("read,register:web")));
+        .contains(Identity.ofToken("web", Permissions.parse("read,register:web")));
     assertThat(tokens.identify(HASH)).isEmpty();
   }
 
   @Test
   void a_token_may_have_a_second_secret_with_the_same_rights() {
-    Rights rights = Rights.parse("register:web");
+    Permissions permissions = Permissions.parse("register:web");
 
     HttpTokens tokens =
         HttpTokens.parse(
-            HttpTokens.line("web", "old", rights) + HttpTokens.line("web", "new", rights));
+            HttpTokens.line("web", "old", permissions)
+                + HttpTokens.line("web", "new", permissions));
 
     assertThat(tokens.identify("new")).isPresent().isEqualTo(tokens.identify("old"));
   }
@@ -41,7 +42,7 @@ class HttpTokensTest {
             "db a5ecret read",
             "db " + HASH + " read",
             "db " + HASH.replace('b', 'c') + " a5ecret",
-            HttpTokens.line("web", "other", Rights.NONE))) {
+            HttpTokens.line("web", "other", Permissions.NONE))) {
       assertThatIllegalArgumentException()
           .isThrownBy(() -> HttpTokens.parse(first + second))
           .withMessageStartingWith("line 2: ")

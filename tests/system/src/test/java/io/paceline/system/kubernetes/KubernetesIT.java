@@ -100,7 +100,8 @@ class KubernetesIT {
     assertThat(run("Add a sidecar to a pod")).contains("\"cart\"", "\"web\"");
     step("kill the sidecar", this::killSidecar);
     assertNoWarnings();
-    step("the rights of the tokens", this::assertRightsOfTokens); // a refusal is a warning
+    step(
+        "the permissions of the tokens", this::assertPermissionsOfTokens); // a refusal is a warning
     evaluations.forEach(Runnable::run);
     assertThat(run("Rotate the gossip key")).containsOnlyOnce("4 of 4");
 
@@ -213,7 +214,7 @@ class KubernetesIT {
 
   // ---- tokens and sidecars ----
 
-  private void assertRightsOfTokens() {
+  private void assertPermissionsOfTokens() {
     String pod = addresses("pods -l app=web").iterator().next();
     String check = "{\"HTTP\": \"http://%s:8080\", \"Interval\": \"1m\"}".formatted(inUrl(pod));
     String register = "/v1/agent/service/register -X PUT -d '{\"Name\": \"%s\", \"Check\": %s}'";

@@ -11,18 +11,18 @@ import java.util.regex.Pattern;
  * list such as {@code read,register:web,register:batch-*,operate}.
  */
 @AutoValue
-public abstract class Rights {
+public abstract class Permissions {
   /** Grants no permissions. */
-  public static final Rights NONE = new AutoValue_Rights(false, List.of(), false);
+  public static final Permissions NONE = new AutoValue_Permissions(false, List.of(), false);
 
   /** Grants all permissions. */
-  public static final Rights OPERATE = new AutoValue_Rights(false, List.of(), true);
+  public static final Permissions OPERATE = new AutoValue_Permissions(false, List.of(), true);
 
   private static final String REGISTER = "register:";
   private static final String ALL = "*";
   private static final Pattern SERVICES = Pattern.compile("[!-~&&[^*]]+\\*?|\\*");
 
-  Rights() {}
+  Permissions() {}
 
   /**
    * Parses a comma-separated permission list, or {@code none}.
@@ -30,28 +30,28 @@ public abstract class Rights {
    * @throws IllegalArgumentException if an item is invalid; the message omits the item, because it
    *     may be a misplaced secret
    */
-  public static Rights parse(String text) {
+  public static Permissions parse(String text) {
     if (text.equals("none")) {
       return NONE;
     }
     boolean read = false;
     boolean operate = false;
     List<String> services = new ArrayList<>();
-    for (String right : text.split(",", -1)) {
-      if (right.equals("read")) {
+    for (String permission : text.split(",", -1)) {
+      if (permission.equals("read")) {
         read = true;
-      } else if (right.equals("operate")) {
+      } else if (permission.equals("operate")) {
         operate = true;
-      } else if (right.startsWith(REGISTER)
-          && SERVICES.matcher(right.substring(REGISTER.length())).matches()) {
-        services.add(right.substring(REGISTER.length()));
+      } else if (permission.startsWith(REGISTER)
+          && SERVICES.matcher(permission.substring(REGISTER.length())).matches()) {
+        services.add(permission.substring(REGISTER.length()));
       } else {
         throw new IllegalArgumentException(
-            "rights must be none, or a list of read, register:SERVICE, register:PREFIX* and"
+            "permissions must be none, or a list of read, register:SERVICE, register:PREFIX* and"
                 + " operate, separated by commas");
       }
     }
-    return new AutoValue_Rights(read, List.copyOf(services), operate);
+    return new AutoValue_Permissions(read, List.copyOf(services), operate);
   }
 
   abstract boolean read();

@@ -5,7 +5,7 @@ import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import io.paceline.catalog.Bytes;
 import io.paceline.common.concurrent.Futures;
-import io.paceline.http.access.Right;
+import io.paceline.http.access.Permission;
 import io.paceline.http.routing.HttpCall;
 import java.io.IOException;
 import java.io.StringReader;
@@ -16,8 +16,8 @@ import java.util.function.Supplier;
  * Checks the agent's own permissions before a write is forwarded. Consul's ACLs also apply, but
  * Consul may see only the default token, which all clients share.
  */
-final class ForwardedRights {
-  private ForwardedRights() {}
+final class ForwardedPermissions {
+  private ForwardedPermissions() {}
 
   /**
    * Throws a 403 if the client lacks a permission.
@@ -31,8 +31,8 @@ final class ForwardedRights {
       return Futures.DONE;
     }
     String path = call.path();
-    call.require(path.startsWith("/v1/query") ? Right.OPERATE : Right.REGISTER);
-    if (call.caller().identity().rights().coversAllServices()) {
+    call.require(path.startsWith("/v1/query") ? Permission.OPERATE : Permission.REGISTER);
+    if (call.caller().identity().permissions().coversAllServices()) {
       return Futures.DONE;
     }
     // By the time the write reaches Consul, the ID could belong to any service.

@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ForwardedRightsTest {
-  /** No server listens, so a request that the rights permit ends in a 500. */
+class ForwardedPermissionsTest {
+  /** No server listens, so a request that the permissions permit ends in a 500. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -42,7 +42,7 @@ class ForwardedRightsTest {
           """)
   @Promise("T3")
   void a_write_is_passed_through_only_if_it_cannot_reach_an_uncovered_service(
-      String rights, String method, String path, String body, int status) {
+      String permissions, String method, String path, String body, int status) {
     try (ConsulConnection servers = ConsulConnection.of(ClientConfig.of("127.0.0.1:1"));
         PassThrough passThrough =
             new PassThrough(servers, ConsulToken.NONE, true, Optional.empty())) {
@@ -51,7 +51,7 @@ class ForwardedRightsTest {
       HttpReply reply =
           routes
               .build()
-              .handle(new TestClient(rights).call(method, "/v1/" + path, body))
+              .handle(new TestClient(permissions).call(method, "/v1/" + path, body))
               .toCompletableFuture()
               .join();
       assertThat(reply.status()).isEqualTo(status);

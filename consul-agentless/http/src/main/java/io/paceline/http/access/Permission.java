@@ -1,7 +1,7 @@
 package io.paceline.http.access;
 
 /** The permission that a client needs to use a route. */
-public enum Right {
+public enum Permission {
   /** Requires no permission. Only for routes that expose no cluster data, such as probes. */
   NONE,
   /** Allows reading the catalog, the member list and metrics. */
