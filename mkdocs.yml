@@ -1,4 +1,4 @@
-# The site of the documentation. tools/site/build builds it, and tools/site/README.md explains how.
+# Configuration for the documentation site. tools/site/build builds it, and tools/site/README.md explains how.
 site_name: Paceline
 site_description: Peer-to-peer service discovery for the JVM
 site_dir: target/site
@@ -48,7 +48,7 @@ validation:
 theme:
   name: material
   custom_dir: tools/site/theme
-  # The reader's own fonts, instead of Google's.
+  # Use system fonts instead of Google Fonts.
   font: false
   favicon: icon.svg
   logo: icon.svg

@@ -66,7 +66,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- Stamped on every archive entry, so that two builds of one commit are equal byte for byte. A release sets it. -->
+    <!-- Stamped on every archive entry, so that two builds of one commit are byte-for-byte identical. A release sets it. -->
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- The project's public address: deploy/release/build sets it. -->
     <paceline.url />
@@ -79,7 +79,7 @@
     <auto-value.version>1.11.1</auto-value.version>
     <netty.version>4.2.22.Final</netty.version>
     <grpc.version>1.85.1</grpc.version>
-    <!-- Of the same line as Spring Boot's. -->
+    <!-- Keep this on the same release line as Spring Boot's version. -->
     <micrometer.version>1.15.12</micrometer.version>
     <!-- Not in dependencyManagement, which would override the version of Spring Boot's modules. -->
     <logback.version>1.6.8</logback.version>
@@ -97,31 +97,31 @@
     <!-- The suite, and the JUnit tags of its tests (io.paceline.testing.Suite). The profiles "interop" and "extended" select the others. -->
     <paceline.suite>default</paceline.suite>
     <test.tags>!interop &amp; !extended</test.tags>
-    <!-- For the modules of the test tools, whose own tests are all in the other two suites. -Dtest=NAME overrides the exclusion. -->
+    <!-- Used by the test tool modules, whose own tests are all in the other two suites. -Dtest=NAME overrides the exclusion. -->
     <tools.test.excludes>**/*</tools.test.excludes>
     <tools.test.tags>!interop &amp; !extended</tools.test.tags>
     <!-- A test named with -Dtest or -Dit.test is in only one of the modules that -am builds. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
-    <!-- The JVMs that run a module's tests. Each costs seconds of CPU time to warm up, so only large modules have several. -->
+    <!-- The number of JVMs that run a module's tests. Each costs seconds of CPU time to warm up, so only large modules have several. -->
     <test.processes>1</test.processes>
     <!--
-      For JVMs that end before the optimizing compiler repays its CPU time. Huge pages exist only on Linux.
+      Options for JVMs that exit before the optimizing compiler pays off. Huge pages exist only on Linux.
       Without that compiler the code cache defaults to 48 MB, which the mutation tests fill with their copies of the engine.
     -->
     <test.jvm.options>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.options>
-    <!-- The same on every machine. The longest classes start early enough not to run alone at the end. -->
+    <!-- The test order is the same on every machine. The longest classes start early enough not to run alone at the end. -->
     <surefire.runOrder>alphabetical</surefire.runOrder>
     <failsafe.runOrder>alphabetical</failsafe.runOrder>
-    <!-- For the command line: more options for the JVMs of tests, and whether to keep the runnable jars as they are. -->
+    <!-- Command-line overrides: extra options for test JVMs, and whether to skip rebuilding the runnable jars. -->
     <argLine />
     <shade.skip>false</shade.skip>
-    <!-- The profile "coverage" sets this JVM option while the build runs. -->
+    <!-- The "coverage" profile sets this JVM option while the build runs. -->
     <jacoco.agent />
     <surefire.version>3.6.1</surefire.version>
   </properties>
 
-  <!-- The versions of what several modules use. A dependency of a single module has its version there. -->
+  <!-- Versions of shared dependencies. A dependency that only one module uses is versioned in that module. -->
   <dependencyManagement>
     <dependencies>
       <dependency>
@@ -364,7 +364,7 @@
             <!-- Tests use the class path, as most applications do. tests/system/consumers covers the module path. -->
             <useModulePath>false</useModulePath>
             <compilerArgs>
-              <!-- String concatenation as before Java 9. invokedynamic generates classes at run time, which took a fifth of an agent's startup. -->
+              <!-- Use pre-Java 9 string concatenation. invokedynamic generates classes at run time, which took a fifth of an agent's startup. -->
               <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
             <annotationProcessorPaths>
@@ -456,7 +456,7 @@
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.12.0</version>
           <configuration>
-            <!-- For a release. The profile "lint" has the same checks. -->
+            <!-- Used for releases. The "lint" profile runs the same checks. -->
             <doclint>all,-missing</doclint>
             <failOnWarnings>${failOnWarnings}</failOnWarnings>
             <quiet>true</quiet>
@@ -613,7 +613,7 @@
 
     <profile>
       <!--
-        What only the tests need. The README's first command uses -DskipTests, and so does not download it.
+        Test-only dependencies. The README's first command uses -DskipTests, and so does not download them.
         Each module which that command builds has its test dependencies in a profile like this one.
       -->
       <id>tests</id>
@@ -744,13 +744,13 @@
               <failOnWarning>${failOnWarnings}</failOnWarning>
               <compilerArgs combine.children="append">
                 <arg>-Xlint:all,-processing</arg>
-                <!-- What javadoc would reject, without a run of it for each module. tests/architecture/public-api.xml checks for missing Javadoc. -->
+                <!-- Catches Javadoc errors without running javadoc on each module. tests/architecture/public-api.xml checks for missing Javadoc. -->
                 <arg>-Xdoclint:all/protected,-missing</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <!--
-                  Off: EnumOrdinal (a wire enum is declared in the order of its codes), FutureReturnValueIgnored (nearly every
-                  write on a Netty channel), StringSplitter and AutoValueImmutableFields (their remedy is Guava).
+                  Disabled: EnumOrdinal (a wire enum is declared in the order of its codes), FutureReturnValueIgnored (nearly every
+                  write on a Netty channel), StringSplitter and AutoValueImmutableFields (their fixes need Guava).
                 -->
                 <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:AutoValueImmutableFields:OFF -Xep:EnumOrdinal:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StringSplitter:OFF -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.paceline</arg>
               </compilerArgs>
@@ -842,7 +842,7 @@
                 <includeModules>
                   <includeModule>paceline(-(catalog|gossip-core|dnssd-bridge|consul-agentless|jdk-http|okhttp|grpc|spring|quarkus|consul-agentless-ecwid|testkit|testkit-spring))?</includeModule>
                 </includeModules>
-                <!-- Without their subpackages. ArchitectureTest compares this list with the module descriptors. -->
+                <!-- Subpackages are not included. ArchitectureTest compares this list with the module descriptors. -->
                 <includeExclusively>true</includeExclusively>
                 <includes>
                   <include>io.paceline</include>

@@ -10,7 +10,7 @@
 
   <artifactId>paceline-catalog</artifactId>
   <name>Paceline catalog</name>
-  <description>The model of services, the read side of a catalog, the registry, and selection</description>
+  <description>The service model, catalog lookups, the registry and load balancing</description>
 
   <properties>
     <module.name>io.paceline.catalog</module.name>
@@ -40,7 +40,7 @@
 
   <profiles>
     <profile>
-      <!-- Keeps the libraries of the tests out of a build with -DskipTests. -->
+      <!-- Keeps test dependencies out of builds that use -DskipTests. -->
       <id>tests</id>
       <activation>
         <property>

@@ -10,7 +10,7 @@
 
   <artifactId>paceline-common</artifactId>
   <name>Paceline common</name>
-  <description>General utilities for Paceline's other modules, without an API</description>
+  <description>Internal utilities shared by the Paceline modules</description>
 
   <properties>
     <module.name>io.paceline.common</module.name>
@@ -25,7 +25,7 @@
 
   <profiles>
     <profile>
-      <!-- Keeps the libraries of the tests out of a build with -DskipTests. -->
+      <!-- Keeps test dependencies out of builds that use -DskipTests. -->
       <id>tests</id>
       <activation>
         <property>

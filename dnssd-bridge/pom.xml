@@ -14,7 +14,7 @@
 
   <properties>
     <module.name>io.paceline.dns</module.name>
-    <!-- The tests of mdns take longest, so they start first. -->
+    <!-- The mDNS tests take longest, so they start first. -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>
   </properties>
 
@@ -24,7 +24,7 @@
       <artifactId>paceline-catalog</artifactId>
     </dependency>
     <dependency>
-      <!-- It brings the codec base classes, whose jar has different names in Netty 4.1 and 4.2. -->
+      <!-- Provides the codec base classes, whose jar has different names in Netty 4.1 and 4.2. -->
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
     </dependency>
@@ -75,7 +75,7 @@
 
   <profiles>
     <profile>
-      <!-- Keeps the libraries of the tests out of a build with -DskipTests. -->
+      <!-- Keeps test dependencies out of builds that use -DskipTests. -->
       <id>tests</id>
       <activation>
         <property>

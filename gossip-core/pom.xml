@@ -27,7 +27,7 @@
       <artifactId>paceline-probes</artifactId>
     </dependency>
     <dependency>
-      <!-- It brings the codec base classes, whose jar has different names in Netty 4.1 and 4.2. -->
+      <!-- Provides the codec base classes, whose jar has different names in Netty 4.1 and 4.2. -->
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
     </dependency>
@@ -76,7 +76,7 @@
 
   <profiles>
     <profile>
-      <!-- Keeps the libraries of the tests out of a build with -DskipTests. -->
+      <!-- Keeps test dependencies out of builds that use -DskipTests. -->
       <id>tests</id>
       <activation>
         <property>

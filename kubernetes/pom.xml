@@ -52,7 +52,7 @@
       <optional>true</optional>
       <exclusions>
         <exclusion>
-          <!-- Comes with kubernetes-client, whose exclusions are to hold. -->
+          <!-- Comes transitively from kubernetes-client, so that the exclusions declared there apply. -->
           <groupId>io.fabric8</groupId>
           <artifactId>kubernetes-client-api</artifactId>
         </exclusion>
@@ -117,7 +117,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Keeps the libraries of the tests out of a build with -DskipTests. -->
+      <!-- Keeps test dependencies out of builds that use -DskipTests. -->
       <id>tests</id>
       <activation>
         <property>

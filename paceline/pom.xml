@@ -46,7 +46,7 @@
 
   <profiles>
     <profile>
-      <!-- Keeps the libraries of the tests out of a build with -DskipTests. -->
+      <!-- Keeps test dependencies out of builds that use -DskipTests. -->
       <id>tests</id>
       <activation>
         <property>

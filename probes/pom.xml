@@ -10,7 +10,7 @@
 
   <artifactId>paceline-probes</artifactId>
   <name>Paceline probes</name>
-  <description>The network probes of health checks: HTTP, TCP, UDP, gRPC and HTTP/2 ping</description>
+  <description>Network health checks: HTTP, TCP, UDP, gRPC and HTTP/2 ping</description>
 
   <properties>
     <module.name>io.paceline.probes</module.name>
@@ -45,7 +45,7 @@
 
   <profiles>
     <profile>
-      <!-- Keeps the libraries of the tests out of a build with -DskipTests. -->
+      <!-- Keeps test dependencies out of builds that use -DskipTests. -->
       <id>tests</id>
       <activation>
         <property>

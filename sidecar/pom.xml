@@ -10,14 +10,14 @@
 
   <artifactId>paceline-sidecar</artifactId>
   <name>Paceline sidecar</name>
-  <description>The agent: command line, configuration files, logging, the page</description>
+  <description>The agent: command line, configuration files, logging and the status page</description>
 
   <properties>
     <module.name>io.paceline.sidecar</module.name>
     <maven.deploy.skip>true</maven.deploy.skip>
     <test.processes>2</test.processes>
     <prometheus.version>1.10.0</prometheus.version>
-    <!-- Logback is the provider of SLF4J here, also in tests. -->
+    <!-- Logback is the SLF4J provider here, including in tests. -->
     <maven.test.dependency.excludes>org.slf4j:slf4j-simple</maven.test.dependency.excludes>
   </properties>
 
@@ -154,7 +154,7 @@
               <outputFile>${project.build.directory}/paceline.jar</outputFile>
               <filters>
                 <filter>
-                  <!-- Their licences are in our NOTICE. -->
+                  <!-- Their licenses are in our NOTICE. -->
                   <artifact>*:*</artifact>
                   <excludes>
                     <exclude>META-INF/DEPENDENCIES</exclude>
@@ -188,7 +188,7 @@
                 <filter>
                   <artifact>io.netty:*</artifact>
                   <excludes>
-                    <!-- Unused protocols in the module for HTTP. -->
+                    <!-- Unused protocols in Netty's HTTP module. -->
                     <exclude>%regex[io/netty/handler/codec/(http/multipart|http/websocketx|rtsp|spdy)/.*]</exclude>
                     <!-- These would initialize Netty while a native image is built, before Main has configured it and the log. -->
                     <exclude>META-INF/native-image/**/native-image.properties</exclude>
@@ -236,7 +236,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Alone: Chromium aborts its requests when another test adds a network interface. -->
+            <!-- Runs on its own, because Chromium aborts its requests when another test adds a network interface. -->
             <id>stable-network</id>
             <goals>
               <goal>integration-test</goal>
@@ -296,7 +296,7 @@
                 <arg>--install-exit-handlers</arg>
                 <arg>--report-unsupported-elements-at-runtime</arg>
                 <arg>-march=compatibility</arg>
-                <!-- The same share as the launcher's. An idle agent would fill the default young generation of up to 256 MB. -->
+                <!-- Use the same heap percentage as the launcher. An idle agent would fill the default young generation of up to 256 MB. -->
                 <arg>-R:MaximumHeapSizePercent=60</arg>
                 <arg>-R:MaxNewSize=8m</arg>
                 <!-- Returning free heap to the system saves 7 MB. -->
@@ -320,7 +320,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Keeps the libraries of the tests out of a build with -DskipTests. -->
+      <!-- Keeps test dependencies out of builds that use -DskipTests. -->
       <id>tests</id>
       <activation>
         <property>

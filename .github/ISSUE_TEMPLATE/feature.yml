@@ -11,4 +11,4 @@ body:
   - type: textarea
     attributes:
       label: What should Paceline do?
-      description: If Serf, Consul or an RFC already defines this behaviour, link to it.
+      description: If Serf, Consul or an RFC already defines this behavior, link to it.

@@ -25,7 +25,7 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-api</artifactId>
-      <!-- The application's transport brings it. Another version from here would not fit that one. -->
+      <!-- The application's gRPC transport provides this. Our version might not be compatible with that transport. -->
       <scope>provided</scope>
     </dependency>
     <dependency>

@@ -11,7 +11,7 @@
 
   <artifactId>paceline-jdk-http</artifactId>
   <name>Paceline jdk-http</name>
-  <description>Lets the JDK's HTTP client call services by name: http://orders/</description>
+  <description>Lets the JDK HttpClient call services by name: http://orders/</description>
 
   <properties>
     <module.name>io.paceline.httpclient</module.name>

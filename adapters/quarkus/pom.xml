@@ -39,7 +39,7 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
-      <!-- The application brings Quarkus, in its own version. -->
+      <!-- The application provides its own version of Quarkus. -->
       <groupId>io.quarkus</groupId>
       <artifactId>quarkus-vertx-http</artifactId>
       <scope>provided</scope>

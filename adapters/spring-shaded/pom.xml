@@ -48,7 +48,7 @@
       </exclusions>
     </dependency>
     <dependency>
-      <!-- It is in this jar, so an application must not get it again. -->
+      <!-- This dependency is bundled in the shaded jar, so applications must not also get it transitively. -->
       <groupId>io.paceline</groupId>
       <artifactId>paceline-consul-agentless</artifactId>
       <optional>true</optional>
@@ -65,7 +65,7 @@
         </configuration>
         <executions>
           <execution>
-            <!-- Maven Central demands this jar even of an artifact without sources. -->
+            <!-- Maven Central requires this jar even for an artifact without sources. -->
             <id>empty-javadoc</id>
             <goals>
               <goal>jar</goal>

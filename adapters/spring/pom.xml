@@ -59,7 +59,7 @@
       </exclusions>
     </dependency>
     <dependency>
-      <!-- Spring's default transport is the JDK's client. -->
+      <!-- Spring's default transport is the JDK HttpClient. -->
       <groupId>io.paceline</groupId>
       <artifactId>paceline-jdk-http</artifactId>
     </dependency>
@@ -189,7 +189,7 @@
       <scope>test</scope>
       <exclusions>
         <exclusion>
-          <!-- slf4j-simple is here already. -->
+          <!-- slf4j-simple is already on the class path. -->
           <groupId>org.springframework.boot</groupId>
           <artifactId>spring-boot-starter-logging</artifactId>
         </exclusion>

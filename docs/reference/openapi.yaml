@@ -4,14 +4,14 @@ info:
   version: 0.1.0
   summary: The endpoints that a Paceline agent adds to Consul's HTTP API.
   description: |
-    Every agent serves these endpoints on its HTTP port. The page "HTTP API" of the documentation
+    Every agent serves these endpoints on its HTTP port. The "HTTP API" page of the documentation
     (http-api.md) describes Consul's endpoints, blocking queries and stale responses.
 
     Each operation names the permission it requires: `read`, `register` or `operate`. The
     `operate` permission includes the other two. A request without a token has the permissions of the agent's
     option `--http-anonymous`.
 
-    The parameter `pretty` indents any JSON response. Clients should ignore unknown fields.
+    The `pretty` parameter indents any JSON response. Clients should ignore unknown fields.
   license:
     name: Apache License 2.0
     identifier: Apache-2.0
@@ -20,16 +20,16 @@ servers:
     description: The default address of an agent.
 tags:
   - {name: Services, description: Find and drain service instances.}
-  - {name: Members, description: Inspect and address the members of the cluster.}
-  - {name: Agent, description: The state of the agent that is called.}
+  - {name: Members, description: Inspect and query cluster members.}
+  - {name: Agent, description: Inspect the local agent.}
 
 paths:
   /v1/paceline/services:
     get:
       operationId: listInstances
       tags: [Services]
-      summary: List the instances of all services, or of several
-      description: Returns instances of every health status. It can be a blocking query.
+      summary: List the instances of all or selected services
+      description: Returns instances regardless of health status. Supports blocking queries.
       security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
       parameters:
         - $ref: '#/components/parameters/Services'
@@ -43,14 +43,14 @@ paths:
           schema: {type: integer, format: int64, minimum: 0}
         - name: wait
           in: query
-          description: How long a blocking query waits. The agent waits for 10 minutes at most.
+          description: How long a blocking query waits, up to 10 minutes.
           schema: {$ref: '#/components/schemas/Duration', default: 5m}
       responses:
         '200':
           description: The instances, grouped by service.
           headers:
             X-Consul-Index:
-              description: Identifies this result at this agent, for the parameter `index`.
+              description: Identifies this result on this agent. Pass it as the `index` parameter of a blocking query.
               schema: {type: integer, format: int64}
             X-Paceline-Stale: {$ref: '#/components/headers/Stale'}
             X-Consul-LastContact: {$ref: '#/components/headers/LastContact'}
@@ -88,7 +88,7 @@ paths:
           schema: {type: string}
         - name: max
           in: query
-          description: The largest number of instances to return. By default, all.
+          description: The maximum number of instances to return. Unlimited by default.
           schema: {type: integer, minimum: 1, maximum: 999999999}
         - name: passing
           in: query
@@ -117,7 +117,7 @@ paths:
     get:
       operationId: followChanges
       tags: [Services, Members]
-      summary: Follow the current state and every change
+      summary: Stream the current state and all later changes
       description: |
         Streams server-sent events: first the current state, then the event `ready`, and then each
         change. The data of each event is one JSON object.
@@ -139,13 +139,13 @@ paths:
       parameters:
         - name: topic
           in: query
-          description: The topics to follow. By default, all.
+          description: The topics to stream. Defaults to all topics.
           schema:
             type: array
             items: {type: string, enum: [members, services, datacenters, history, events]}
         - name: service
           in: query
-          description: Follow only the instances of this service.
+          description: Stream only the instances of this service.
           schema: {type: string}
       responses:
         '200':
@@ -184,7 +184,7 @@ paths:
         '400': {$ref: '#/components/responses/Invalid'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404':
-          description: This agent has no instance with the ID.
+          description: This agent has no instance with that ID.
           content: {text/plain: {schema: {type: string}}}
         '504': {$ref: '#/components/responses/Unacknowledged'}
         default: {$ref: '#/components/responses/Error'}
@@ -195,7 +195,7 @@ paths:
       tags: [Services]
       summary: Drain all instances of this agent
       description: |
-        Works like the drain of one instance. It drains either all instances or none, so the permission
+        Works like draining a single instance. It drains either all instances or none, so the permission
         `register` must cover all their services.
       security: [{bearer: [register]}, {header: [register]}, {query: [register]}]
       parameters:
@@ -214,7 +214,7 @@ paths:
       operationId: listHealth
       tags: [Services]
       summary: List the instances of all services with their nodes and checks
-      description: It can be a blocking query, as `/v1/paceline/services` can.
+      description: Supports blocking queries, like `/v1/paceline/services`.
       security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
       responses:
         '200':
@@ -271,7 +271,7 @@ paths:
           schema: {type: string}
         - name: wait
           in: query
-          description: How long the agent holds the request. It does so for 5 seconds at most.
+          description: How long the agent holds the request open, up to 5 seconds.
           schema: {$ref: '#/components/schemas/Duration', default: 5s}
       responses:
         '200':
@@ -324,13 +324,13 @@ paths:
         - $ref: '#/components/parameters/Member'
       responses:
         '200':
-          description: What this agent has observed and heard. The list is empty if it knows of no suspicion.
+          description: The events that this agent observed or received from peers. The list is empty if it knows of no suspicion.
           content:
             application/json:
               schema: {type: array, items: {$ref: '#/components/schemas/SuspicionEvent'}}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404':
-          description: The agent knows neither a member nor a history with this name.
+          description: The agent has no member or history with this name.
           content: {text/plain: {schema: {type: string}}}
         default: {$ref: '#/components/responses/Error'}
 
@@ -344,7 +344,7 @@ paths:
         - $ref: '#/components/parameters/Member'
         - name: to
           in: query
-          description: The name of the other member. By default, this agent.
+          description: The name of the other member. Defaults to this agent.
           schema: {type: string}
       responses:
         '200':
@@ -373,11 +373,11 @@ paths:
           schema: {type: string}
         - name: node
           in: query
-          description: Ask only these members.
+          description: Query only these members.
           schema: {type: array, items: {type: string}}
         - name: tag
           in: query
-          description: Ask only members whose tag matches a regular expression, written as `KEY=EXPRESSION`.
+          description: Query only members whose tag matches a regular expression, written as `KEY=EXPRESSION`.
           schema: {type: array, items: {type: string}}
         - name: timeout
           in: query
@@ -402,7 +402,7 @@ paths:
       operationId: changeTags
       tags: [Agent]
       summary: Change the tags of this agent
-      description: The change lasts until the agent restarts. The tag `dc` cannot be changed.
+      description: The change lasts until the agent restarts. The `dc` tag cannot be changed.
       security: [{bearer: [operate]}, {header: [operate]}, {query: [operate]}]
       requestBody:
         required: true
@@ -411,7 +411,7 @@ paths:
             schema: {$ref: '#/components/schemas/TagChange'}
       responses:
         '200':
-          description: The tags have changed. The body is empty.
+          description: The tags were updated. The body is empty.
         '400': {$ref: '#/components/responses/Invalid'}
         '403': {$ref: '#/components/responses/Forbidden'}
         default: {$ref: '#/components/responses/Error'}
@@ -420,7 +420,7 @@ paths:
     put:
       operationId: bootstrap
       tags: [Agent]
-      summary: Declare that the members that this agent reaches are the whole cluster
+      summary: Treat the currently reachable members as the whole cluster
       description: The agent stops waiting for seeds and peers that do not respond, and reports that their services do not exist.
       security: [{bearer: [operate]}, {header: [operate]}, {query: [operate]}]
       responses:
@@ -448,11 +448,11 @@ paths:
     get:
       operationId: getOverview
       tags: [Agent]
-      summary: Get the problems of the agent and the cluster
+      summary: List agent and cluster problems
       security: [{bearer: [read]}, {header: [read]}, {query: [read]}]
       responses:
         '200':
-          description: What the web page shows besides members, instances and history.
+          description: The data for the status page, other than members, instances and history.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Overview'}
@@ -504,7 +504,7 @@ components:
     Services:
       name: service
       in: query
-      description: Return only these services. By default, all.
+      description: Return only these services. Defaults to all services.
       schema: {type: array, items: {type: string}}
     Tags:
       name: tag
@@ -514,7 +514,7 @@ components:
     Datacenter:
       name: dc
       in: query
-      description: The datacenter to read. By default, that of the agent.
+      description: The datacenter to read. Defaults to the agent's datacenter.
       schema: {type: string}
     NodeMeta:
       name: node-meta
@@ -540,7 +540,7 @@ components:
     Enable:
       name: enable
       in: query
-      description: With `false`, the request ends the drain.
+      description: Set to `false` to cancel the drain.
       schema: {type: boolean, default: true}
     Linger:
       name: linger
@@ -555,7 +555,7 @@ components:
 
   headers:
     Stale:
-      description: Present if the catalog is not current.
+      description: Present if the catalog is not up to date.
       schema: {type: boolean, enum: [true]}
     LastContact:
       description: The age of stale data in milliseconds.
@@ -579,7 +579,7 @@ components:
       description: The client lacks the required permission, or it sent no token and its `Host` header does not name this agent.
       content: {text/plain: {schema: {type: string}}}
     NotCurrent:
-      description: The datacenter is unknown, or the catalog is not current enough for this read.
+      description: The datacenter is unknown, or the catalog is too stale for this read.
       content: {text/plain: {schema: {type: string}}}
     Error:
       description: Another error, such as a request that is too large, or 503 if the agent has reached a limit. The body gives the reason.
@@ -598,7 +598,7 @@ components:
         Service: {type: string, description: The name of the service.}
         ID: {type: string, description: Unique among the instances of the node.}
         Node: {type: string, description: The node that the instance is registered on.}
-        Address: {type: string, description: "The IP address or host name of the instance, or else that of its node."}
+        Address: {type: string, description: "The IP address or host name of the instance. Defaults to the node's address."}
         Port: {type: integer, minimum: 0, maximum: 65535}
         Transport: {type: string, enum: [tcp, udp]}
         Tags: {type: array, items: {type: string}}
@@ -608,12 +608,12 @@ components:
           additionalProperties: {type: [string, 'null']}
         Meta: {type: object, additionalProperties: {type: string}}
         Status: {type: string, enum: [passing, warning, critical], description: The health of the instance.}
-        Suspect: {type: boolean, description: Whether the member of the instance is suspected to have failed.}
+        Suspect: {type: boolean, description: Whether the member that owns the instance is suspected to have failed.}
         Datacenter: {type: string, description: Only for an instance of a linked datacenter.}
         Stale: {type: boolean, description: Only for an instance of a linked datacenter. Whether this copy may be out of date.}
         Zone: {type: string, description: "The failure domain, if the instance has one."}
         WarmUp: {$ref: '#/components/schemas/Duration', description: The time over which the instance's share of requests grows.}
-        DrainingUntil: {type: string, format: date-time, description: When the drain of the instance ends.}
+        DrainingUntil: {type: string, format: date-time, description: When the drain expires.}
 
     Acknowledgements:
       type: object
@@ -632,12 +632,12 @@ components:
         Tags: {type: object, additionalProperties: {type: string}}
         Status: {type: integer, enum: [1, 2, 3, 4], description: "1 is alive, 2 leaving, 3 left, and 4 failed."}
         Suspect: {type: boolean, description: Present while the member is suspected to have failed.}
-        ProtocolMin: {type: integer, description: The lowest version of memberlist's protocol that the member understands.}
-        ProtocolMax: {type: integer, description: The highest such version.}
-        ProtocolCur: {type: integer, description: The version of memberlist's protocol that the member speaks.}
-        DelegateMin: {type: integer, description: The lowest version of Serf's protocol that the member understands.}
-        DelegateMax: {type: integer, description: The highest such version.}
-        DelegateCur: {type: integer, description: The version of Serf's protocol that the member speaks.}
+        ProtocolMin: {type: integer, description: The lowest memberlist protocol version that the member understands.}
+        ProtocolMax: {type: integer, description: The highest memberlist protocol version that the member understands.}
+        ProtocolCur: {type: integer, description: The memberlist protocol version that the member speaks.}
+        DelegateMin: {type: integer, description: The lowest Serf protocol version that the member understands.}
+        DelegateMax: {type: integer, description: The highest Serf protocol version that the member understands.}
+        DelegateCur: {type: integer, description: The Serf protocol version that the member speaks.}
 
     SuspicionEvent:
       type: object
@@ -648,8 +648,8 @@ components:
           type: string
           enum: [probe_failed, suspected, confirmed, crashed, refuted, declared_dead, left, back]
         Incarnation: {type: integer, format: int64, description: The member's incarnation that the event refers to.}
-        By: {type: string, description: The member that reported it. It is empty for an observation of this agent.}
-        Detail: {type: string, description: Text for a human reader. It may be empty.}
+        By: {type: string, description: The member that reported the event. Empty if this agent observed it directly.}
+        Detail: {type: string, description: A human-readable description. May be empty.}
 
     RoundTrip:
       type: object
@@ -675,7 +675,7 @@ components:
 
     TagChange:
       type: object
-      description: The agent deletes tags first, and then sets tags. All its tags together may have 512 bytes.
+      description: The agent deletes tags first, and then sets tags. The total size of its tags is limited to 512 bytes.
       properties:
         Set: {type: object, additionalProperties: {type: string}, description: The tags to add or change.}
         Delete: {type: array, items: {type: string}, description: The keys of the tags to remove.}
@@ -701,11 +701,11 @@ components:
       properties:
         Name: {type: string}
         Status: {type: string, enum: [local, linked, stale]}
-        Members: {type: integer, description: The number of its members.}
-        Gateways: {type: array, items: {type: string}, description: The names of its gateways.}
-        RoundTripMillis: {type: integer, format: int64, description: The round-trip time to it.}
+        Members: {type: integer, description: The number of members in the datacenter.}
+        Gateways: {type: array, items: {type: string}, description: The names of the datacenter's gateways.}
+        RoundTripMillis: {type: integer, format: int64, description: The round-trip time to the datacenter.}
         LagMillis: {type: integer, format: int64, description: "How far the imports are behind: half the round trip, or their age while they are stale."}
-        Via: {type: array, items: {type: string}, description: "The datacenters in between, the nearest first. It is empty for a direct link."}
+        Via: {type: array, items: {type: string}, description: "The transit datacenters, nearest first. It is empty for a direct link."}
         Imported: {type: array, items: {type: string}, description: The services that this agent has imported from it.}
 
     Link:
@@ -727,11 +727,11 @@ components:
         Catalog: {$ref: '#/components/schemas/Freshness'}
         Problems:
           type: array
-          description: What an operator has to correct at this agent, such as an invalid file. The texts may change.
+          description: Problems on this agent that need operator attention, such as an invalid file. The wording may change.
           items: {type: string}
         Warnings:
           type: array
-          description: Gossip that was rejected in the last two minutes, because its sender has another key or cluster name. Any host can cause a warning. The texts may change.
+          description: Gossip that was rejected in the last two minutes, because its sender has a different key or cluster name. Any host can cause a warning. The wording may change.
           items: {type: string}
         Failed:
           type: array
@@ -748,7 +748,7 @@ components:
           items: {$ref: '#/components/schemas/InstanceChange'}
         Unhealthy:
           type: array
-          description: When each instance that is not passing got its status.
+          description: When each non-passing instance entered its current status.
           items: {$ref: '#/components/schemas/InstanceChange'}
         Events:
           type: array
@@ -794,7 +794,7 @@ components:
       required: [State, Reason]
       properties:
         State: {type: string, enum: [current, stale, unknown]}
-        Reason: {type: string, description: Why the catalog is not current.}
+        Reason: {type: string, description: Why the catalog is not up to date.}
 
     HistoryEntry:
       type: object

@@ -20,7 +20,7 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
     <cyclonedx.skip>true</cyclonedx.skip>
-    <!-- Logback is the provider of SLF4J here, also in tests. -->
+    <!-- Logback is the SLF4J provider here, including in tests. -->
     <maven.test.dependency.excludes>org.slf4j:slf4j-simple</maven.test.dependency.excludes>
   </properties>
 
@@ -34,7 +34,7 @@
       <artifactId>dnsjava</artifactId>
     </dependency>
     <dependency>
-      <!-- Colours on terminals. -->
+      <!-- For colored terminal output. -->
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -45,7 +45,7 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <!-- The agent's log. -->
+      <!-- The agent's logging backend. -->
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <version>${logback.version}</version>
@@ -76,7 +76,7 @@
 
   <profiles>
     <profile>
-      <!-- Keeps the libraries of the tests out of a build with -DskipTests. -->
+      <!-- Keeps test dependencies out of builds that use -DskipTests. -->
       <id>tests</id>
       <activation>
         <property>

@@ -23,7 +23,7 @@
       <artifactId>paceline</artifactId>
     </dependency>
     <dependency>
-      <!-- The application brings JUnit 5 or 6. -->
+      <!-- The application provides JUnit 5 or 6. -->
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
       <scope>provided</scope>

@@ -35,7 +35,7 @@
       <artifactId>paceline-testkit</artifactId>
     </dependency>
 
-    <!-- The application brings these, in the versions of its Spring Boot. -->
+    <!-- The application provides these, in the versions that its Spring Boot release manages. -->
     <dependency>
       <groupId>io.paceline</groupId>
       <artifactId>paceline-spring</artifactId>

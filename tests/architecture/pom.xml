@@ -15,7 +15,7 @@
 
   <properties>
     <module.name>io.paceline.architecture</module.name>
-    <!-- It has only tests. -->
+    <!-- This module contains only tests. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
   </properties>

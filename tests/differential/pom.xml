@@ -39,7 +39,7 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <!-- Every starter brings this one. The tests have slf4j-simple, so the applications use that too. -->
+        <!-- Every starter depends on this one. The tests have slf4j-simple, so the applications use that too. -->
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-starter</artifactId>
         <version>${spring-boot-4.version}</version>

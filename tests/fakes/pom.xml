@@ -11,7 +11,7 @@
 
   <artifactId>paceline-test-fakes</artifactId>
   <name>Paceline test support: fakes</name>
-  <description>Catalogs that a test fills by hand. Apart from test-support, which the catalog's own tests need</description>
+  <description>Fake catalogs for tests. Separate from test-support, which the catalog's own tests depend on</description>
 
   <properties>
     <module.name>io.paceline.testing.fakes</module.name>

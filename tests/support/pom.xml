@@ -11,7 +11,7 @@
 
   <artifactId>paceline-test-support</artifactId>
   <name>Paceline test support</name>
-  <description>What the tests of all modules share</description>
+  <description>Test utilities shared by all modules</description>
 
   <properties>
     <module.name>io.paceline.testing</module.name>

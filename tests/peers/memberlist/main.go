@@ -1,8 +1,8 @@
-// Command memberlist is a bare member of hashicorp/memberlist for the tests: serf has no option for a label, the library has.
+// Command memberlist is a minimal hashicorp/memberlist peer for tests. The library supports labels, but serf has no option for them.
 //
 //	memberlist -name NAME -bind IP [-label TEXT] [-key BASE64] [-delegate=false] [-join HOST:PORT]
 //
-// It prints whether it could join, and then "members:" with the sorted names on a line whenever they change. It ends with its
+// It prints whether it could join, and then "members:" with the sorted names on a line whenever they change. It exits at the end of
 // standard input.
 package main
 
@@ -22,7 +22,7 @@ import (
 
 func main() {
 	config := memberlist.DefaultLocalConfig()
-	config.TCPTimeout = 30 * time.Second // it joins once, on machines that are busy
+	config.TCPTimeout = 30 * time.Second // the join is not retried, and the machine may be busy
 	flag.StringVar(&config.Name, "name", "", "its name")
 	flag.StringVar(&config.BindAddr, "bind", "127.0.0.1", "its address")
 	flag.StringVar(&config.Label, "label", "", "the label of its cluster")

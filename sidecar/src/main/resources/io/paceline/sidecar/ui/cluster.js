@@ -20,7 +20,7 @@ export class Cluster {
   services = new Map(); // name → its instances by node and id
   history = []; // newest first
   doubt = ''; // why the services may be incomplete or out of date
-  version = 0; // grows with each change
+  version = 0; // incremented on each change
 
   apply({ name, data }) {
     this.version++;
@@ -71,7 +71,7 @@ export class Cluster {
   /**
    * Each service with its instances and their combined status.
    *
-   * @param overview the agent's lists of what the catalog lacks, which may lag behind the stream
+   * @param overview the agent's lists of lost instances and services, which may lag behind the stream
    */
   serviceList({ Down = [], Lost = [] } = {}) {
     const lost = new Map();
@@ -156,7 +156,7 @@ export const withServiceEvents = (history, events = []) =>
   [
     ...history,
     ...events.map(({ Time, What, Service, ID, Node: node }, i) => ({
-      number: i - events.length, // below those of the stream
+      number: i - events.length, // lower than the stream's sequence numbers
       at: new Date(Time),
       what: `service-${What}`,
       name: Service,

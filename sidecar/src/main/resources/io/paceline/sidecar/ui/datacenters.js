@@ -47,13 +47,13 @@ export const wanTrouble = ({ status, text }) => el('li', {}, shape(status), el('
 
 export const datacenters = ({ wan }) => [
   el('h1', {}, count(wan.Datacenters.length, 'datacenter')),
-  el('p', { class: 'sums' }, 'In failover order. A service is imported at its first query.'),
+  el('p', { class: 'sums' }, 'In failover order. A service is imported the first time it is queried.'),
   table('Datacenters', DATACENTERS, keyed(wan.Datacenters)),
   wan.Links.length > 0 && section('Links of this agent', table('Links', LINKS, keyed(wan.Links))),
   wan.Problems.length > 0 && section('Problems', wan.Problems.map((text) => el('p', {}, text))),
 ];
 
-/** The instances that clients get, if the agent chooses those of another datacenter. */
+/** Renders the instances that clients get when the agent fails over to another datacenter. */
 export function failover(seen, name) {
   const chosen = isLinked(seen.wan) ? seen.readNow(`/v1/paceline/choose/${encodeURIComponent(name)}`) : [];
   const { Datacenter, Stale } = chosen[0] ?? {};

@@ -159,7 +159,7 @@ function askForToken() {
 }
 
 document.querySelector('.skip').addEventListener('click', (event) => {
-  event.preventDefault(); // the address names the view
+  event.preventDefault(); // the URL identifies the view
   main.focus();
 });
 dialog.addEventListener('cancel', (event) => event.preventDefault()); // there is nothing behind it

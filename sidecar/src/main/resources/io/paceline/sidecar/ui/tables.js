@@ -8,10 +8,10 @@ import { ago, milliseconds } from './words.js';
 const ROWS_MAX = 200;
 
 /**
- * A table.
+ * Renders a table.
  *
- * @param columns each with a `title` and the `cell` of a row; `class` where it is special
- * @param all the address that shows all rows, where the table may be long
+ * @param columns each has a `title`, a `cell` function that takes a row, and an optional `class`
+ * @param all the URL that shows all rows, for tables that may be truncated
  */
 export function table(caption, columns, rows, all) {
   const shown = all ? rows.slice(0, ROWS_MAX) : rows;
@@ -125,10 +125,10 @@ export const servedTable = (instances) =>
 const pairs = (all) => Object.entries(all).map(([key, value]) => (value === null ? key : `${key}=${value}`));
 
 /**
- * The instances of one service.
+ * Renders the instances of one service.
  *
- * @param checks those of an instance, to be shown
- * @param weights those of an instance, as labels
+ * @param checks returns the checks to show for an instance
+ * @param weights returns an instance's weights as labels
  */
 export const serverTable = (instances, checks, weights) =>
   table(

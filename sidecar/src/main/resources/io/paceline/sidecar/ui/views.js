@@ -64,7 +64,7 @@ export class Seen {
     return (name) => (own && all.has(name) && name !== this.self.NodeName ? distance(own, all.get(name)) : undefined);
   }
 
-  /** Why a member has failed, if the agent has said so. */
+  /** Returns why a member failed, if the agent reported a cause. */
   cause(member) {
     return this.overview.Failed?.find(({ Node: name }) => name === member)?.Cause;
   }
@@ -180,7 +180,7 @@ function memberTrouble({ name, status, instances }, seen) {
   );
 }
 
-/** Every service at a glance, with the number of its instances. */
+/** Renders a summary of all services with their instance counts. */
 function serviceGrid(services) {
   if (services.length === 0) {
     return el(
@@ -235,7 +235,7 @@ export const services = (seen, { options }) => [
 
 export const history = (seen) => [
   el('h1', {}, 'History'),
-  el('p', { class: 'sums' }, 'Events of members, services and users since this agent started, newest first.'),
+  el('p', { class: 'sums' }, 'Member, service and user events since this agent started, newest first.'),
   timeline(seen.history),
 ];
 
