@@ -22,7 +22,8 @@ import java.util.jar.JarFile;
 
 /**
  * Prints each class, method and field that Paceline's libraries refer to and that a class path
- * lacks. A program finds only those on the paths that it takes. Argument: a file with a class path.
+ * lacks. Running a program would only reveal those on the code paths that it executes. Argument: a
+ * file with a class path.
  */
 public final class Linkage {
   /** The JDK, Paceline, optional dependencies, and annotations for the compiler. */

@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The builder is a front of the table of settings. */
+/** Verifies that the builder maps onto the shared settings table. */
 class BuilderSettingsTest {
   private static final List<Setting<?>> SETTINGS =
       Stream.concat(Settings.ofLibrary().stream(), Settings.secrets().stream()).toList();

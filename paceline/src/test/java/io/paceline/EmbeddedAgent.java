@@ -18,9 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * A member with the agent's HTTP server. The secret of each of its tokens spells its permissions.
- */
+/** A member with the agent's HTTP server. Each token's secret is its permission list. */
 final class EmbeddedAgent implements AutoCloseable {
   final Paceline member;
   final HttpApi api;
@@ -63,7 +61,7 @@ final class EmbeddedAgent implements AutoCloseable {
     return "127.0.0.1:" + member.gossip().orElseThrow().address().getPort();
   }
 
-  /** Stops as in a crash. */
+  /** Stops abruptly, simulating a crash. */
   @Override
   public void close() {
     member.abort();

@@ -41,7 +41,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a program sees of the builder and of the calls that most programs need. */
+/** Tests the builder and the most common calls through the public API. */
 class EntryPointTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -36,7 +36,7 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
-/** Real sockets on 127.0.0.1. */
+/** Tests complete members with real sockets on 127.0.0.1. */
 class PacelineTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String UNREACHABLE_CONSUL = "127.0.0.1:1";

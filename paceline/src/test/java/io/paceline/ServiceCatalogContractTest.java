@@ -324,7 +324,7 @@ final class ServiceCatalogContractTest {
       assertThat(events.get(0)).isInstanceOf(CatalogEvent.Current.class);
     }
 
-    /** The first instance of an import arrives together with a change of the freshness. */
+    /** The first instance of an import arrives together with a freshness change. */
     private static boolean hasInstance(CatalogEvent event) {
       return !(event instanceof CatalogEvent.Current all) || !all.view().isEmpty();
     }

@@ -56,7 +56,7 @@ class UnloadingTest {
     }
   }
 
-  /** Its thread lives on after the application. */
+  /** Its thread outlives the application. */
   public static final class Container {
     private Container() {}
 
@@ -84,7 +84,7 @@ class UnloadingTest {
         ((Callable<?>) loader.loadClass(Deployed.class.getName()).getConstructor().newInstance())
             .call();
         thread.setContextClassLoader(before);
-        System.out.println( // Tomcat's own test
+        System.out.println( // the same leak check as Tomcat's
             "threads left: " + threads(one -> one.getContextClassLoader() == loader));
         return new WeakReference<>(loader);
       }

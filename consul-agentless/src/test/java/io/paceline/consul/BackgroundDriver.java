@@ -46,12 +46,12 @@ public final class BackgroundDriver implements ConsulDriver {
     }
   }
 
-  /** Runs an action on the model, while its time stands still. */
+  /** Runs an action on the model while its clock is paused. */
   public synchronized void run(Runnable action) {
     action.run();
   }
 
-  /** Reads from the model, while its time stands still. */
+  /** Reads from the model while its clock is paused. */
   public synchronized <T> T get(Supplier<T> read) {
     return read.get();
   }

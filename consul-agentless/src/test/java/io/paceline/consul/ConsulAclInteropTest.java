@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** A real server that denies whatever no rule allows: the rules are the documented ones. */
+/** Verifies the documented ACL rules against a real server with a default-deny policy. */
 @ConsulOverHttp
 final class ConsulAclInteropTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -38,7 +38,7 @@ final class ConsulAclInteropTest {
 
   @BeforeAll
   static void start() throws Exception {
-    // What comes without a token is the test's own, and may do everything.
+    // Requests without a token come from the test itself, and get full access.
     String root = UUID.randomUUID().toString();
     String tokens = "tokens{initial_management=\"" + root + "\" default=\"" + root + "\"}";
     consul =
@@ -55,7 +55,7 @@ final class ConsulAclInteropTest {
     }
   }
 
-  /** Replaces the rules of a policy, or makes it. */
+  /** Creates a policy or replaces its rules. */
   private static void allow(String policy, String rules) throws Exception {
     String body = "{\"Name\":\"" + policy + "\",\"Rules\":" + quoted(rules) + "}";
     String known = consul.get("/v1/acl/policy/name/" + policy);
@@ -72,8 +72,8 @@ final class ConsulAclInteropTest {
   }
 
   /**
-   * Servers as a process sees them that has a token with this policy. Queries are short: a change
-   * of rules ends none.
+   * Returns a connection whose token has this policy. Blocking queries are short, because a rule
+   * change does not wake them.
    */
   private static ConsulConnection servers(String policy) throws Exception {
     String token = consul.put("/v1/acl/token", "{\"Policies\":[{\"Name\":\"" + policy + "\"}]}");

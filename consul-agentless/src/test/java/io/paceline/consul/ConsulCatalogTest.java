@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A catalog whose servers misbehave: whatever they do, what was known is served on. */
+/** Verifies that the catalog keeps serving cached data however its servers misbehave. */
 final class ConsulCatalogTest {
   private static final String ONE =
       "[{\"Node\":{\"Node\":\"n\",\"Address\":\"10.0.0.1\"},"
@@ -60,7 +60,7 @@ final class ConsulCatalogTest {
     await().until(() -> queries() >= before + more);
   }
 
-  /** The requests except for probes. */
+  /** Counts the requests, excluding probes. */
   private long queries() {
     return server.received().stream().filter(one -> !one.path().contains("/health/node/")).count();
   }
@@ -118,7 +118,7 @@ final class ConsulCatalogTest {
     await().until(() -> queries() > 0);
     watch.close();
     watch.close();
-    // Sooner than an idle connection would be closed.
+    // The limit is shorter than the idle connection timeout.
     await().atMost(Duration.ofSeconds(20)).until(() -> server.openConnections() == 0);
     other.close();
   }

@@ -3,7 +3,7 @@ package io.paceline.consul;
 import io.paceline.testing.Extended;
 import java.io.IOException;
 
-/** The same contract with a server in a container, as many users have theirs. */
+/** Runs the same contract against a server in a container, which is a common setup. */
 @Extended
 final class ConsulContainerTest extends ConsulInteropTest {
   @Override

@@ -45,16 +45,16 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * The contract with a real Consul server, which {@link ConsulContainerTest} has in a container.
- * This one knows no checks that follow a session; {@code RegistrationEngineTest} has them in
- * memory.
+ * Runs the contract against a real Consul server. {@link ConsulContainerTest} does the same in a
+ * container. This Consul version has no session checks, so {@code RegistrationEngineTest} covers
+ * those in memory.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ConsulOverHttp
 class ConsulInteropTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-  /** Started by the first test, so that each one is counted as failed where Consul is missing. */
+  /** Started lazily, so that every test is reported as failed if Consul is missing. */
   private @Nullable ConsulServer running;
 
   private ConsulServer consul;
@@ -76,7 +76,7 @@ class ConsulInteropTest {
   void connect(TestInfo test) throws IOException {
     consul = running == null ? startServer() : running;
     running = consul;
-    // a node and a service of its own for each test
+    // Each test gets its own node and service.
     member = "m" + Integer.toHexString(test.getDisplayName().hashCode());
     servers = ConsulConnection.of(ClientConfig.of(consul.address().toString()));
   }
@@ -116,8 +116,8 @@ class ConsulInteropTest {
   }
 
   /**
-   * For a test that counts Raft writes. The timer of an earlier test's session writes an entry when
-   * it expires, even if that session was deleted with its node.
+   * Starts a fresh server for a test that counts Raft writes. The timer of an earlier test's
+   * session writes an entry when it expires, even if that session was deleted with its node.
    */
   private void replaceServer() throws IOException {
     servers.close();
@@ -125,7 +125,7 @@ class ConsulInteropTest {
     consul = startServer();
     running = consul;
     servers = ConsulConnection.of(ClientConfig.of(consul.address().toString()));
-    // The last write of the server's own start, which may come after it is ready.
+    // Wait for the server's last startup write, which may come after it is ready.
     await().until(() -> consul.log().contains("anti-entropy synced"));
   }
 
@@ -301,7 +301,7 @@ class ConsulInteropTest {
     try (NodeRegistration registration = NodeRegistration.start(servers, config());
         CatalogFront catalog = servers.startCatalog(ConsulCatalogConfig.DEFAULT)) {
       catalog.watch("s-" + member, events::add, ForkJoinPool.commonPool());
-      await() // or the first full state would have the instance already
+      await() // otherwise the initial state would already include the instance
           .until(
               () ->
                   events.stream()
@@ -378,7 +378,7 @@ class ConsulInteropTest {
       consul.restore(before);
       await().until(() -> registration.state().incarnation() > 1);
       awaitStatus("passing");
-      // every index began again: the watch must not wait for the old one
+      // All indexes were reset, so the watch must not wait for the old one.
       get(registration.register(service("b")));
       await().until(() -> catalog.lookup("s-" + member).entries().size() == 2);
     }

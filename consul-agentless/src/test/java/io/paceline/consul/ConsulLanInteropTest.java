@@ -47,8 +47,8 @@ final class ConsulLanInteropTest {
   private ConsulServer consul;
 
   /**
-   * Each test has its own pool. Among the dead members of earlier tests, the server would doubt its
-   * own health and wait for confirmations (Lifeguard), and need a minute to detect a crash.
+   * Each test has its own pool. Among the dead members of earlier tests, the server would consider
+   * itself unhealthy and wait for confirmations (Lifeguard), and need a minute to detect a crash.
    */
   @BeforeEach
   void startServer() throws IOException {
@@ -100,7 +100,7 @@ final class ConsulLanInteropTest {
     awaitStatus("lan-2", "passing");
     String id = first.localMember().tags().get("id");
 
-    first.abort(); // no leave, as kill -9 does
+    first.abort(); // stops without leaving, like kill -9
     awaitStatus("lan-2", "critical");
     assertThat(row("lan-2")[2]).isEqualTo("failed");
 

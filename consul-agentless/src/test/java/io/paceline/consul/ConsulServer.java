@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A real Consul server in development mode, with what this module's tests ask it. */
+/** A real Consul server in development mode, with helpers for this module's tests. */
 final class ConsulServer implements AutoCloseable {
   private final ConsulProcess process;
   private final ConsulAddress address;
@@ -27,12 +27,14 @@ final class ConsulServer implements AutoCloseable {
     this.servers = ServerGroup.of(ClientConfig.of(process.http()));
   }
 
-  /** Started, with a leader, and able to answer; with further options of its command line. */
+  /**
+   * Starts a server with extra command-line options, and waits until it has a leader and responds.
+   */
   static ConsulServer start(String... options) throws IOException {
     return new ConsulServer(ConsulProcess.startDev(options));
   }
 
-  /** The same in a container. */
+  /** Starts a server in a container. */
   static ConsulServer startContained() throws IOException {
     return new ConsulServer(ConsulProcess.startContained());
   }
@@ -41,12 +43,12 @@ final class ConsulServer implements AutoCloseable {
     return address;
   }
 
-  /** Where its LAN pool is joined. */
+  /** Returns the join address of the server's LAN pool. */
   String lan() {
     return "127.0.0.1:" + process.gossipPort();
   }
 
-  /** What its own command line tool prints. */
+  /** Runs the Consul CLI and returns its output. */
   String run(String... words) throws IOException {
     List<String> command = new ArrayList<>(List.of(RealProgram.CONSUL.path().toString()));
     command.addAll(List.of(words));
@@ -56,12 +58,12 @@ final class ConsulServer implements AutoCloseable {
     return new String(running.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
   }
 
-  /** What it logged so far. */
+  /** Returns the server's log so far. */
   String log() {
     return process.log();
   }
 
-  /** What it says itself, asked without the code under test deciding anything. */
+  /** Reads directly from the server, bypassing the logic under test. */
   JsonElement get(String... path) throws ConsulException {
     return send(ConsulRequest.get(Duration.ofSeconds(10), path)).json();
   }
@@ -75,7 +77,8 @@ final class ConsulServer implements AutoCloseable {
   }
 
   /**
-   * How many writes its raft log took. The index would count the leader's barrier of each minute.
+   * Returns the number of Raft log writes. The index would also count the barrier that the leader
+   * writes every minute.
    */
   long raftWrites() throws IOException {
     String counter = "consul_raft_apply ";
@@ -98,7 +101,7 @@ final class ConsulServer implements AutoCloseable {
     return "none";
   }
 
-  /** All that it knows, as an operator saves it. */
+  /** Saves a snapshot of the server's state. */
   byte[] snapshot() throws IOException {
     return process.snapshot();
   }

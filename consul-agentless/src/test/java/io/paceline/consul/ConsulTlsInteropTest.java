@@ -29,7 +29,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** HTTPS with a real server that asks for client certificates; all of them from consul tls. */
+/**
+ * Tests HTTPS against a real server that requires client certificates. All certificates come from
+ * {@code consul tls}.
+ */
 @Interop
 final class ConsulTlsInteropTest {
   private static final ConsulRequest READ =

@@ -30,7 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Three real servers, killed one by one under a query for all of 50 services and a query for one.
+ * Kills three real servers one by one, while one query watches all 50 services and another watches
+ * a single service.
  */
 @ConsulOverHttp
 final class FailoverInteropTest {
@@ -114,7 +115,7 @@ final class FailoverInteropTest {
       awaitTrue(() -> !single.lookup("s0").isEmpty());
       awaitTrue(() -> shown(catalog, 1) == WATCHES);
 
-      // the leader dies: what changes afterwards arrives, by the two that are left
+      // Kill the leader. Later changes must arrive through the two remaining servers.
       ConsulProcess first = leader();
       kill(first, catalog, 1);
       registerAll(registration, 2);
@@ -122,7 +123,7 @@ final class FailoverInteropTest {
       awaitTrue(
           () -> single.lookup("s0", entry -> entry.instance().port() == 2).entries().size() == 1);
 
-      // no quorum: nothing can be written, all that was known is served on
+      // Without a quorum, writes fail, but the cached data is still served.
       kill(cluster.get(first.equals(cluster.get(0)) ? 1 : 0), catalog, 2);
       CompletableFuture<Void> waiting = registration.register(service(0, 3));
       long until = System.nanoTime() + Duration.ofSeconds(5).toNanos();
@@ -140,7 +141,9 @@ final class FailoverInteropTest {
     }
   }
 
-  /** Kills a server, and sees that no service is missing at any time in the next seconds. */
+  /**
+   * Kills a server, and verifies that no service is missing at any time in the next few seconds.
+   */
   private void kill(ConsulProcess server, CatalogFront catalog, int port) {
     long before = servers.requests();
     server.kill();

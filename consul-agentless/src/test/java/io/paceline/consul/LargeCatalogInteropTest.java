@@ -26,7 +26,9 @@ import org.junit.jupiter.api.Test;
  */
 @Extended
 final class LargeCatalogInteropTest {
-  /** Less than the wait of a blocking query, whose end would bring any change. */
+  /**
+   * Shorter than a blocking query's wait time, after which any change would be picked up anyway.
+   */
   private static final Duration WITHIN_ONE_QUERY = Duration.ofSeconds(40);
 
   private static final int NODES = 100;

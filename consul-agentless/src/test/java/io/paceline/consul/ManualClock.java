@@ -3,7 +3,9 @@ package io.paceline.consul;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/** A clock that a test moves. Starts near the wrap-around of nanoTime, which must be harmless. */
+/**
+ * A clock that the test advances. It starts just before nanoTime overflows, which must be harmless.
+ */
 public final class ManualClock implements LongSupplier {
   public static final long START = Long.MAX_VALUE - Duration.ofMinutes(5).toNanos();
   private long now = START;

@@ -52,8 +52,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A gossip node that offers instances of services that Consul protects, and has the name of one of
- * Consul's nodes: port 666 is the intruder's, port 80 is Consul's.
+ * Tests a gossip node that impersonates a Consul node and advertises instances of ACL-protected
+ * services. The intruder uses port 666, and the real instances use port 80.
  */
 final class MergedSourceTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);

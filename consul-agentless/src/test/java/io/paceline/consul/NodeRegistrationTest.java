@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The futures and the blocking methods around the engine. */
+/** Tests the futures and blocking methods that wrap the engine. */
 final class NodeRegistrationTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String NODE = "paceline-web-1";
@@ -71,7 +71,7 @@ final class NodeRegistrationTest {
   @Test
   void code_that_is_chained_to_a_future_may_wait_for_another_registration() {
     CompletableFuture<?> chained =
-        driver.get( // no future completes before its code is chained
+        driver.get( // no future completes before its callback is attached
             () ->
                 CompletableFuture.allOf(
                     registration.registerNode().thenRun(() -> register("a")),

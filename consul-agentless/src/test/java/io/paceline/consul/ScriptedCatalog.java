@@ -143,7 +143,7 @@ final class ScriptedCatalog implements AutoCloseable {
       case "/v1/catalog/services" ->
           visible().map(name -> "\"" + name + "\":[]").collect(joining(",", "{", "}"));
       case "/v1/internal/ui/nodes" ->
-          list(visible(), "{%s,\"Services\":[%s]}"); // a node once for each of its services
+          list(visible(), "{%s,\"Services\":[%s]}"); // lists a node once per service
       default -> list(visible().filter(service::equals), "{\"Node\":{%s},\"Service\":%s}");
     };
   }

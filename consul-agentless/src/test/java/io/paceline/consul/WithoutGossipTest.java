@@ -17,7 +17,7 @@ import java.io.InputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/** An application that does not have gossip-core. */
+/** Verifies that the library works without gossip-core on the class path. */
 final class WithoutGossipTest {
   private final ClassLoader loader = new WithoutGossip();
 

@@ -49,7 +49,7 @@ record ConsulDifference(String query, String field, String reason, Consumer<Obje
         query, field, reason, records -> assertThat(records).asString().as(reason).contains(text));
   }
 
-  /** The SOA of a name that exists is given at that name. */
+  /** In a NODATA response, the SOA is owned by the query name. */
   private static ConsulDifference noData(String query, String reason) {
     String name = query.substring(0, query.indexOf(' ')) + ".";
     return is(query, "authority", reason, List.of(name + SOA_DATA));

@@ -15,7 +15,7 @@ import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Section;
 
-/** The recorded responses of a Consul server against Paceline's, with the same catalog. */
+/** Compares Paceline's responses with those recorded from a Consul server with the same catalog. */
 class ConsulParityTest {
   private final WireExchange paceline =
       new WireExchange(

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One recorded query and the response of a Consul server. Reads the file's own narrow kind of JSON:
- * flat objects of strings, numbers, null and lists of strings.
+ * One recorded query and the response of a Consul server. Parses only the JSON subset that the file
+ * uses: flat objects of strings, numbers, null and lists of strings.
  */
 public record ConsulVector(
     String query,

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Paceline queried by {@code dig} itself. */
+/** Queries Paceline with the real {@code dig}. */
 @Interop
 class DigTest {
   private final String dig = RealProgram.DIG.path().toString();
@@ -87,7 +87,7 @@ class DigTest {
         .containsExactly("10.0.0.1", "10.0.0.3", "10.0.0.5");
     assertThat(lines("web.service.consul", "AAAA")).isEmpty();
     assertThat(lines("many.service.consul", "SRV")).hasSize(20);
-    assertThat(lines("many.service.consul", "SRV", "+noedns")).hasSize(20); // by TCP, after TC
+    assertThat(lines("many.service.consul", "SRV", "+noedns")).hasSize(20); // falls back to TCP
     assertThat(lines("-x", "10.0.0.1")).containsExactly("n1.node.dc1.consul.");
   }
 

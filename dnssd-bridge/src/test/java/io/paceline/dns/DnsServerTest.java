@@ -45,7 +45,7 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** The server behind real sockets of the loopback interface, with each kind of socket there is. */
+/** Tests the server on real loopback sockets, with each available transport. */
 class DnsServerTest {
   private static final String ALL_TRANSPORTS = "io.paceline.dns.server.NettyTransport#available";
 
@@ -96,7 +96,7 @@ class DnsServerTest {
     }
   }
 
-  /** More than one system call reads, from clients of both families whose queries are mixed. */
+  /** Sends more queries than one system call can read, interleaved from IPv4 and IPv6 clients. */
   @Interop
   @ParameterizedTest
   @MethodSource(ALL_TRANSPORTS)
@@ -146,7 +146,7 @@ class DnsServerTest {
   }
 
   /** dig sets these options, and would receive its own query if it got the server's port. */
-  @Interop // other systems give the options another meaning
+  @Interop // these options behave differently on other systems
   @ParameterizedTest
   @MethodSource(ALL_TRANSPORTS)
   void ephemeral_port_is_not_shared_with_a_client(NettyTransport transport) throws IOException {
@@ -208,7 +208,8 @@ class DnsServerTest {
       for (InetAddress each : destinations) {
         try (var client = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
           client.setSoTimeout(TIMEOUT_MILLIS);
-          client.connect(each, server.address().getPort()); // takes datagrams from there only
+          // Only accept datagrams from this address.
+          client.connect(each, server.address().getPort());
           for (int i = 0; i < 3; i++) {
             client.send(new DatagramPacket(query, query.length));
             client.receive(new DatagramPacket(new byte[512], 512));

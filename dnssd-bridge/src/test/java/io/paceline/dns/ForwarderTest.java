@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Paceline behind the forwarders that hosts have, configured with the examples of
- * docs/how-to/forward-dns.md. One service has 500 instances.
+ * Tests Paceline behind common DNS forwarders, configured as in docs/how-to/forward-dns.md. One
+ * service has 500 instances.
  */
 @Interop
 class ForwarderTest {

@@ -24,7 +24,7 @@ import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** DNS at one member, services at another. */
+/** Queries one member's DNS server for services registered on another member. */
 class GossipCatalogDnsTest {
   private static final long TIMEOUT_SECONDS = 20;
 

@@ -56,7 +56,7 @@ class HaproxyTest {
         awaitServers(List.of("9001 1", "9002 2", "9003 1"));
         catalog.remove(web(9_001, 256).build());
         awaitServers(List.of("9002 2", "9003 1"));
-        // three at one address: one target, and one additional record for it
+        // Three instances at one address share one target and one additional record.
         catalog.remove(web(9_002, 512).build()).remove(web(9_003, 256).build());
         IntStream.range(9_011, 9_014)
             .forEach(port -> catalog.instance(web(port, 256).address("127.0.0.7")));

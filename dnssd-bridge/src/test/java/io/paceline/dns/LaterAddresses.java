@@ -18,9 +18,9 @@ import java.util.Map;
 import org.xbill.DNS.Type;
 
 /**
- * Runs in a network namespace of its own, and adds addresses while a server runs that is bound to
- * the wildcard. Started by {@link NamespaceTest}, which reads what it prints: for each transport
- * and address how many queries were sent until a response came from that address.
+ * Runs in its own network namespace, and adds addresses while a wildcard-bound server is running.
+ * {@link NamespaceTest} starts it and reads its output: for each transport and address, the number
+ * of queries sent before a response came from that address.
  */
 final class LaterAddresses {
   private static final int TIMEOUT_MILLIS = 20_000;
@@ -29,9 +29,9 @@ final class LaterAddresses {
   private LaterAddresses() {}
 
   /**
-   * Ends when all addresses were queried.
+   * Queries every address, then exits.
    *
-   * @param args the program {@code ip}
+   * @param args the path of {@code ip}
    */
   public static void main(String[] args) throws Exception {
     String ip = args[0];
@@ -57,23 +57,27 @@ final class LaterAddresses {
     }
   }
 
-  /** The client's address is one to which the kernel would respond from another address. */
+  /**
+   * The client's address is chosen so that the kernel would otherwise respond from the wrong
+   * address.
+   */
   private static void resolve(NettyTransport transport, String address, int port, String client)
       throws IOException {
-    // the first query is answered where its destination is known: IPv4 on Linux
+    // The first query is answered only if its destination is known, which requires IPv4 on Linux.
     boolean first = transport.isEpoll() && client.equals("127.0.0.1");
     for (int sent = 1; sent <= QUERIES_MAX; sent++) {
-      // each from a socket of its own: one that is older than the route to the address keeps none
+      // Use a new socket for each query, because an older one may predate the route to the address.
       try (var socket = new DatagramSocket(0, InetAddress.getByName(client))) {
         socket.setSoTimeout(first ? TIMEOUT_MILLIS : TIMEOUT_MILLIS / QUERIES_MAX);
-        socket.connect(InetAddress.getByName(address), port); // takes datagrams from there only
+        // Only accept datagrams from this address.
+        socket.connect(InetAddress.getByName(address), port);
         byte[] query = WireExchange.query("web.service.consul", Type.A);
         socket.send(new DatagramPacket(query, query.length));
         socket.receive(new DatagramPacket(new byte[512], 512));
         System.out.println((transport.isEpoll() ? "epoll " : "nio ") + address + " " + sent);
         return;
       } catch (SocketTimeoutException e) {
-        // once more
+        // Retry.
       }
     }
     System.out.println(transport + " " + address + " never");

@@ -16,11 +16,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** A Consul server that runs beside the test, with the catalog that the test gives it. */
+/** A live Consul server whose catalog the test populates. */
 final class LiveConsul implements AutoCloseable {
   private final ConsulProcess consul = ConsulProcess.startDev();
 
-  /** Its own RPC port, which the service {@code consul} of its catalog has. */
+  /** The server's RPC port, which the {@code consul} service has in the catalog. */
   final int serverPort = consul.serverPort();
 
   final RemoteServer dns =

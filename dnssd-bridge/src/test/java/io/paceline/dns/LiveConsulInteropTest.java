@@ -18,9 +18,8 @@ import org.xbill.DNS.Message;
 @Interop
 class LiveConsulInteropTest {
   /**
-   * In which fields Consul 1.14.11, which runs beside the test, differs from the recorded 1.22.7:
-   * it has no error for an address of the wrong length, and does not write its version into the
-   * meta of a node.
+   * The fields in which the live Consul 1.14.11 differs from the recorded 1.22.7. It returns no
+   * error for an address of the wrong length, and does not add its version to the node metadata.
    */
   private static final Map<String, Set<String>> OF_1_14 =
       Map.of(
@@ -55,7 +54,10 @@ class LiveConsulInteropTest {
     }
   }
 
-  /** Both repeat addresses in the additional section, and Consul the TXT records there, too. */
+  /**
+   * Removes duplicates from the additional section. Both servers duplicate addresses, and Consul
+   * also duplicates TXT records.
+   */
   private static Map<String, Object> withoutDoubles(Message response) {
     Map<String, Object> fields = RecordedResponse.of(response);
     fields.replaceAll((name, value) -> value instanceof List<?> all ? distinct(all) : value);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The server in a network namespace of its own, where port 53 and all addresses are free. */
 @Interop
 class NamespaceTest {
-  /** Network and mounts of its own: both end with the last process in them. */
+  /** The private network and mount namespaces are removed when their last process exits. */
   private static final String SETUP =
       "ip link set lo up && mount --bind \"$0\" /etc/resolv.conf && exec \"$@\"";
 

@@ -21,7 +21,7 @@ final class PrometheusRun {
 
   private PrometheusRun() {}
 
-  /** Runs until a target is up and says which one. */
+  /** Runs Prometheus until a target is up, and returns that target. */
   static String targets(Path program, Path folder) throws IOException {
     Path config = folder.resolve("prometheus.yml");
     Files.writeString(

@@ -3,7 +3,7 @@ package io.paceline.dns;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** Builds the bytes of a query by hand, so that it can be wrong in any way. */
+/** Builds the bytes of a query by hand, so that it can be malformed in any way. */
 public final class RawQuery {
   int id = 0x1234;
   int flags = 0x0100;

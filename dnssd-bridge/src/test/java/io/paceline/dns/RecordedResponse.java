@@ -85,13 +85,13 @@ public final class RecordedResponse {
     return each.getName() + " " + each.getTTL() + " " + type + " " + data;
   }
 
-  /** {@code web.service.consul A edns=1232 tcp cls=CH}, sent to Paceline. */
+  /** Sends Paceline a query such as {@code web.service.consul A edns=1232 tcp cls=CH}. */
   public static Message resolve(WireExchange exchange, String query) {
     byte[] wire = message(query).toWire();
     return isTcp(query) ? exchange.tcp(wire) : exchange.udp(wire);
   }
 
-  /** The same, sent to a server. */
+  /** Sends a query in the same notation to a remote server. */
   static Message resolve(RemoteServer server, String query) throws IOException {
     byte[] wire = message(query).toWire();
     return isTcp(query) ? server.tcp(wire) : server.udp(wire);

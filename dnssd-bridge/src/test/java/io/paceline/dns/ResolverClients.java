@@ -14,17 +14,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs in a network namespace of its own, whose resolver configuration names 127.0.0.1: serves on
- * port 53 and lets programs that know nothing but that file look for a service. Started by {@link
- * NamespaceTest}, which reads what it prints.
+ * Runs in its own network namespace, whose resolver is 127.0.0.1. It serves DNS on port 53, and
+ * looks up a service with programs that only use the system resolver configuration. {@link
+ * NamespaceTest} starts it and reads its output.
  */
 final class ResolverClients {
   private ResolverClients() {}
 
   /**
-   * Ends when all have found what they look for, or not.
+   * Runs each client's lookup, then exits.
    *
-   * @param args Prometheus, and a folder for its files
+   * @param args the path of Prometheus, and a directory for its files
    */
   public static void main(String[] args) throws Exception {
     HttpServer web =

@@ -13,12 +13,12 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows docs/tutorials/agents.md on hosts that are namespaces. Needs root. */
+/** Follows docs/tutorials/agents.md on hosts simulated with namespaces. Needs root. */
 @Interop
 class AgentsTutorialIT {
   private final Tutorial page = new Tutorial("docs/tutorials/agents.md");
 
-  /** The hosts share it, so nothing has to be copied between them. */
+  /** The hosts share this directory, so no files have to be copied between them. */
   @TempDir Path directory;
 
   @Test

@@ -52,7 +52,7 @@ class BomTest {
         .containsExactly("${module.name}");
   }
 
-  /** All but the BOM itself. */
+  /** Returns the published poms, except for the BOM itself. */
   private List<Document> published() throws Exception {
     List<Document> published = new ArrayList<>();
     for (String module : values(pom("."), "/project/modules/module")) {

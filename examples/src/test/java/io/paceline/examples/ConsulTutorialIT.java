@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows docs/tutorials/consul.md on hosts that are namespaces. Needs root. */
+/** Follows docs/tutorials/consul.md on hosts simulated with namespaces. Needs root. */
 @Interop
 class ConsulTutorialIT {
   private final Tutorial page = new Tutorial("docs/tutorials/consul.md");

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The lab as docs/how-to/link-datacenters.md starts it. */
+/** Runs the lab as described in docs/how-to/link-datacenters.md. */
 @Extended
 class DatacenterLabIT {
   @TempDir Path directory;
@@ -29,7 +29,7 @@ class DatacenterLabIT {
       type(lab, "stop dc1", "node.dc2.consul, priority 2");
       type(lab, "stop dc2", "node.dc3.consul, priority 3");
       type(lab, "cut dc3", "node.dc3.consul, priority 3 (stale)");
-      type(lab, "stop dc3\nheal dc2 dc3", "no instance"); // by way of dc2
+      type(lab, "stop dc3\nheal dc2 dc3", "no instance"); // routed through dc2
       type(lab, "start dc1", "node.dc1.consul, priority 1");
 
       lab.process().outputWriter().close();

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The demo as the README starts it, from the root of the repository. */
+/** Runs the demo from the repository root, as described in the README. */
 class DemoIT {
   private static final String DEMO = "examples/demo/target/paceline-demo.jar";
 

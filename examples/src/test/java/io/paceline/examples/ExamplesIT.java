@@ -9,7 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The examples' jar, started as their README says. */
+/** Runs the examples jar as described in its README. */
 class ExamplesIT {
   private static final String JAR = "examples/target/paceline-examples.jar";
 

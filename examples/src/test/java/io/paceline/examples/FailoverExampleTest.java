@@ -14,7 +14,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A failover test as an application would have it. */
+/** A failover test as an application would write it. */
 @ExtendWith(TestClusterExtension.class)
 class FailoverExampleTest {
   // region failover

@@ -87,7 +87,10 @@ class JavaTutorialsIT {
     return terminal;
   }
 
-  /** In place of {@code mvn install}, which would change the user's local repository. */
+  /**
+   * Makes the jars available without {@code mvn install}, which would change the user's local
+   * repository.
+   */
   private Terminal terminalWithPacelineInstalled(Tutorial page) throws IOException {
     page.skip("mvn install");
     Terminal terminal = Terminal.open(directory);

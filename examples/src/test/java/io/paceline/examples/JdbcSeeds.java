@@ -27,14 +27,14 @@ public final class JdbcSeeds implements SeedProvider {
   public static final String SCHEMA =
       "CREATE TABLE paceline_seeds (address VARCHAR(80) PRIMARY KEY, seen_millis BIGINT NOT NULL)";
 
-  /** It exceeds the time between two calls, and the difference of the members' clocks. */
+  /** Must exceed the interval between calls and the clock skew between members. */
   private static final Duration EXPIRY = Duration.ofMinutes(3);
 
   private static final int TIMEOUT_SECONDS = 10;
 
   /** Opens a connection that commits each statement. */
   public interface Database {
-    /** The caller closes it. */
+    /** Opens a connection, which the caller must close. */
     Connection connect() throws SQLException;
   }
 

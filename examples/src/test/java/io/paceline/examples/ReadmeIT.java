@@ -23,7 +23,10 @@ class ReadmeIT {
 
   @TempDir Path directory;
 
-  /** The default port may be taken on this machine, so the members meet at a seed of the test. */
+  /**
+   * The default port may be taken on this machine, so the members join through a seed that the test
+   * starts.
+   */
   @Test
   void the_first_snippet_is_a_complete_program() throws IOException {
     try (Paceline seed = Paceline.builder().bind("127.0.0.1:0").start();

@@ -70,7 +70,7 @@ class StandaloneModulesIT {
   private String runAlone(String module, Map<String, String> environment) throws IOException {
     String readme = Files.readString(Repository.ROOT.resolve(module).resolve("README.md"));
     String example = SNIPPET.matcher(readme).results().findFirst().orElseThrow().group(1);
-    // Not the examples' jar, whose manifest adds every library.
+    // Avoid the examples jar, because its manifest adds every library.
     List<String> classPath = new ArrayList<>(List.of(TARGET.resolve("classes").toString()));
     for (String jar : jars(module)) {
       Path file = TARGET.resolve("lib").resolve(jar);

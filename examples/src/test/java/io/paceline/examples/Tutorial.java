@@ -50,7 +50,7 @@ final class Tutorial {
     return take("text");
   }
 
-  /** Passes over a step that the test does in another way. */
+  /** Skips a step that the test performs differently. */
   void skip(String text) {
     next(text);
   }

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.DynamicNode;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Replays the corpus of each fuzz target: inputs made from the test vectors, and those that once
- * found a fault. docs/testing.md says how to look for more.
+ * Replays the corpus of each fuzz target: inputs made from the test vectors, and those that exposed
+ * a bug. docs/testing.md explains how to look for more.
  */
 final class FuzzCorpusTest {
   @TestFactory

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The metrics of real nodes, as they are and in a registry of Micrometer. */
+/** Tests the metrics of real nodes, both directly and through a Micrometer registry. */
 @Timeout(120)
 final class GossipMetersTest {
 

@@ -143,7 +143,7 @@ final class GossipNodeListenersTest {
     GossipNode b = nodes.start(config("b"), a);
     BlockingQueue<CatalogEvent> events = new LinkedBlockingQueue<>();
 
-    b.catalog().ready().get(30, TimeUnit.SECONDS); // a change of the freshness is an event, too
+    b.catalog().ready().get(30, TimeUnit.SECONDS); // freshness changes are events too
     Subscription watch = b.catalog().watch("web", events::add, executor);
 
     assertThat(events.poll(30, TimeUnit.SECONDS)).isInstanceOf(CatalogEvent.Current.class);

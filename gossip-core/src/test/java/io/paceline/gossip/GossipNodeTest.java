@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Real nodes on loopback, several in this JVM. */
+/** Tests several real nodes on loopback in this JVM. */
 @Timeout(120)
 final class GossipNodeTest {
   private final LoopbackNodes nodes = new LoopbackNodes();

@@ -33,7 +33,7 @@ class NameLossTest {
     }
   }
 
-  /** Of two nodes that start within a second the one with the lower address keeps the name. */
+  /** If two nodes start within a second, the one with the lower address keeps the name. */
   private static GossipConfig.Builder twin(int port) {
     return GossipConfig.local("twin").leaveTimeout(Duration.ZERO).bind("127.0.0.1", port);
   }

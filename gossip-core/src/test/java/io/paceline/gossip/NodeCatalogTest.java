@@ -349,7 +349,7 @@ final class NodeCatalogTest {
     await().until(() -> shown(node).health() == HealthStatus.PASSING);
   }
 
-  /** A directory in the place of the temporary file: no write can succeed, as on a full disk. */
+  /** A directory in place of the temporary file makes every write fail, as on a full disk. */
   @Test
   void a_change_that_cannot_be_stored_is_not_replicated(@TempDir Path directory) throws Exception {
     GossipNode owner = start("owner", Optional.of(directory));

@@ -345,6 +345,6 @@ final class NodeOperationsTest {
         .isBetween(Duration.ZERO, Duration.ofSeconds(1));
     assertThat(a.rtt("a", "b").join()).isPresent();
     assertThat(a.rtt("a", "absent-member").join()).isEmpty();
-    assertThat(b.name() + c.name()).isEqualTo("bc"); // they were there all the time
+    assertThat(b.name() + c.name()).isEqualTo("bc"); // both nodes were running the whole time
   }
 }

@@ -36,7 +36,7 @@ final class ApiServerPath implements AutoCloseable {
     return listener.getLocalPort();
   }
 
-  /** Closes all connections, also new ones until {@link #repair}. */
+  /** Closes all connections, including new ones until {@link #repair}. */
   void cut() throws IOException {
     admits.complete(false);
     admits = CompletableFuture.completedFuture(false);

@@ -18,7 +18,10 @@ interface ControlPlane {
   /** Sets the status and the annotations. */
   void update(TestPod pod) throws IOException, InterruptedException;
 
-  /** With a grace period, the pod stays terminating: no kubelet confirms its end. */
+  /**
+   * With a grace period, the pod stays terminating, because no kubelet confirms that it has
+   * stopped.
+   */
   void delete(TestPod pod, int graceSeconds) throws IOException, InterruptedException;
 
   /** Returns the reason and the message of each event on a pod. */

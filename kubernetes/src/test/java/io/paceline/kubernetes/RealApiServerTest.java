@@ -64,7 +64,7 @@ class RealApiServerTest extends KubernetesPodsTest {
     try (ApiServer server =
         new ApiServer(config(Optional.empty()), times(ofSeconds(1), PATIENCE))) {
       FutureTask<String> list = new FutureTask<>(() -> server.list(node, pod -> {}));
-      // Leaves a connection open, so that the time limit of connecting plays no part.
+      // Leaves a connection open, so that the connect timeout does not matter.
       Awaitility.await().ignoreExceptions().until(() -> !server.list(node, pod -> {}).isEmpty());
 
       real.freezeStorage(true);

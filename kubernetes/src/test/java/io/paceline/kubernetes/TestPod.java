@@ -99,7 +99,7 @@ final class TestPod {
                 status));
   }
 
-  /** As the agent reads it. */
+  /** Parses the pod as the agent does. */
   List<PodService> read() {
     metadata.putIfAbsent("uid", "uid-of-" + name);
     return PodService.of("n", SERIALIZATION.unmarshal(json(), PodResource.class));

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real sockets and commands, on 127.0.0.1. */
+/** Tests the built-in seed providers with real sockets and commands, on 127.0.0.1. */
 class BuiltInSeedsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final InetSocketAddress SELF =

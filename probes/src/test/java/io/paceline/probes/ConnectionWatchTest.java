@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The idle connection of a check, against servers that die, close it or have one thread. */
+/** Tests a check's idle connection against servers that die, close it or have one thread. */
 @Timeout(120)
 class ConnectionWatchTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();

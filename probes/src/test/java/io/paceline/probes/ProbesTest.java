@@ -293,7 +293,7 @@ class ProbesTest {
     }
   }
 
-  /** As the registry reads it. */
+  /** Converts a check to a probe, as the registry does. */
   static Probe probe(HealthCheck check) {
     return (Probe) CheckSource.read(check.definition().orElseThrow());
   }

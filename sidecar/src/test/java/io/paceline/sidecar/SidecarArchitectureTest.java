@@ -50,7 +50,7 @@ final class SidecarArchitectureTest {
           .callMethodWhere(
               target(nameMatching("catalog")).and(target(owner(assignableTo(GossipNode.class)))));
 
-  /** An agent must not spend time and memory on loading it. */
+  /** A running agent must not spend time and memory on loading Bouncy Castle. */
   @ArchTest
   static final ArchRule onlyTheTlsCommandReachesBouncyCastle =
       noClasses()

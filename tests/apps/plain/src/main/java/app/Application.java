@@ -83,7 +83,7 @@ public final class Application {
     return server;
   }
 
-  /** Asks with the JDK's DNS client. */
+  /** Looks up the port with the JDK DNS client. */
   private static int portInDns(Paceline server, String name) throws NamingException {
     var dns =
         new InitialDirContext(

@@ -12,7 +12,10 @@ import java.util.function.BiConsumer;
 import org.springframework.context.ApplicationContext;
 import org.springframework.util.ClassUtils;
 
-/** A server that is not a service. It prints what an application consists of, and what it sends. */
+/**
+ * A plain server outside the catalog. It prints an application's beans and the requests that it
+ * sends.
+ */
 final class Observer {
   /** JSON libraries differ in how they write null and angle brackets. */
   public record Order(String item, String note) {}
@@ -28,7 +31,7 @@ final class Observer {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
-  /** Shows whether a client repeats a request, follows a redirect, or keeps a cookie. */
+  /** Shows whether a client retries a request, follows a redirect, or keeps a cookie. */
   void observe(String client, BiConsumer<String, Order> post) {
     for (String status : List.of("200", "503", "303")) {
       try {
@@ -40,7 +43,7 @@ final class Observer {
     }
   }
 
-  /** Prints the class of each bean, and ends the process. */
+  /** Prints the class of each bean, and exits. */
   void finish(ApplicationContext context) {
     for (String name : context.getBeanDefinitionNames()) {
       String type = ClassUtils.getUserClass(context.getType(name)).getName();

@@ -80,7 +80,7 @@ final class WanLimitsTest extends WanFixture {
       peer.getOutputStream().write(HexFormat.of().parseHex(hello));
       assertThatThrownBy(
               () -> {
-                while (true) { // Updates wait for room, but each heartbeat is acknowledged.
+                while (true) { // Updates wait for buffer space, but each heartbeat is acknowledged.
                   peer.getOutputStream().write(heartbeats);
                 }
               })

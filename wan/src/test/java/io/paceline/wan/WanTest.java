@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Datacenters on real sockets. The simulator covers cuts, timeouts and routes. */
+/** Datacenters on real sockets. The simulator covers partitions, timeouts and routes. */
 final class WanTest extends WanFixture {
   @Test
   void loopback_needs_no_certificates_and_another_catalog_can_be_exported() throws Exception {

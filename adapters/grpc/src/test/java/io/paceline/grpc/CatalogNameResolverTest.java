@@ -35,7 +35,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The updates that a channel receives. The test runs the channel's tasks step by step. */
+/** Tests the updates that a channel receives. The test runs the channel's tasks step by step. */
 class CatalogNameResolverTest {
   private final SnapshotBuilder builder = new SnapshotBuilder();
   private final MemorySource source = new MemorySource();
@@ -220,7 +220,7 @@ class CatalogNameResolverTest {
   void the_listener_is_not_called_after_shutdown() {
     NameResolver resolver = start();
     int before = results.size();
-    resolver.refresh(); // under way
+    resolver.refresh(); // a refresh is already in progress
     resolver.shutdown();
     runTasks();
     put("n1", HealthStatus.PASSING);

@@ -54,14 +54,16 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A channel with default settings and real servers. The catalog notices no failure. */
+/**
+ * Tests a channel with default settings against real servers. The catalog does not detect failures.
+ */
 @Timeout(120)
 class ChooserLoadBalancerTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private final FakeSource catalog = new FakeSource();
 
-  /** The chooser's time stands still. It is far ahead, so that the resolver's timer never fires. */
+  /** The chooser's clock is fixed far in the future, so that the resolver's timer never fires. */
   private final Instant start = Instant.now().plus(Duration.ofDays(1));
 
   private final AtomicLong nanos = new AtomicLong();

@@ -21,8 +21,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * grpc-java without this adapter: its own DNS resolver, as docs/how-to/configure-dns-clients.md
- * describes it.
+ * Tests grpc-java's built-in DNS resolver, without this adapter, as described in
+ * docs/how-to/configure-dns-clients.md.
  */
 @Interop
 class DnsResolverInteropTest {

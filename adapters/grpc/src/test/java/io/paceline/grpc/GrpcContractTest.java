@@ -88,7 +88,7 @@ class GrpcContractTest extends AdapterContract {
     super.assertKind(failure, kind);
   }
 
-  /** Netty omits such a name. */
+  /** Netty omits the SNI name if it has no dot. */
   @Override
   protected boolean sendsServerNamesWithoutDot() {
     return false;

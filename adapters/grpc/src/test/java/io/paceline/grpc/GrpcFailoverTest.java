@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Real gRPC servers, each with a node of its own, and a channel that finds them. */
+/** Tests failover between real gRPC servers, each of which has its own gossip node. */
 @Timeout(180)
 @ExtendWith(TestClusterExtension.class)
 class GrpcFailoverTest {

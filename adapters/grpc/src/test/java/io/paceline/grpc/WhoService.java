@@ -38,7 +38,7 @@ final class WhoService implements BindableService {
     this.name = name;
   }
 
-  /** Which server answered. */
+  /** Makes a call and returns the name of the server that answered. */
   static String ask(Channel channel) {
     CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
     return ClientCalls.blockingUnaryCall(channel, WHO, options, "");
@@ -57,7 +57,9 @@ final class WhoService implements BindableService {
     return ClientCalls.futureUnaryCall(channel.newCall(WHO, options), text);
   }
 
-  /** Returns a builder with the policy {@code paceline}, without a resolver for the whole JVM. */
+  /**
+   * Returns a builder that uses the {@code paceline} policy, without registering a global resolver.
+   */
   @SuppressWarnings("deprecation") // the oldest supported gRPC has no other way
   static ManagedChannelBuilder<?> channelTo(
       String target, ChannelCredentials credentials, PacelineNameResolverProvider resolver) {

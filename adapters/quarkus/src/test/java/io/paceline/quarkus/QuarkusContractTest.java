@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 
-/** Runs Quarkus's REST client without Quarkus. {@code QuarkusIT} has a whole application. */
+/** Runs Quarkus's REST client without Quarkus. {@code QuarkusIT} tests a complete application. */
 class QuarkusContractTest extends AdapterContract {
   private final CalledServices services =
       new CalledServices(new ServiceChoosers(this::chooser), HOSTS);
@@ -85,7 +85,7 @@ class QuarkusContractTest extends AdapterContract {
     return body;
   }
 
-  /** Vert.x sends them only with its option {@code forceSni}. */
+  /** Vert.x sends such names only if its {@code forceSni} option is set. */
   @Override
   protected boolean sendsServerNamesWithoutDot() {
     return false;

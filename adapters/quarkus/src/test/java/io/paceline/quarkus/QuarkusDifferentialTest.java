@@ -22,8 +22,8 @@ import org.eclipse.microprofile.context.spi.ContextManagerProvider;
 import org.jboss.resteasy.reactive.client.api.QuarkusRestClientProperties;
 
 /**
- * It is here and not in {@code tests/differential}, because Quarkus needs another Netty than
- * Spring.
+ * This test is not in {@code tests/differential}, because Quarkus and Spring need different Netty
+ * versions.
  */
 class QuarkusDifferentialTest extends DifferentialContract {
   QuarkusDifferentialTest() {

@@ -22,7 +22,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.http.MediaType;
 import org.springframework.web.client.RestClient;
 
-/** What probes, deployment scripts and dashboards expect of a Spring application. */
+/** Tests the Actuator conventions that probes, deployment scripts and dashboards rely on. */
 @Timeout(180)
 class ActuatorConventionsTest {
   @Configuration(proxyBeanMethods = false)

@@ -36,7 +36,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.support.GenericApplicationContext;
 
-/** When an application is offered to callers, from its start to its stop. */
+/** Tests when an application is discoverable, from startup to shutdown. */
 @Timeout(180)
 class ApplicationLifecycleTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -78,7 +78,7 @@ class ApplicationLifecycleTest {
 
   @Test
   void is_offered_only_while_it_accepts_traffic_and_its_health_group_is_up() {
-    // The liveness state is an indicator that both generations of Actuator have.
+    // Use the liveness indicator, because it exists in both Actuator versions.
     try (var context =
         orders(
                 "management.health.livenessstate.enabled=true",
@@ -181,7 +181,7 @@ class ApplicationLifecycleTest {
               acknowledged.complete(orders.registry().drainAll().isDone());
             };
 
-        context.stop(); // unlike close(), it publishes no change of the readiness
+        context.stop(); // unlike close(), it publishes no readiness change
       }
       assertThat(acknowledged).isCompletedWithValue(true);
       assertThat(seen).hasSize(1);

@@ -25,7 +25,7 @@ import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.WebClient;
 
-/** The rules of calls that need other properties than those of the contract. */
+/** Tests call behavior that needs different properties than the contract tests use. */
 class CalledServiceTest {
   private static ConfigurableApplicationContext caller;
 
@@ -111,7 +111,7 @@ class CalledServiceTest {
       register("stock", b.port(), "near");
       WebClient client = caller.getBean("balancedWebClient", WebClient.Builder.class).build();
 
-      for (int i = 0; i < 40; i++) { // the key would take a retry to the same instance
+      for (int i = 0; i < 40; i++) { // the key would route a retry to the same instance
         String routing = SpringContract.headerFor(Routing.key("user-" + i));
         assertThat(
                 client

@@ -48,7 +48,10 @@ import org.springframework.web.reactive.function.BodyInserters;
 import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.WebClient;
 
-/** Spring's clients keep the contract. The extended suite has their less usual transports. */
+/**
+ * Runs the adapter contract against Spring's clients. The extended suite covers their less common
+ * transports.
+ */
 class ClientsContractTest {
   private static final String UNINTERRUPTIBLE = "the transport does not react to an interrupt";
 
@@ -142,7 +145,7 @@ class ClientsContractTest {
           .getBean("balancedWebClient", WebClient.Builder.class)
           .clone()
           .clientConnector(transport)
-          // The path arrives only if the filters after the load balancer's run.
+          // The path is set only if the filters that follow the load balancer's filter are run.
           .filter(
               (routed, next) ->
                   next.exchange(

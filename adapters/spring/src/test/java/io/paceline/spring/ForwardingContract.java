@@ -14,7 +14,7 @@ import java.util.concurrent.Future;
 abstract class ForwardingContract extends SpringContract {
   static final String ROUTE_HEADER = "X-Route";
 
-  /** What the gateway has thrown, by the ID of the route. */
+  /** The exceptions that the gateway has thrown, keyed by route ID. */
   static final Map<String, Throwable> failures = new ConcurrentHashMap<>();
 
   private static final HttpClient USER =

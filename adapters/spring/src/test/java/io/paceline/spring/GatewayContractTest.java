@@ -29,9 +29,9 @@ import reactor.core.publisher.Flux;
 import reactor.netty.DisposableServer;
 import reactor.netty.http.server.HttpServer;
 
-/** Spring Cloud Gateway keeps the contract for the calls that it forwards. */
+/** Runs the adapter contract against requests that Spring Cloud Gateway forwards. */
 class GatewayContractTest extends ForwardingContract {
-  // By the ID of the route.
+  // The routes, keyed by ID.
   private static final Map<String, Route> routes = new ConcurrentHashMap<>();
 
   private static ConfigurableApplicationContext gateway;
@@ -49,7 +49,7 @@ class GatewayContractTest extends ForwardingContract {
       return SpringContract::trusting;
     }
 
-    /** A response has only the status of a failure. */
+    /** Records exceptions, because the response only shows a status code. */
     @Bean
     WebFilter recordFailures() {
       return (exchange, chain) ->
@@ -64,7 +64,8 @@ class GatewayContractTest extends ForwardingContract {
             .run(
                 "--spring.main.web-application-type=reactive",
                 "--spring.cloud.gateway.server.webflux.enabled=true",
-                // A refresh for a change of the catalog could overwrite a newer one of the test.
+                // A refresh triggered by a catalog change could overwrite a newer one triggered by
+                // the test.
                 "--spring.cloud.gateway.server.webflux.route-refresh-listener.enabled=false",
                 "--paceline.discovery.verify-instance-address=false",
                 "--server.address=127.0.0.1",

@@ -140,7 +140,7 @@ class LoadBalancerTest {
     }
   }
 
-  /** The bean has the name of Spring's default, as in Spring's guide. */
+  /** The bean has the same name as Spring's default, as in the Spring guide. */
   static class OwnSupplier {
     @Bean
     ServiceInstanceListSupplier discoveryClientServiceInstanceListSupplier() {
@@ -263,7 +263,7 @@ class LoadBalancerTest {
                 "spring.cloud.loadbalancer.clients.weighted.configurations=weighted",
                 "spring.cloud.discovery.client.simple.instances.static[0].uri=http://localhost:2")
             .run();
-    // Loading a client's classes must not use up the five seconds of an ejection.
+    // Warm up the client, so that class loading does not use up the five-second ejection.
     register("first", echoPort());
     for (SpringClient client : SpringClient.values()) {
       assertThat(client.post("first", "call")).isEqualTo("call");
@@ -337,7 +337,10 @@ class LoadBalancerTest {
     }
   }
 
-  /** Each client, with and without a body, is killed or sends a redirect to its own closed port. */
+  /**
+   * Covers each client, with and without a body. The instance is either killed or redirects to its
+   * own closed port.
+   */
   static Stream<Arguments> lastWords() {
     String redirect =
         ScriptedHttpServer.response("303 See Other\r\nLocation: /receipt\r\nConnection: close", "");
@@ -463,7 +466,9 @@ class LoadBalancerTest {
     return request;
   }
 
-  /** So the first attempt goes to the given port, and a retry would have an instance. */
+  /**
+   * Sends the first attempt to the given port, then adds an echo instance that a retry could use.
+   */
   private static void registerAndAddEchoOnceChosen(String service, int port) {
     register(service, port);
     beforeSending = chosen -> register(service, echoPort());

@@ -13,7 +13,7 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
-/** Spring's properties are a front of the table of settings. */
+/** Verifies that the Spring properties map onto the shared settings table. */
 class MemberPropertiesTest {
   @Test
   void each_setting_is_read_from_its_property_and_from_the_agents_variable() {

@@ -24,7 +24,7 @@ import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.util.ClassUtils;
 import reactor.core.publisher.Flux;
 
-/** What is configured, and when. */
+/** Tests which beans are auto-configured, and under which conditions. */
 @Timeout(120)
 class PacelineAutoConfigurationTest {
   private final ApplicationContextRunner runner =

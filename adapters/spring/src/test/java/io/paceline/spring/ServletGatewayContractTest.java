@@ -38,7 +38,10 @@ import org.springframework.web.servlet.function.ServerRequest;
 import org.springframework.web.servlet.function.ServerResponse;
 import org.springframework.web.util.UriComponentsBuilder;
 
-/** Spring Cloud Gateway on servlets keeps the contract for the calls that it forwards. */
+/**
+ * Runs the adapter contract against requests that the servlet variant of Spring Cloud Gateway
+ * forwards.
+ */
 class ServletGatewayContractTest extends ForwardingContract {
   private static final HttpClient JDK =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(tls()).build();

@@ -29,7 +29,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
 import org.springframework.web.client.RestClient;
 
-/** Two applications as a user writes them, each with a web server and a node on loopback. */
+/** Tests two typical applications, each with a web server and a node on loopback. */
 @Timeout(180)
 class SpringApplicationTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -227,9 +227,7 @@ class SpringApplicationTest {
         .entries();
   }
 
-  /**
-   * The probes use Netty's codecs for HTTP/1 and HTTP/2; Tomcat closes a connection of the second.
-   */
+  /** The probes use Netty's codecs for HTTP/1 and HTTP/2; Tomcat closes HTTP/2 connections. */
   @Test
   void health_checks_run_on_the_netty_of_spring_boot() {
     ConfigurableApplicationContext shop = start("shop");
@@ -259,7 +257,7 @@ class SpringApplicationTest {
                         "the connection was closed without a response"));
   }
 
-  /** See ADR 106: the whole of this class ran on it. */
+  /** Confirms that this class ran on Spring Boot's Netty version (ADR 106). */
   @Test
   void the_netty_here_is_the_one_that_spring_boot_pins() {
     String pinned = SpringBootVersion.getVersion().startsWith("3.") ? "-4.1." : "-4.2.";

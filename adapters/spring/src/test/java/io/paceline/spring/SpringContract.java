@@ -31,7 +31,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import reactor.netty.http.client.HttpClient;
 
-/** The contract of all adapters, and Spring's further rules, in a running application. */
+/** Extends the adapter contract with Spring-specific rules, and runs it in a real application. */
 abstract class SpringContract extends AdapterContract {
   static final String ROUTING_HEADER = "X-Routing";
   private static final Map<String, Routing> routings = new ConcurrentHashMap<>();

@@ -26,17 +26,17 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.json.JsonParserFactory;
 
 /**
- * Generates the IDE's metadata from the table of settings. Generates the reference from that, and
- * from the metadata that the compiler has written for Spring's own properties.
+ * Generates the IDE metadata from the settings table. The reference page is generated from that
+ * metadata and from the compiler's metadata for the Spring-specific properties.
  */
 class SpringPropertiesReferenceTest {
   private static final String METADATA = "META-INF/spring-configuration-metadata.json";
 
-  /** Text in quotes, a property, a flag, or the form of an address. */
+  /** Matches quoted text, a property, a flag or an address format. */
   private static final Pattern LITERAL =
       Pattern.compile("\"(.+?)\"|(paceline(?:\\.[a-z-]+)+|\\$[A-Z_]+|HOST\\[:PORT])");
 
-  /** The defaults that {@link NodeFactory} has in place of the builder's. */
+  /** The builder defaults that {@link NodeFactory} overrides. */
   private static final Map<Setting<?>, String> DEFAULTS =
       Map.of(
           Settings.NODE,
@@ -132,7 +132,7 @@ class SpringPropertiesReferenceTest {
 
   @Test
   void the_page_is_current() throws IOException {
-    // The page of options describes the settings that the agent has too.
+    // Settings that are shared with the agent are described on the agent options page.
     List<String> options = Settings.all().stream().map(Setting::property).toList();
     String rows =
         properties().stream()

@@ -18,7 +18,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** What Spring Boot prints when the application cannot start. */
+/** Tests what Spring Boot prints when the application cannot start. */
 @ExtendWith(OutputCaptureExtension.class)
 class StartupFailureAnalyzerTest {
   @ImportAutoConfiguration({

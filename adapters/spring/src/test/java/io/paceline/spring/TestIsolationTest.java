@@ -21,7 +21,7 @@ import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 
-/** Tests as users write them. The arguments stand for the application's own configuration. */
+/** Runs typical user tests. The arguments simulate the application's own configuration. */
 @Timeout(120)
 class TestIsolationTest {
   private static Paceline cluster;

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
-/** The rules of the union. The tests in tests/system run it with Eureka and with Consul. */
+/**
+ * Tests how two registries are merged. The system tests cover this with real Eureka and Consul
+ * servers.
+ */
 class UnionSourceTest {
   private static final String LOOPBACK = "127.0.0.1";
   private static final Map<String, String> MARKED = Map.of(ProcessMark.KEY, "first");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** What happens when a task throws an {@link Error}. */
+/** Tests what happens when a task throws an {@link Error}. */
 @Timeout(60)
 @Isolated // replaces the standard error stream, to which the tests log
 class TaskFailuresTest {

@@ -17,7 +17,7 @@ final class PemKeyTest {
   /** The format does not depend on the size, and a larger key takes seconds to generate. */
   private static final int RSA_BITS = 1024;
 
-  /** The bytes of algorithm and lengths that come before an RSA key in PKCS #8. */
+  /** The size of the PKCS #8 header (algorithm and lengths) that precedes an RSA key. */
   private static final int RSA_HEAD = 26;
 
   private static PrivateKey read(String label, byte[] der) throws IOException {

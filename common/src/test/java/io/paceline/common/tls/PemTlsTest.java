@@ -191,7 +191,7 @@ final class PemTlsTest {
     Files.setLastModifiedTime(Files.write(file, Files.readAllBytes(source)), modified);
   }
 
-  /** The steps of the kubelet's AtomicWriter. */
+  /** Updates the files the same way as the kubelet's AtomicWriter. */
   private void mount(String version, Issued files) throws IOException {
     Path folder = Files.createDirectory(directory.resolve(version));
     Files.copy(files.certificate(), folder.resolve("tls.crt"));

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 
-/** {@code tests/system/consumers/run} has the cases with real class paths. */
+/** {@code tests/system/consumers/run} covers real class paths. */
 class RequiredLibrariesTest {
   private final RequiredLibraries libraries = RequiredLibraries.of("gossip");
 

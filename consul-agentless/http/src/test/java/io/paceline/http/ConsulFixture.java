@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The catalog that the recorded answers of Consul were taken from. */
+/** The catalog that Consul's responses were recorded from. */
 public final class ConsulFixture {
   public static final String SELF = "srv1";
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The API of a catalog and a registry that no gossip node is behind. */
+/** Tests the API on a catalog and a registry without a gossip node. */
 @Timeout(60)
 class HttpApiTest {
   @AutoClose

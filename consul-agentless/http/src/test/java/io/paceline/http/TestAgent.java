@@ -70,8 +70,8 @@ public final class TestAgent implements AutoCloseable {
   }
 
   /**
-   * Returns when this agent's catalog has all nodes of the peer's, and is current again. The nodes
-   * arrive first, and a list is refused until the join is complete.
+   * Returns when this agent's catalog has all of the peer's nodes, and is current again. The nodes
+   * arrive first, and list requests are rejected until the join is complete.
    */
   public void join(TestAgent peer) {
     Collection<NodeEntry> expected = peer.local.catalog().nodes();
@@ -103,7 +103,7 @@ public final class TestAgent implements AutoCloseable {
     return api.handle(call(method, uri, body)).toCompletableFuture();
   }
 
-  /** A request of another client than this process. */
+  /** Sends a request on behalf of an external client. */
   public CompletableFuture<HttpReply> send(HttpCall call) {
     return api.handle(call).toCompletableFuture();
   }

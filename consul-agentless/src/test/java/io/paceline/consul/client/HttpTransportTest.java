@@ -41,7 +41,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** What a server may do to its client, and what the client must not do by itself. */
+/** Tests how the client handles misbehaving servers, and that it takes no action on its own. */
 final class HttpTransportTest {
   private static final Duration LONG = Duration.ofSeconds(20);
   private static final ConsulRequest READ = ConsulRequest.get(LONG, "status", "leader");
@@ -116,7 +116,10 @@ final class HttpTransportTest {
     }
   }
 
-  /** Gives up before the default idle timeout would close them. */
+  /**
+   * Waits for the connections to close, but not long enough for the default idle timeout to close
+   * them.
+   */
   private void awaitClosedConnections() {
     await().atMost(LONG).untilAsserted(() -> assertThat(server.openConnections()).isZero());
   }
@@ -209,7 +212,7 @@ final class HttpTransportTest {
     assertThat(e).hasMessageContaining("no response within 150 ms");
   }
 
-  /** After this host's address has changed, every connection is silent. */
+  /** When this host's address changes, all existing connections hang. */
   @Test
   void idle_connections_are_dropped_when_a_request_gets_no_response() throws ConsulException {
     execute(READ);
@@ -226,7 +229,7 @@ final class HttpTransportTest {
     server.script(
         (request, out) -> {
           out.write("HTTP/1.1 200 OK\r\nContent-Length: 50000\r\n\r\n".getBytes(ascii()));
-          while (true) { // each byte starts a socket's own time-out again
+          while (true) { // each byte would reset a socket read timeout
             out.write('x');
             out.flush();
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
@@ -263,7 +266,7 @@ final class HttpTransportTest {
     awaitClosedConnections();
   }
 
-  /** Answers with that, compressed; returns how long it is then. */
+  /** Responds with the compressed body, and returns its compressed length. */
   private int answerCompressed(byte[] body) throws IOException {
     ByteArrayOutputStream zipped = new ByteArrayOutputStream();
     try (OutputStream gzip = new GZIPOutputStream(zipped)) {
@@ -417,7 +420,7 @@ final class HttpTransportTest {
     assertThat(server.connections()).isEqualTo(1);
   }
 
-  /** By the kernel's own word, in which 2 is the timer that asks a silent peer, in 1/100 s. */
+  /** Reads the kernel's socket table, where timer 2 is the keepalive timer, in units of 10 ms. */
   @Test
   @Interop
   void host_that_vanishes_during_a_blocking_query_is_missed_after_seconds() throws Exception {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-/** What the engines rely on when they chain requests. */
+/** Tests the behavior that the engines rely on when they chain requests. */
 final class PendingTest {
   private final List<String> events = new ArrayList<>();
 

@@ -23,18 +23,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server on loopback that answers as a test tells it to, down to the bytes: what a real Consul
- * cannot be made to do. One thread per connection.
+ * A loopback server whose responses are scripted byte for byte, to produce faults that a real
+ * Consul cannot. It uses one thread per connection.
  */
 public final class ScriptedServer implements AutoCloseable {
-  /** What came in. Header names are in lower case. */
+  /** A received request. Header names are in lower case. */
   public record Received(String line, Map<String, String> headers, String body) {
     public String path() {
       return line.split(" ")[1];
     }
   }
 
-  /** Writes the answer; a connection ends when it returns false or throws. */
+  /** Writes a response. The connection is closed if the script returns false or throws. */
   @FunctionalInterface
   public interface Script {
     boolean answer(Received request, OutputStream out) throws IOException;
@@ -52,7 +52,7 @@ public final class ScriptedServer implements AutoCloseable {
     OwnedThreads.daemon("scripted-server", this::accept).start();
   }
 
-  /** Always this status, these header lines and this body. */
+  /** Returns a script that always responds with the given status, body and headers. */
   public static Script always(int status, String body, String... headers) {
     return (request, out) -> write(out, status, body, headers);
   }
@@ -100,7 +100,7 @@ public final class ScriptedServer implements AutoCloseable {
         OwnedThreads.daemon("scripted-connection", () -> serve(socket)).start();
       }
     } catch (IOException e) {
-      // closed
+      // The listener was closed.
     }
   }
 
@@ -117,7 +117,7 @@ public final class ScriptedServer implements AutoCloseable {
         goOn = script.answer(request, socket.getOutputStream());
       }
     } catch (IOException e) {
-      // the client went away, which is what some tests are about
+      // The client disconnected, which some tests expect.
     } finally {
       open.remove(socket);
     }

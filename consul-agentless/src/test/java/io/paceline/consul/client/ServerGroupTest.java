@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
-/** Which server is asked, and which next. */
+/** Tests server selection and failover. */
 final class ServerGroupTest {
   private static final ConsulRequest READ =
       ConsulRequest.get(Duration.ofSeconds(1), "status", "leader");
@@ -105,7 +105,7 @@ final class ServerGroupTest {
     statuses.put("a", 0);
     statuses.put("b", 500);
     assertThat(call(servers).body()).isEqualTo("c");
-    statuses.put("b", 307); // no Consul says that: something is in its place
+    statuses.put("b", 307); // Consul never sends this, so it is another server
     assertThat(call(servers).body()).isEqualTo("c");
     statuses.put("c", 429);
     asked.clear();

@@ -18,8 +18,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * What {@link GossipCluster} is to a real gossip node, for one run of a node of the simulator. The
- * simulation must watch it, so that it gets the node's events.
+ * The equivalent of {@link GossipCluster} for one run of a simulated node. It must be registered
+ * with the simulation to receive the node's events.
  */
 public final class VirtualCluster implements Cluster, Checker {
   private final VirtualNode node;

@@ -21,7 +21,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The rules of the binding. consul-http tests each request, and compares responses with Consul. */
+/**
+ * Tests the JSON binding rules. consul-http tests each request, and compares responses with Consul.
+ */
 class ConsulJsonTest {
   private static final NodeEntry NODE = NodeEntry.builder("n", "10.0.0.1", "dc1").build();
 

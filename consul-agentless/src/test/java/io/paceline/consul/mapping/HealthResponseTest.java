@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of Consul's JSON. */
+/** Tests the parsing of Consul's health responses. */
 final class HealthResponseTest {
   private static List<ServiceEntry> parse(String json) throws ConsulException {
     return HealthResponse.parse(json);

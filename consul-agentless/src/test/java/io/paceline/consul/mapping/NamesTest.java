@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Addresses of servers and names of nodes. */
+/** Tests server addresses and node names. */
 final class NamesTest {
   @Test
   void server_is_written_with_or_without_scheme_and_port() {

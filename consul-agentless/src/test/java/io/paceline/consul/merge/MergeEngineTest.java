@@ -34,7 +34,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** The merge of a scripted gossip cluster with a model of Consul, in virtual time. */
+/** Tests merging a scripted gossip cluster with a model of Consul, in virtual time. */
 final class MergeEngineTest {
   private static final Map<String, String> REGISTERS = Map.of(ClusterMember.ACCESS_TAG, "dc1");
 

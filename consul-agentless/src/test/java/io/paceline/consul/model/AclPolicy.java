@@ -4,7 +4,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** What one token may do (Consul: {@code acl.Authorizer}). Without a matching rule, nothing. */
+/**
+ * The permissions of one token (Consul: {@code acl.Authorizer}). Access is denied unless a rule
+ * matches.
+ */
 final class AclPolicy {
   private static final Pattern RULE =
       Pattern.compile("([a-z]+)(_prefix)?\\s*\"([^\"]*)\"\\s*\\{\\s*policy\\s*=\\s*\"(\\w+)\"");

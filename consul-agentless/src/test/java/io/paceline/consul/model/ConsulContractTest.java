@@ -70,7 +70,7 @@ final class ConsulContractTest {
           "session/list?stale",
           "session/node/one?stale");
 
-  /** The parts of an error's text by which the client tells errors apart. */
+  /** The phrases that the client uses to tell errors apart. */
   private static final List<String> PHRASES =
       List.of(
           "Permission denied",
@@ -118,7 +118,7 @@ final class ConsulContractTest {
       return server.apply(get(read + "&wait=60s&index=" + indexes.get(read)));
     }
 
-    /** Reads, and says how the index has moved since the last time. */
+    /** Performs a read, and describes how the index has changed since the last one. */
     String observe(String read) {
       ModelResponse response = send(get(read));
       Long before = indexes.put(read, response.index());
@@ -325,7 +325,7 @@ final class ConsulContractTest {
     write(side -> request);
   }
 
-  /** Each blocking query that the write ends in the model must end in Consul too. */
+  /** Applies a write. Each blocking query that it wakes in the model must also wake in Consul. */
   private void write(Function<Side, ModelRequest> request) {
     Map<String, CompletableFuture<ModelResponse>> held = new TreeMap<>();
     READS.forEach(read -> held.put(read, modelled.hold(read)));

@@ -27,19 +27,19 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consul's servers of one datacenter, in memory and in virtual time. Not thread-safe.
+ * The Consul servers of one datacenter, in memory and in virtual time. Not thread-safe.
  *
- * <p>The model has the parts of Consul that decide whether a client's answer is true: the indexes
- * and blocking queries of the catalog, sessions, transactions, ACLs, and replication. Raft itself
- * is reduced to its effects. A majority of connected servers elects a leader after a delay. The
- * leader commits each write at once, and the followers apply it after their lag. {@link
- * ModelServer} has the faults of a single server, and this class those of the whole cluster.
+ * <p>The model has the parts of Consul that decide whether a client's answer is correct: the
+ * indexes and blocking queries of the catalog, sessions, transactions, ACLs, and replication. Raft
+ * itself is reduced to its effects. A majority of connected servers elects a leader after a delay.
+ * The leader commits each write at once, and the followers apply it after their lag. {@link
+ * ModelServer} injects single-server faults, and this class injects cluster-wide ones.
  *
  * <p>It behaves as Consul 1.14 does, and {@code ConsulContractTest} runs the same requests against
  * both. A request for something that the model lacks throws an {@link AssertionError}.
  */
 public final class ConsulModel {
-  /** The token that may do everything. */
+  /** A token with full access. */
   public static final String MANAGEMENT_TOKEN = "00000000-0000-4000-8000-000000000001";
 
   /** How long the servers are without a leader after they have lost one. */
@@ -56,7 +56,7 @@ public final class ConsulModel {
     }
   }
 
-  /** Gets each write that the leader has executed, apart from the renewals of sessions. */
+  /** Receives each write that the leader has executed, except for session renewals. */
   public Consumer<String> writeLog = line -> {};
 
   /** Gets each write that is executed after its client has stopped waiting for it. */
@@ -108,7 +108,7 @@ public final class ConsulModel {
     return Optional.ofNullable(leader);
   }
 
-  /** Lets a check follow a session, as Consul does from 1.20 on. The contract does not cover it. */
+  /** Enables session checks, as in Consul 1.20 and later. The contract test does not cover them. */
   public void enableSessionChecks() {
     hasSessionChecks = true;
   }
@@ -165,7 +165,7 @@ public final class ConsulModel {
     return new Backup(committed);
   }
 
-  /** Restores a backup into the running cluster. The indexes of the catalog go back with it. */
+  /** Restores a backup into the running cluster. This also rolls back the catalog indexes. */
   public void restore(Backup backup) {
     publish(committed.restore(backup.state));
     restartSessionTimers();
@@ -358,7 +358,7 @@ public final class ConsulModel {
     };
   }
 
-  // What a test does and sees as an operator, whatever the state of the servers.
+  // Operator access for tests, which works regardless of the servers' state.
 
   /**
    * Writes with the management token, and fails if Consul refuses.
@@ -379,7 +379,7 @@ public final class ConsulModel {
     return new Reads(committed, ModelRequest.get("/v1/" + path), AclPolicy.ALL).response().json();
   }
 
-  /** Returns how many writes have succeeded, including the ends of sessions. */
+  /** Returns how many writes have succeeded, including session invalidations. */
   public int raftEntries() {
     return raftEntries;
   }

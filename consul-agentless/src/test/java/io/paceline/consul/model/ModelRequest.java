@@ -47,7 +47,7 @@ public record ModelRequest(String method, String target, String token, String bo
     return Arrays.stream(path.split("/")).map(ModelRequest::unescape).toList();
   }
 
-  /** Returns the first value of a query parameter. That of a flag is empty. */
+  /** Returns the first value of a query parameter. A flag has an empty value. */
   Optional<String> parameter(String name) {
     int query = target.indexOf('?');
     if (query >= 0) {

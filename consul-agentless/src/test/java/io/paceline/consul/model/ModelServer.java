@@ -20,10 +20,13 @@ public final class ModelServer {
   /** Consul's {@code rpc_hold_timeout}. */
   private static final Duration LEADER_WAIT = Duration.ofSeconds(7);
 
-  /** How long a follower still names a leader that has become silent, at Consul's defaults. */
+  /** How long a follower keeps reporting an unreachable leader, with Consul's default settings. */
   private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(5);
 
-  /** How long a connection between servers survives silence: yamux's keepalive and its timeout. */
+  /**
+   * How long an unresponsive connection between servers stays open: the yamux keepalive interval
+   * plus its timeout.
+   */
   private static final Duration RPC_KEEPALIVE = Duration.ofSeconds(40);
 
   private static final Duration WAIT_DEFAULT = Duration.ofMinutes(5);
@@ -43,7 +46,7 @@ public final class ModelServer {
   private boolean hadContact;
   private long contactLostAt;
 
-  /** Invalidates the Raft entries that were on their way when the contact was lost. */
+  /** Invalidates the Raft entries that were in flight when contact was lost. */
   private int contactsLost;
 
   ModelServer(ConsulModel cluster, String address) {
@@ -96,7 +99,7 @@ public final class ModelServer {
     cluster.onConnectivityChange();
   }
 
-  /** Freezes the process or lets it continue. It then executes the requests that have piled up. */
+  /** Pauses or resumes the process. On resuming, it executes the requests that have piled up. */
   public void setFrozen(boolean value) {
     frozen = value && running;
     cluster.onConnectivityChange();
@@ -105,7 +108,7 @@ public final class ModelServer {
     }
   }
 
-  /** Cuts it off from the other servers, or reconnects it. Clients still reach it. */
+  /** Partitions this server from the others, or reconnects it. Clients can still reach it. */
   public void setIsolated(boolean value) {
     isolated = value;
     cluster.onConnectivityChange();
@@ -195,8 +198,8 @@ public final class ModelServer {
     private boolean knewLeader;
     private Duration lastContact = Duration.ZERO;
     private long restoresSeen;
-    private boolean severed; // from the server that holds it
-    private boolean abandoned; // by its client
+    private boolean severed; // disconnected from the server that holds it
+    private boolean abandoned; // the client has disconnected
 
     private Exchange(ModelRequest request, Consumer<Optional<ModelResponse>> onEnd) {
       this.request = request;
@@ -274,7 +277,7 @@ public final class ModelServer {
       }
     }
 
-    /** The restore of a snapshot ends all blocking queries, with the results from before it. */
+    /** Restoring a snapshot wakes all blocking queries, which return their previous results. */
     void onApplied(ModelServer server) {
       if (!server.equals(holder) || lastRun == null) {
         return;
@@ -289,7 +292,8 @@ public final class ModelServer {
     }
 
     /**
-     * A forwarded query fails with the connection to the leader, which is late if that is silent.
+     * A forwarded query fails when the connection to the leader does, which takes a while if the
+     * leader hangs.
      */
     void onLeadership() {
       if (holder == null) {

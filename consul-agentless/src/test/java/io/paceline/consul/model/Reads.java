@@ -52,7 +52,7 @@ final class Reads {
     return result.watched().equals(other.result.watched());
   }
 
-  /** Consul tells only a request with a token that ACLs have hidden something. */
+  /** Consul reports that results were filtered by ACLs only if the request has a token. */
   ModelResponse response() {
     ModelResponse response =
         ModelResponse.of(200, result.body().get().toString()).with("X-Consul-Index", index());

@@ -45,7 +45,7 @@ final class StateStore {
     }
   }
 
-  /** The place of one instance. */
+  /** The location of one instance. */
   record Location(String node, String serviceId) {}
 
   private long raftIndex;
@@ -104,7 +104,9 @@ final class StateStore {
     return index("nodes", "services", "checks");
   }
 
-  /** A service without instances has the index at which any service last lost all of its own. */
+  /**
+   * A service without instances reports the index at which a service last lost its final instance.
+   */
   long serviceIndex(String service) {
     long index = index(instancesOf(service).isEmpty() ? "extinct-service" : "service/" + service);
     return index > 0 ? index : catalogIndex();
@@ -132,7 +134,9 @@ final class StateStore {
 
   // Nodes.
 
-  /** A node that has the ID under another name is removed: Consul takes that for a rename. */
+  /**
+   * Removes any node with the same ID and a different name, because Consul treats that as a rename.
+   */
   void putNode(JsonObject row) {
     String name = text(row, "Node");
     String id = text(row, "ID");

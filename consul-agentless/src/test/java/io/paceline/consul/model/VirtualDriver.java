@@ -38,7 +38,9 @@ public final class VirtualDriver implements ConsulDriver {
     UP,
     /** Connections are refused, and open ones are reset. */
     REFUSED,
-    /** Packets are dropped. TCP repeats them until the link is back or the request times out. */
+    /**
+     * Packets are dropped. TCP retransmits them until the link is back or the request times out.
+     */
     SILENT
   }
 
@@ -59,7 +61,7 @@ public final class VirtualDriver implements ConsulDriver {
   /** Returns a response for a request that the servers then never see. */
   public Function<ConsulRequest, Optional<ConsulResponse>> refusal = request -> Optional.empty();
 
-  /** Like {@link #refusal}, for a test that tells the servers apart. By default it asks that. */
+  /** Like {@link #refusal}, but also receives the server address. Delegates to it by default. */
   public BiFunction<ConsulAddress, ConsulRequest, Optional<ConsulResponse>> script =
       (server, request) -> refusal.apply(request);
 
@@ -120,7 +122,7 @@ public final class VirtualDriver implements ConsulDriver {
     }
   }
 
-  /** Stops the process, as a long garbage collection does, or lets it continue. */
+  /** Pauses the process, as a long garbage collection would, or resumes it. */
   public void setPaused(boolean value) {
     paused = value;
     while (!paused && !afterPause.isEmpty()) {
@@ -196,7 +198,7 @@ public final class VirtualDriver implements ConsulDriver {
     return addresses;
   }
 
-  /** Also stands for a crash: no timer runs and no response arrives afterwards. */
+  /** Also simulates a crash: no timer runs and no response arrives afterwards. */
   @Override
   public void close() {
     closed = true;
@@ -223,7 +225,7 @@ public final class VirtualDriver implements ConsulDriver {
       overTheLink(() -> scripted.ifPresentOrElse(this::complete, this::arrive));
     }
 
-    /** A request that is on its way arrives even if its sender has given up meanwhile. */
+    /** An in-flight request still arrives after its sender has aborted it. */
     private void arrive() {
       if (silentServers.contains(address.destination())) {
         return;

@@ -136,7 +136,7 @@ record Writes(StateStore state, AclPolicy policy) {
 
   // Transactions.
 
-  /** Applies all operations. Every failure of one, also for lack of a right, has the status 409. */
+  /** Applies all operations. Any failure, including a missing permission, returns status 409. */
   void transact(JsonArray operations) {
     if (operations.size() > OPERATIONS_MAX) {
       throw new Refusal(413, "Transaction contains too many operations");

@@ -18,7 +18,7 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The cache of decisions, in virtual time. The agent's tests ask a real server. */
+/** Tests the decision cache in virtual time. The agent's tests use a real server. */
 final class AclAuthorizerTest {
   private static final AclPermission WEB = new AclPermission("service", "web", "write");
 

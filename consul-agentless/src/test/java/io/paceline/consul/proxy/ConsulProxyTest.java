@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Failover and limits, with faults that a real server cannot be made to have. */
+/** Tests failover and limits, with faults that cannot be injected into a real server. */
 @Timeout(120)
 final class ConsulProxyTest {
   private ScriptedServer first;

@@ -28,7 +28,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The rules of blocking queries, in virtual time. */
+/** Tests blocking queries in virtual time. */
 final class BlockingQueryTest {
   private static final ConsulAddress A = ConsulAddress.parse("a");
   private static final ConsulAddress B = ConsulAddress.parse("b");

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which requests a catalog sends, and what it says about its own knowledge, in virtual time. */
+/** Tests the requests that a catalog sends and the freshness that it reports, in virtual time. */
 final class ReadEngineTest {
   private static final String EVERYTHING = "/internal/ui/nodes";
   private static final int IDLE_SECONDS = 601;

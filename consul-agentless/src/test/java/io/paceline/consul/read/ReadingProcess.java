@@ -67,7 +67,7 @@ public final class ReadingProcess {
     return catalog.snapshot().service(service);
   }
 
-  /** Lets time pass until the condition holds, and fails if that takes longer. */
+  /** Advances time until the condition holds, and fails if the time limit is reached first. */
   public void within(int seconds, BooleanSupplier condition) {
     assertThat(consul.time().runUntil(condition, Duration.ofSeconds(seconds)))
         .as("the condition holds within %d s", seconds)

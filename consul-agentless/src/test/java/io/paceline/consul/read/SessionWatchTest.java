@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a reader shows of a killed process, with servers that tie no check to a session. */
+/** Tests how a reader shows a killed process when the servers do not support session checks. */
 final class SessionWatchTest {
   private final ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 3, 1);
 
@@ -44,7 +44,7 @@ final class SessionWatchTest {
   void instance_is_critical_while_its_node_has_no_session(boolean followAll, boolean withAcls) {
     putOfMember(consul, "a", "web");
     openSession("a", 25);
-    if (withAcls) { // without any right to read sessions
+    if (withAcls) { // without the session:read permission
       consul.setToken(
           "reader",
           "node_prefix \"\" { policy = \"read\" } service_prefix \"\" { policy = \"read\" }");

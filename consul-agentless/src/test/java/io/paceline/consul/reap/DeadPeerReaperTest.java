@@ -56,7 +56,7 @@ final class DeadPeerReaperTest {
     return RegistrationConfig.builder(name, "10.0.0.1").expectedProcesses(1).build();
   }
 
-  /** Starts a process. An earlier one of this name is killed. */
+  /** Starts a process. Any earlier process with this name is killed. */
   private VirtualDriver start(String name) {
     VirtualDriver driver = new VirtualDriver(consul, name.hashCode() + consul.time().now());
     Optional.ofNullable(drivers.put(name, driver)).ifPresent(VirtualDriver::close);
@@ -369,7 +369,7 @@ final class DeadPeerReaperTest {
 
   @Test
   void members_that_died_before_do_not_count_as_a_mass_that_dies_now() {
-    // as with containers: each dead one is replaced by one of another name, and is never reaped
+    // As with containers, each dead member is replaced under a new name and is never reaped.
     for (int i = 0; i < 8; i++) {
       declareDead("gone-" + i);
       run(Duration.ofSeconds(61));

@@ -5,7 +5,10 @@ import io.paceline.consul.reap.PeerNodes.PeerRecord;
 import io.paceline.consul.settings.RegistrationConfig;
 import io.paceline.consul.status.ConsulException;
 
-/** A reaper's writes to a peer's node as it was read once, for tests with a real server. */
+/**
+ * Performs a reaper's writes against a previously read state of a peer's node, for tests with a
+ * real server.
+ */
 public final class FencedWrites {
   private final ServerGroup servers;
   private final PeerNodes peers;

@@ -59,7 +59,7 @@ final class RegistrationEngineTest {
     return new RegistrationEngine(driver.servers(), config, () -> {});
   }
 
-  /** The servers are of 1.21 or later, unless the test has the tag {@code older-server}. */
+  /** Simulates Consul 1.21 or later, unless the test is tagged {@code older-server}. */
   @BeforeEach
   void chooseVersion(TestInfo test) {
     if (!test.getTags().contains("older-server")) {
@@ -88,7 +88,7 @@ final class RegistrationEngineTest {
     consul.time().runFor(time);
   }
 
-  /** Returns "left", or the reason why it could not within the 5 s that a leave has. */
+  /** Returns "left", or the reason why leaving did not finish within its 5 s timeout. */
   private String leave() {
     AtomicReference<String> outcome = new AtomicReference<>("no result");
     engine.leave().onResult(done -> outcome.set("left"), e -> outcome.set(e.toString()));
@@ -782,7 +782,7 @@ final class RegistrationEngineTest {
         "[{\"Name\":\"web-1\",\"Addr\":\"10.0.0.1\",\"Port\":%s,\"Status\":1}]".formatted(port);
   }
 
-  /** What the leader does when a member of the pool is up. */
+  /** Registers the node as the leader does for an alive member of the pool. */
   private void serversRegister(String id) {
     poolHasNameAt(8301);
     consul.put(

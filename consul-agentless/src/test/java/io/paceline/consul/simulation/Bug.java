@@ -18,22 +18,22 @@ import java.util.OptionalLong;
 enum Bug {
   NONE(Guarantee.MEMBERS_SURVIVE, Kind.values()),
 
-  /** Takes an error, such as that for a deleted token, for an empty list. */
+  /** Treats an error, such as one for a deleted token, as an empty list. */
   ERROR_IS_EMPTY(Guarantee.NO_FALSE_DENIAL, Kind.TOKEN_DELETED),
 
-  /** Believes a server that has lost the leader. */
+  /** Trusts a server that has lost the leader. */
   IGNORES_LAST_CONTACT(Guarantee.NO_DEAD_INSTANCE, Kind.SERVER_ISOLATED),
 
   /** Never marks or removes the node of a dead peer. */
   NEVER_REAPS(Guarantee.VIEWS_BECOME_EQUAL, Kind.HOST_LOST_FOR_GOOD),
 
-  /** Forgets a timer at each failed request. */
+  /** Leaks a timer on each failed request. */
   LEAKS_AT_ERRORS(Guarantee.NOTHING_GROWS, Kind.TOKEN_DELETED),
 
-  /** Does not expect that a session can be gone. */
+  /** Throws when its session no longer exists. */
   THROWS_AT_LOST_SESSION(Guarantee.MEMBERS_SURVIVE, Kind.DATA_LOST),
 
-  /** Does not read again after a refusal. */
+  /** Never retries a rejected read. */
   GIVES_UP_AFTER_A_REFUSAL(Guarantee.ALWAYS_AN_ANSWER, Kind.TOKEN_DELETED);
 
   private static final ConsulResponse.Headers HEALTHY =

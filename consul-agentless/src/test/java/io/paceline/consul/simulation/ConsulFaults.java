@@ -40,7 +40,7 @@ final class ConsulFaults {
   private final World world;
   private final ConsulWorkload workload;
 
-  /** The fault of each part that is broken now. A part has one fault at a time. */
+  /** The active fault of each component. A component has at most one fault at a time. */
   private final Map<String, Kind> active = new LinkedHashMap<>();
 
   private final Set<String> pairs = new TreeSet<>();
@@ -62,7 +62,7 @@ final class ConsulFaults {
     return !active.isEmpty();
   }
 
-  /** Starts one fault, unless its part is broken already. */
+  /** Starts one fault, unless its target already has one. */
   void inject() {
     Kind kind = world.pick(world.bug.faults);
     Duration time = world.between(1, world.random.nextBoolean() ? 20 : (int) LONGEST.toSeconds());
@@ -99,7 +99,7 @@ final class ConsulFaults {
     }
   }
 
-  /** Switches a fault on now, and off after the time. */
+  /** Enables a fault for the given duration. */
   private void during(Kind kind, String part, Duration time, Consumer<Boolean> fault) {
     if (active.containsKey(part)) {
       return;

@@ -3,7 +3,10 @@ package io.paceline.consul.simulation;
 import io.paceline.testing.VirtualTime;
 import java.time.Duration;
 
-/** Records when one part of the world was broken. The checker takes its excuses only from these. */
+/**
+ * Records when one component was down. The checker tolerates wrong answers only because of these
+ * outages.
+ */
 final class ConsulOutage {
   private final VirtualTime time;
   private boolean ongoing;
@@ -20,7 +23,7 @@ final class ConsulOutage {
     }
   }
 
-  /** Records a fault that takes no time, such as the loss of data. */
+  /** Records an instantaneous fault, such as data loss. */
   void touch() {
     changedAt = time.now();
   }

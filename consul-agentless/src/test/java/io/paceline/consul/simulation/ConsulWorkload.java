@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the applications do: they register instances, move them to other ports, fail, recover and
- * deregister. A few instances belong to one of Consul's own agents.
+ * Simulates applications that register instances, move them to other ports, fail, recover and
+ * deregister. A few instances belong to a Consul agent.
  */
 final class ConsulWorkload {
   private static final String AGENT_NODE = "consul-client";
@@ -31,7 +31,7 @@ final class ConsulWorkload {
     addToAgent(world.pick(World.SERVICES));
   }
 
-  /** Makes one random change at a host that runs. */
+  /** Makes one random change on a running host. */
   void change() {
     Host host = world.pick(world.hosts);
     if (!host.isRunning()) {

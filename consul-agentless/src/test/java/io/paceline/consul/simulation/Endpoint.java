@@ -7,13 +7,16 @@ import io.paceline.testing.VirtualTime;
 import java.util.List;
 import java.util.Optional;
 
-/** The truth about one instance on one port. If the instance moves to another port, this ends. */
+/**
+ * The ground truth for one instance on one port. Moving the instance to another port ends this
+ * endpoint.
+ */
 final class Endpoint {
   final String service;
   final String id;
   final int port;
 
-  /** The member at which it is registered; absent if one of Consul's own agents has it. */
+  /** The member that registered the instance, or empty if a Consul agent did. */
   final Optional<Host> owner;
 
   /** Ongoing while the endpoint takes no calls, for whatever reason. */

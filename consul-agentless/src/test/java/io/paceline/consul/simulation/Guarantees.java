@@ -15,10 +15,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Compares the members' answers with the truth, by the rules of docs/explanation/guarantees.md.
+ * Compares the members' answers with the ground truth, by the rules of
+ * docs/explanation/guarantees.md.
  *
- * <p>A bound starts again only for the outages that the guarantee names. Members that gossip learn
- * of each other directly, so an outage of Consul excuses nothing for their instances. For all other
+ * <p>A bound restarts only for the outages that the guarantee names. Members that gossip learn of
+ * each other directly, so an outage of Consul excuses nothing for their instances. For all other
  * instances, Consul is the only path from the owner to the member that answers.
  */
 final class Guarantees {
@@ -47,7 +48,10 @@ final class Guarantees {
   private static final Duration DEAD_BOUND = Duration.ofSeconds(20);
   private static final Duration ANSWER_BOUND = Duration.ofSeconds(30);
 
-  /** A list that became empty during an outage may be lost data, and is doubted for 20 s more. */
+  /**
+   * A list that became empty during an outage may indicate data loss, so it is marked stale for
+   * another 20 s.
+   */
   private static final Duration EMPTY_ANSWER_BOUND = ANSWER_BOUND.plusSeconds(20);
 
   /** Without gossip, only the end of its session reveals that a member has stopped writing. */
@@ -56,10 +60,10 @@ final class Guarantees {
   /** An owner finds what Consul has lost when it next compares its node, at most 36 s later. */
   private static final Duration REPAIR_BOUND = Duration.ofSeconds(45);
 
-  /** An unconfirmed suspicion lasts for 24 s, and is repeated once after a cut (rule M5). */
+  /** An unconfirmed suspicion lasts for 24 s, and is repeated once after a partition (rule M5). */
   private static final Duration SUSPICION_BOUND = Duration.ofSeconds(50);
 
-  /** A change may still be on its way for this long, without any fault. */
+  /** How long a change may take to propagate when there are no faults. */
   private static final Duration IN_FLIGHT = Duration.ofSeconds(10);
 
   private final World world;
@@ -147,7 +151,8 @@ final class Guarantees {
   }
 
   /**
-   * After a cut, no peer confirms the suspicion of an owner that they have declared dead already.
+   * After a partition, peers that have already declared the owner dead do not confirm a suspicion
+   * of it.
    */
   private static boolean maySuspectAlone(Host viewer, Host owner) {
     return !owner.gossipsFor(IN_FLIGHT)
@@ -157,7 +162,7 @@ final class Guarantees {
             owner.down.isOngoing() ? owner.down : owner.cutFromPeers, Duration.ZERO);
   }
 
-  /** An owner that is down for good is no outage: the member must then omit its instances. */
+  /** A permanently failed owner does not count as an outage: the member must omit its instances. */
   private boolean mustBeAnswered(Host viewer, List<Endpoint> truth) {
 
     Duration ofPath = alive(truth).isEmpty() ? EMPTY_ANSWER_BOUND : ANSWER_BOUND;
@@ -210,7 +215,7 @@ final class Guarantees {
     }
   }
 
-  /** Checks that no member holds more than the idle members did before the faults. */
+  /** Checks that no member holds more resources than the idle members did before the faults. */
   void checkResources(Host.Resources before) {
     List<Host> running = world.hosts.stream().filter(Host::isRunning).toList();
     for (Host host : running) {

@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A machine that runs one member, with the faults that it can have and the record of them. */
+/** A simulated machine that runs one member. It injects faults and records them. */
 final class Host {
-  /** How long an orderly stop may take. */
+  /** How long a graceful shutdown may take. */
   static final Duration LEAVE_TIME = Duration.ofSeconds(5);
 
   /** How long two members may need to find each other. */
@@ -34,7 +34,9 @@ final class Host {
       session "paceline-%s" { policy = "write" }
       """;
 
-  /** What a member holds. A request that is just in progress has a connection and a timer too. */
+  /**
+   * The resources that a member holds. An in-flight request also holds a connection and a timer.
+   */
   record Resources(int requests, int timers, int names) {
     private static final int IN_PROGRESS = 3;
 
@@ -51,7 +53,7 @@ final class Host {
   final ConsulOutage cutFromPeers;
   final ConsulOutage cutFromConsul;
 
-  /** Touched when a server executes a write to the catalog that this host had given up. */
+  /** Touched when a server executes a write to the catalog that this host had aborted. */
   final ConsulOutage lateWrite;
 
   private final World world;
@@ -61,7 +63,7 @@ final class Host {
   private @Nullable MemberProcess process;
   private Link link = Link.UP;
 
-  /** For each member that this run has gossiped with, when it first had done so for a while. */
+  /** Records, for each peer, when this run had first gossiped with it long enough to know it. */
   private final Map<Host, ConsulOutage> met = new LinkedHashMap<>();
 
   private long peersBeforeCut;
@@ -111,13 +113,16 @@ final class Host {
     return meeting != null && meeting.precedes(event, Duration.ZERO);
   }
 
-  /** Returns whether the member has looked for its cluster in vain since its start. */
+  /** Returns whether the member has failed to find its cluster since startup. */
   boolean lacksItsCluster() {
     Freshness gossip = node.orElseThrow().catalog().freshness();
     return gossip.isUnknown() && !Cause.LOADING.explains(gossip);
   }
 
-  /** Returns whether its last cut took its only peer away, which looks like that peer's crash. */
+  /**
+   * Returns whether the last partition separated the member from its only peer, which looks like a
+   * crash of that peer.
+   */
   boolean wasCutFromItsOnlyPeer() {
     return peersBeforeCut <= 1;
   }
@@ -166,7 +171,10 @@ final class Host {
     process().deregister(endpoint.id);
   }
 
-  /** A name is still in memory if the member can deny it without asking a server. */
+  /**
+   * A name is still in memory if the member can report that it doesn't exist without asking a
+   * server.
+   */
   Resources resources() {
     long names =
         namesUsedOnce.stream().filter(service -> view(service).freshness().isCurrent()).count();
@@ -223,7 +231,10 @@ final class Host {
     }
   }
 
-  /** The simulator can only heal all cuts at once, so those of the other hosts are made again. */
+  /**
+   * The simulator can only heal all partitions at once, so the other hosts' partitions are
+   * reapplied.
+   */
   void setCutFromPeers(boolean cut) {
     cutFromPeers.set(cut);
     if (cut) {

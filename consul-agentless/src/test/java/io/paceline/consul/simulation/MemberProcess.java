@@ -107,7 +107,7 @@ final class MemberProcess {
     driver.setPaused(paused);
   }
 
-  /** Begins an orderly stop. The caller kills what is left of the process when its time is up. */
+  /** Starts a graceful shutdown. The caller kills the process when the timeout expires. */
   void leave() {
     sync.ifPresent(RegistrySync::close);
     registration.reaper().close();

@@ -11,8 +11,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The run of one seed: a calm start, two minutes of faults and changes, the end of the last fault,
- * and the time that the guarantees allow for the recovery. The answers are checked throughout.
+ * Simulates one seed: a fault-free start, two minutes of faults and changes, the end of the last
+ * fault, and the time that the guarantees allow for recovery. The answers are checked throughout.
  */
 final class SimulatedRun {
   private static final Duration CALM = Duration.ofSeconds(35);
@@ -44,7 +44,7 @@ final class SimulatedRun {
       world.note(violation.toString());
       return Optional.of(violation);
     } catch (RuntimeException e) {
-      e.printStackTrace(System.err); // into the history
+      e.printStackTrace(System.err); // captured in the history
       return Optional.of(new Violation(Guarantee.MEMBERS_SURVIVE, e.toString()));
     } finally {
       world.hosts.forEach(host -> host.kill(true));
@@ -85,13 +85,13 @@ final class SimulatedRun {
   }
 
   private void check() {
-    if (loggedError != null) { // the engines log an exception of their own code, and go on
+    if (loggedError != null) { // the engines log their own exceptions and continue
       throw new Violation(Guarantee.MEMBERS_SURVIVE, loggedError);
     }
     guarantees.checkAnswers();
   }
 
-  /** Takes the lines that the simulation's thread logs, and passes those of other threads on. */
+  /** Captures the simulation thread's log lines, and passes other threads' lines through. */
   private final class Log extends PrintStream {
     private final Thread thread = Thread.currentThread();
     private final PrintStream others;

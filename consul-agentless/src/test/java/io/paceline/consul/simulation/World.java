@@ -58,7 +58,7 @@ final class World {
     this.consul = new ConsulModel(time, 3, random.nextLong());
 
     this.gossip =
-        random.nextInt(3) == 0 || bug != Bug.NONE // gossip would make up for some of the bugs
+        random.nextInt(3) == 0 || bug != Bug.NONE // gossip would mask some of the bugs
             ? Optional.empty()
             : Optional.of(new Simulation(random.nextLong(), SimulationOptions.lan()));
     consul.writeLog = write -> note("    Consul: " + write);

@@ -8,7 +8,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 
-/** Snapshots of a catalog with just some instances. */
+/** Builds catalog snapshots from a few instances. */
 final class Catalogs {
   private Catalogs() {}
 

@@ -19,7 +19,7 @@ import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** With the registry of a real node. */
+/** Tests the importer with a real node's registry. */
 class ImporterTest {
   private static final DiscoveredInstance A = seen("a", "h");
   private static final DiscoveredInstance B = seen("b", "h");

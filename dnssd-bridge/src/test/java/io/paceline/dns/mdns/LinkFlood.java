@@ -92,7 +92,10 @@ final class LinkFlood {
     }
   }
 
-  /** A copy with up to three changed bytes, some of them compression pointers; perhaps cut off. */
+  /**
+   * A copy with up to three changed bytes, some of them compression pointers. It may also be
+   * truncated.
+   */
   static byte[] corrupted(byte[] valid, RandomGenerator random) {
     byte[] packet = valid.clone();
     for (int changes = random.nextInt(4); changes > 0; changes--) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Section;
 
-/** RFC 6762 sections 8 to 10 and 14: how names are claimed, changed and given up. */
+/** RFC 6762 sections 8 to 10 and 14: how names are claimed, changed and released. */
 class ProbingTest {
   private static final PacketSource OTHER = source("10.9.0.7", 5353);
   private static final String FOREIGN_SRV = "Shop._web._tcp.local. SRV 120 0 0 1 other.local.";

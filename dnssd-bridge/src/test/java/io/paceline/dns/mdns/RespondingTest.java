@@ -46,7 +46,10 @@ class RespondingTest {
     link.run(5_000);
   }
 
-  /** The only packet of the next two seconds, which must have a delay within these limits. */
+  /**
+   * Returns the only packet sent in the next two seconds, and asserts that its delay is within
+   * these limits.
+   */
   private Sent responseAfter(long millisMin, long millisMax) {
     long start = link.now();
     List<Sent> sent = link.run(2_000);

@@ -156,7 +156,10 @@ final class VirtualLink {
     }
   }
 
-  /** Lets time pass, and returns the packets since the last call. Senders hear their own. */
+  /**
+   * Lets time pass, and returns the packets since the last call. Senders also receive their own
+   * packets.
+   */
   List<Sent> run(long millis) {
     long end = now + millis;
     for (long next = nextEvent(); next <= end; next = nextEvent()) {

@@ -25,7 +25,7 @@ import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** A service with more instances than one response can have. */
+/** Tests a service with more instances than fit in one response. */
 class LargeServiceTest {
   private static final int INSTANCES = 500;
   private static final String WEB = "_web._tcp.service.consul";

@@ -19,7 +19,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.Type;
 
-/** The outcome of a message says what it waits for. */
+/** Verifies that a query's outcome identifies what it is waiting for. */
 class QueryProcessorTest {
   private final DnsConfig.Builder config = DnsConfig.builder();
 

@@ -18,8 +18,8 @@ import org.xbill.DNS.Message;
 import org.xbill.DNS.Type;
 
 /**
- * Random bytes and mutilated queries: each is dropped or gets a readable response of the allowed
- * size under its own id. {@code -Dpaceline.seed=N} replays a run.
+ * Sends random bytes and corrupted queries. Each must be dropped, or get a valid response with the
+ * same ID and within the size limit. {@code -Dpaceline.seed=N} replays a run.
  */
 @Randomized
 class RandomPacketTest {
@@ -45,7 +45,7 @@ class RandomPacketTest {
       answered += check(packet, random.nextBoolean()) ? 1 : 0;
     }
     assertThat(server.counters.failures.sum()).as("SERVFAIL responses").isZero();
-    // the generator is worth nothing if all it makes is dropped or all of it is fine
+    // The generator is only useful if it produces a mix of valid and invalid packets.
     assertThat(answered).isGreaterThan(PACKETS / 4);
     assertThat(server.counters.malformed.sum()).isGreaterThan(PACKETS / 20);
     assertThat(server.counters.dropped.sum()).isGreaterThan(PACKETS / 50);
@@ -102,7 +102,7 @@ class RandomPacketTest {
     return bytes;
   }
 
-  /** Up to four flipped, cut, doubled or inserted bytes. */
+  /** Corrupts a packet with up to four flips, truncations, duplications or insertions. */
   private byte[] mutilated(byte[] packet) {
     byte[] result = packet.clone();
     for (int i = random.nextInt(5); i > 0; i--) {

@@ -41,7 +41,7 @@ import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Cached responses. */
+/** Tests the response cache. */
 class ResponseCacheTest {
   private final FakeSource catalog = new FakeSource().node("n1", "10.0.0.1", Map.of());
   private final WireExchange server =
@@ -168,7 +168,8 @@ class ResponseCacheTest {
       List<Record> records = response.getSection(Section.ANSWER);
       assertThat(new HashSet<>(records)).hasSize(instances);
       first.merge(((SRVRecord) records.get(0)).getPort(), 1, Integer::sum);
-      // the addresses are in the order of the answers, so that those of the first stay longest
+      // Addresses follow the order of the answers, so the first answer's addresses are truncated
+      // last.
       assertThat(response.getSection(Section.ADDITIONAL))
           .extracting(r -> r.getName())
           .containsExactlyElementsOf(
@@ -312,7 +313,7 @@ class ResponseCacheTest {
     respondToAll(questions, 10_000);
     long allocated = allocatedBytes() - before;
 
-    // One object of 16 bytes for one of the twelve queries would be more.
+    // Even one 16-byte allocation for one of the twelve queries would exceed this limit.
     assertThat(allocated).as("bytes for 120,000 responses").isLessThan(120_000);
   }
 

@@ -32,7 +32,7 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Responses from a catalog that is not current. */
+/** Tests responses while the catalog is stale or unknown. */
 class StalenessTest {
   private static final Freshness UNKNOWN = Cause.UNAVAILABLE.unknown("no seed has answered");
 

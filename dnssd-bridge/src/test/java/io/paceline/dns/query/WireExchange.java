@@ -51,7 +51,7 @@ public final class WireExchange {
             new SplittableRandom(1));
   }
 
-  /** The response's bytes; null where there is none. */
+  /** Returns the response bytes, or null if there is no response. */
   byte @Nullable [] send(byte[] query, boolean tcp) {
     return send(query, CLIENT, tcp, NOW_SECONDS);
   }

@@ -37,7 +37,10 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** External names, forwarded to another server: here one of ours that has the zone "example". */
+/**
+ * Tests forwarding of external names. The upstream is a second Paceline server with the "example"
+ * zone.
+ */
 class RecursorTest {
   private static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);

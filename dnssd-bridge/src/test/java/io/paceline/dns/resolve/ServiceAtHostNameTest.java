@@ -32,8 +32,8 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
- * Services that are registered at a host name: what they lead to is in the response. The resolver
- * is another server of ours, which has the zone "example".
+ * Verifies that responses include the resolved addresses of services registered with a host name.
+ * The resolver is a second Paceline server with the "example" zone.
  */
 class ServiceAtHostNameTest {
   private static final InetSocketAddress ANY_PORT =

@@ -22,7 +22,9 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.Type;
 
-/** {@code DnsServerTest} shows that it answers as the other transports do. */
+/**
+ * Tests UDP batching. {@code DnsServerTest} verifies that its responses match the other transports.
+ */
 @Interop
 class BatchedUdpHandlerTest {
   private static final int TIMEOUT_MILLIS = 20_000;
@@ -51,7 +53,7 @@ class BatchedUdpHandlerTest {
     assertThat(scheduling.get().lines()).contains("se.slice:100000", "prio:139");
   }
 
-  /** From the socket and back to it, by the counter of the server's own thread. */
+  /** Measures the server thread's allocations from socket read to socket write. */
   @Test
   void datagram_is_answered_without_allocating() throws IOException {
     var catalog = new FakeSource().node("n1", "10.0.0.1", Map.of());
@@ -63,7 +65,7 @@ class BatchedUdpHandlerTest {
         DatagramSocket client = new DatagramSocket()) {
       client.setSoTimeout(TIMEOUT_MILLIS);
       client.connect(server.address());
-      resolve(client, 20_000); // until all is compiled
+      resolve(client, 20_000); // JIT warm-up
       for (int round = 0; round < 20; round++) {
         long before = allocatedBytes();
         resolve(client, 1_000);

@@ -31,7 +31,7 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
-/** The server's TCP connections on each transport: framing, limits and back pressure. */
+/** Tests TCP framing, limits and backpressure on each transport. */
 class DnsTcpServerTest {
   @EachTransport
   void tcp_takes_queries_in_pieces_of_one_byte(NettyTransport transport) throws IOException {
@@ -106,7 +106,7 @@ class DnsTcpServerTest {
     var quick = config("127.0.0.1").idleTimeout(Duration.ofMillis(100)).build();
     try (UnicastServer server = start(transport, quick);
         Socket socket = connect(server)) {
-      socket.getOutputStream().write(0); // half a length keeps nothing alive
+      socket.getOutputStream().write(0); // a partial length prefix does not count as activity
       assertThat(socket.getInputStream().read()).isEqualTo(-1);
       assertThat(server.statistics().connectionsTimedOut()).isEqualTo(1);
     }
@@ -180,7 +180,7 @@ class DnsTcpServerTest {
     }
   }
 
-  /** The count of answered queries stands still, though the client has sent more. */
+  /** Asserts that the server stops answering although the client has sent more queries. */
   private static void assertStalls(UnicastServer server) {
     long[] last = {-1};
     org.awaitility.Awaitility.await()
@@ -220,7 +220,7 @@ class DnsTcpServerTest {
         socket.getOutputStream().write(framed(query));
       }
     } catch (IOException e) {
-      // the reader will miss what was not sent
+      // The reader will notice the missing responses.
     }
   }
 }

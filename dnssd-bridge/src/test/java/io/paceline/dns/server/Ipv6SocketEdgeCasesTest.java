@@ -2,7 +2,7 @@ package io.paceline.dns.server;
 
 import io.paceline.testing.Interop;
 
-/** The same queries over IPv6. */
+/** Runs the socket edge cases over IPv6. */
 @Interop
 final class Ipv6SocketEdgeCasesTest extends SocketEdgeCasesTest {
   @Override

@@ -2,7 +2,7 @@ package io.paceline.dns.server;
 
 import java.util.List;
 
-/** The kinds of sockets that tests run a server with. */
+/** The Netty transports that the server is tested with. */
 public final class NettyTransports {
   private NettyTransports() {}
 

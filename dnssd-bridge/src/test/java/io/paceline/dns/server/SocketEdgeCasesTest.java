@@ -28,7 +28,7 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
- * The odd queries again, through the sockets: UDP and TCP. {@code QueryEdgeCasesTest} and {@code
+ * Sends unusual queries through real UDP and TCP sockets. {@code QueryEdgeCasesTest} and {@code
  * EdnsEdgeCasesTest} verify the responses in detail.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -45,8 +45,8 @@ class SocketEdgeCasesTest {
    * A received message and how it is answered.
    *
    * @param rcode NOTHING for no response
-   * @param overUdp how many records by UDP
-   * @param overTcp how many by TCP
+   * @param overUdp the record count over UDP
+   * @param overTcp the record count over TCP
    */
   private record Row(String received, RawQuery query, int rcode, int overUdp, int overTcp) {
     Row(String received, RawQuery query, int rcode) {
@@ -172,7 +172,7 @@ class SocketEdgeCasesTest {
     return response.getSection(Section.ANSWER).size();
   }
 
-  /** The first that comes back is the response to the query behind it. */
+  /** Asserts that a message was ignored: the first response belongs to the next query. */
   private static void assertSilent(Message response) {
     assertThat(response.getHeader().getID()).isEqualTo(NEXT_ID);
   }

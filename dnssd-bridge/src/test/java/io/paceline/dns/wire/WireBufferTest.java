@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Bytes that outgrow the array they are in. */
+/** Tests that the buffer grows beyond its initial array. */
 class WireBufferTest {
   @Test
   void every_kind_of_write_can_grow_the_buffer() {

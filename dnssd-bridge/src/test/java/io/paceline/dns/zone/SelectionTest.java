@@ -31,7 +31,7 @@ import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Which instances are returned, with which weight, and how often each comes first. */
+/** Tests which instances are returned, with which weight, and how often each comes first. */
 class SelectionTest {
   private static final String CONSUL = "web.service.consul";
   private static final String BROWSED = "_web._tcp.dnssd.consul";
@@ -89,7 +89,7 @@ class SelectionTest {
     return resolve(BROWSED, Type.PTR).getSection(Section.ANSWER).size();
   }
 
-  /** By port. */
+  /** Returns the SRV weights, keyed by port. */
   private Map<Integer, Integer> weights() {
     Map<Integer, Integer> weights = new TreeMap<>();
     for (var each : resolve(CONSUL, Type.SRV).getSection(Section.ANSWER)) {
@@ -130,7 +130,7 @@ class SelectionTest {
     assertThat(ports()).containsExactly(2);
     nowSeconds = NOW + 20;
     assertThat(resolve(CONSUL, Type.SRV).getRcode()).isEqualTo(Rcode.NXDOMAIN);
-    // there are names below: those of the instances
+    // The name exists, because the instance names are below it.
     assertThat(resolve(BROWSED, Type.PTR).getRcode()).isEqualTo(Rcode.NOERROR);
     assertThat(listed()).isZero();
   }

@@ -99,7 +99,7 @@ class ServiceTxtTest {
 
   @Test
   void name_without_srv_records_has_no_txt_records() {
-    catalog.instance(web(80).address("x".repeat(64) + ".example")); // no legal name
+    catalog.instance(web(80).address("x".repeat(64) + ".example")); // not a valid DNS name
 
     for (int type : new int[] {Type.SRV, Type.TXT}) {
       Message noData = server.udp(WireExchange.query(WEB, type));

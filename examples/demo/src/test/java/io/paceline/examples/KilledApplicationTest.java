@@ -17,8 +17,8 @@ import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 
 /**
- * {@code kill -9} of a real process, seen by an agent and by a Java member. The times are printed,
- * not asserted; {@code -Dcrash.kills=N} gives more of them.
+ * Tests how an agent and a Java member detect {@code kill -9} of a real process. The times are
+ * printed, not asserted; {@code -Dcrash.kills=N} takes more samples.
  */
 @Interop // starts processes
 class KilledApplicationTest {

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The program, and what it prints. */
+/** Runs the example and checks its output. */
 @Timeout(120)
 class GrpcExampleTest {
   @Test

@@ -62,7 +62,7 @@ class ClusterSearchTest {
     "UNKNOWN, nat, true",
     "UNKNOWN, nat refusing, true",
     "UNKNOWN, local+refusing, true",
-    // This may be a restart during a cut.
+    // This may be a restart during a partition.
     "UNKNOWN, local silent, false",
     "UNKNOWN, local unresolved, false",
     "UNKNOWN, local+silent, false",

@@ -29,27 +29,27 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * One engine with virtual time that records which addresses it dials to join. A dial hangs until
- * its time-out, is refused at once if the host {@link #refuses}, or is answered by the process that
- * {@link #appears} there, which acks pings by its name as well. Names are looked up in a list that
- * a test may change.
+ * An engine in virtual time that records the addresses it dials to join. By default, a dial hangs
+ * until it times out. It fails immediately if the host {@link #refuses}, and succeeds once a
+ * process {@link #appears} there, which also acks pings for its name. Host names resolve from a
+ * list that the test can change.
  */
 final class DialingEngine implements Outbox {
   private static final Duration HANGS = Duration.ofSeconds(10);
 
-  /** One dial, at so many milliseconds after the start. */
+  /** A dial, with its time in milliseconds since the start. */
   record Dial(long atMillis, PeerAddress to) {}
 
   final List<Dial> dials = new ArrayList<>();
 
-  /** Pings by name over TCP, which come beside those in packets. */
+  /** The pings sent over TCP, in addition to those sent over UDP. */
   final List<Dial> pings = new ArrayList<>();
 
   final List<EngineEvent> emitted = new ArrayList<>();
   final Map<String, List<PeerAddress>> dns = new HashMap<>();
   private final Map<PeerAddress, String> up = new HashMap<>();
 
-  /** What a process shows besides itself. */
+  /** The other members that each process reports. */
   private final Map<PeerAddress, List<PushPullNode>> shown = new HashMap<>();
 
   /** When names were looked up, in milliseconds. */
@@ -100,7 +100,7 @@ final class DialingEngine implements Outbox {
     refusing.add(address);
   }
 
-  /** From now on a member answers there; it may know others, which have names only. */
+  /** Starts a member at this address. It may report other members, which exist only as names. */
   void appears(String name, PeerAddress address, String... others) {
     up.put(address, name);
     List<PushPullNode> nodes = new ArrayList<>(List.of(node(name, address)));
@@ -131,23 +131,23 @@ final class DialingEngine implements Outbox {
     shown.put(alias, shown.get(advertised));
   }
 
-  /** A process with another key runs there. */
+  /** Simulates a process with a different key at this address. */
   void hasOtherKey(PeerAddress address) {
     failing.put(address, CloseReason.MALFORMED);
   }
 
-  /** A proxy without a backend listens there. */
+  /** Simulates a proxy without a backend at this address. */
   void closesConnections(PeerAddress address) {
     failing.put(address, CloseReason.CLOSED_BY_PEER);
   }
 
-  /** A process that knows one more member answers there. */
+  /** Simulates a process at this address that reports one other member. */
   void shows(PeerAddress address, String name, String other, PeerAddress otherAddress) {
     up.put(address, name);
     shown.put(address, List.of(node(name, address), node(other, otherAddress)));
   }
 
-  /** The process there opens a push/pull, with the members that it shows. */
+  /** Makes the process at this address start a push/pull with its member list. */
   void pushesFrom(PeerAddress address) {
     PushPull state = new PushPull(true, shown.getOrDefault(address, List.of()), Bytes.EMPTY);
     engine.onStream(time.now(), new StreamId(false, incomingStreams++), state);
@@ -157,7 +157,7 @@ final class DialingEngine implements Outbox {
     return engine.catalog().freshness();
   }
 
-  /** The process there ends, and its host with it. */
+  /** Simulates the loss of the host at this address. */
   void vanishes(PeerAddress address) {
     up.remove(address);
   }

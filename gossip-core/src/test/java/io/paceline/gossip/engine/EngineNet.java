@@ -28,13 +28,14 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A few whole engines in one thread with virtual time, on a network that delivers everything after
- * one millisecond, as bytes: each node has its own keys and label. Seeds are resolved by node name.
+ * Runs a few complete engines on one thread in virtual time. The network delivers encoded bytes
+ * after one millisecond, so each node can have its own keys and label. Seeds are resolved by node
+ * name.
  */
 final class EngineNet {
   private static final Duration DELAY = Duration.ofMillis(1);
 
-  /** A stream as its receiver knows it. */
+  /** The receiving side of a stream. */
   private record Incoming(Node opener, StreamId theirs) {}
 
   private final VirtualTime time = new VirtualTime(0, this::nextDeadline, this::runDeadlines);
@@ -50,15 +51,15 @@ final class EngineNet {
     return start(name, WireOptions.plain(), seeds);
   }
 
-  /** A node that was here before comes back at its old address. */
+  /** Starts a node. A restarted node gets its previous address. */
   Node start(String name, WireOptions wire, String... seeds) {
     return start(name, name, wire, seeds);
   }
 
   /**
-   * Starts a process under a name that another one may have.
+   * Starts a process whose name may already be in use.
    *
-   * @param host what it is called as a seed; hosts have addresses in the order of their first use
+   * @param host its host name as a seed; addresses are assigned in order of first use
    */
   Node startAt(String host, String name, String... seeds) {
     return start(host, name, WireOptions.plain(), seeds);
@@ -72,7 +73,7 @@ final class EngineNet {
     return node;
   }
 
-  /** Cuts a node off and stops it, as a crash does. */
+  /** Disconnects a node and stops it, as a crash does. */
   void crash(Node node) {
     nodes.values().remove(node);
   }
@@ -81,7 +82,7 @@ final class EngineNet {
     return time.now();
   }
 
-  /** Does something again and again, from now on. */
+  /** Runs an action periodically. */
   void every(long periodNanos, Runnable action) {
     time.after(
         Duration.ofNanos(periodNanos),
@@ -162,18 +163,18 @@ final class EngineNet {
       engine.onCommand(time.now(), command);
     }
 
-    /** Its host gets another address. */
+    /** Changes the address of this node's host. */
     void moveTo(int index) {
       address = address(index);
       command(new Command.Advertise(address));
     }
 
-    /** Something arrives that no node here has sent. */
+    /** Injects messages from outside the simulated cluster. */
     void receive(PeerAddress from, Message... parts) {
       engine.onPacket(time.now(), from, List.of(parts));
     }
 
-    /** What this node says of another; null if it does not know it. */
+    /** Returns this node's view of a member, or null if the member is unknown. */
     @Nullable MemberStatus sees(String member) {
       return engine.members().stream()
           .filter(m -> m.name().equals(member))
@@ -227,7 +228,7 @@ final class EngineNet {
           });
     }
 
-    /** Whether they could be read. */
+    /** Delivers stream bytes, and returns whether they could be decoded. */
     private boolean onStreamBytes(StreamId stream, byte[] bytes) {
       try {
         Message message = streams.decoder(!stream.outgoing()).feed(bytes);

@@ -27,7 +27,7 @@ class NameConflictTest {
         .findFirst();
   }
 
-  /** The driver ends an engine that has lost its name. */
+  /** The driver stops an engine that has lost its name. */
   private void endOf(Node loser, Node winner) {
     net.until(() -> winner(loser).isPresent(), SECONDS_MAX);
     assertThat(winner(loser)).contains(winner.address);

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A non-member names members that do not exist, to a cluster without a key. */
+/** Floods an unencrypted cluster with fake member names from a non-member. */
 @Extended
 final class NameFloodTest {
   private static final int NODES = 8;
@@ -31,7 +31,7 @@ final class NameFloodTest {
     assertThat(flooded).isLessThanOrEqualTo(2 * calm);
   }
 
-  /** From a crash until every survivor shows it. */
+  /** Returns the time from a crash until every survivor has detected it. */
   private double detectionSeconds(boolean flood) {
     EngineNet net = new EngineNet();
     List<EngineNet.Node> nodes = cluster(net);

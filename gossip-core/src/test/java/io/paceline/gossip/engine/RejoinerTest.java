@@ -91,7 +91,7 @@ class RejoinerTest {
     a.pass(Duration.ofMinutes(30));
     List<Dial> later =
         a.pings.subList(dialed, a.pings.size()).stream()
-            .filter(ping -> !ping.to().equals(address(11))) // the failure detector's own
+            .filter(ping -> !ping.to().equals(address(11))) // ignore regular probes
             .toList();
     assertThat(gaps(later.stream().map(Dial::atMillis).toList()))
         .hasSizeGreaterThan(20)

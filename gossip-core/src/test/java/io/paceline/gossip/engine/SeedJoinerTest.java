@@ -241,7 +241,10 @@ class SeedJoinerTest {
 
   // ---- a seed's address at which a member failed ----
 
-  /** It joins a member through the seed, which then fails for good. */
+  /**
+   * Returns an engine that joined a member through the seed, after which that member failed
+   * permanently.
+   */
   private static DialingEngine lost(String seed) {
     DialingEngine a = new DialingEngine(1);
     a.appears("b", SEED);

@@ -19,7 +19,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What only several whole nodes together can show of the Serf layer. */
+/** Tests Serf behavior that requires several complete nodes. */
 class SerfLayerTest {
   private static final Bytes QUESTION = Bytes.utf8("who?");
 
@@ -137,7 +137,7 @@ class SerfLayerTest {
   @Test
   void events_from_before_its_join_are_not_delivered_to_a_new_member() {
     a.command(new Command.FireEvent("before", Bytes.EMPTY, false));
-    // b too: by Lamport's clocks an event of its own would else be as old as this one
+    // Wait for b too. Otherwise its own event would get the same Lamport time as this one.
     net.until(() -> all.stream().allMatch(n -> eventsOf(n).contains("before")), 5);
     EngineNet.Node late = net.start("late", "a");
     net.until(() -> late.engine.members().size() == 4, 5);

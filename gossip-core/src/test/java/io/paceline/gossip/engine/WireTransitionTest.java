@@ -152,7 +152,7 @@ final class WireTransitionTest {
         60);
   }
 
-  /** Time with traffic: every node sends an event and changes its tags each second. */
+  /** Advances time while every node sends an event and changes its tags each second. */
   private void pass(int seconds) {
     for (int second = 0; second < seconds; second++) {
       for (EngineNet.Node node : nodes.values()) {
@@ -171,7 +171,7 @@ final class WireTransitionTest {
     return all.stream().flatMap(node -> node.emitted.stream()).filter(this::isSuspicion).toList();
   }
 
-  /** No member is declared dead without one. */
+  /** Checking suspicions is enough, because one always precedes a death. */
   private boolean isSuspicion(EngineEvent emitted) {
     return emitted instanceof EngineEvent.Membership membership
         && membership.event() instanceof MembershipEvent.SuspicionChanged suspicion

@@ -53,7 +53,7 @@ final class LocalAddressTest {
     assertThat(LocalAddress.parse("[::1]:2", 1)).isEqualTo(new InetSocketAddress(ip("::1"), 2));
   }
 
-  /** Of both families, where the kernel has both. */
+  /** This includes both IPv4 and IPv6, if the kernel supports them. */
   @Test
   void a_port_alone_is_every_address_of_this_host() throws Exception {
     try (ServerSocket server = new ServerSocket()) {

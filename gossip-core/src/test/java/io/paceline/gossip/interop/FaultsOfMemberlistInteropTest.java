@@ -39,7 +39,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The same forged packets at a real agent and at a node beside it, in a cluster without a key. */
+/**
+ * Sends the same forged packets to a real Serf agent and to a Paceline node in an unencrypted
+ * cluster.
+ */
 @Timeout(300)
 @Interop
 final class FaultsOfMemberlistInteropTest {
@@ -108,7 +111,10 @@ final class FaultsOfMemberlistInteropTest {
     }
   }
 
-  /** Both versions in one cluster: this takes as long as agents remember the dead, 15 seconds. */
+  /**
+   * Tests both versions in one cluster, because the test has to wait 15 seconds for agents to
+   * forget a dead member.
+   */
   @Test
   void a_node_that_agents_declared_dead_irrefutably_is_back_after_their_purge() throws Exception {
     try (MixedCluster cluster = new MixedCluster(RealProgram.SERF, folder);
@@ -139,7 +145,7 @@ final class FaultsOfMemberlistInteropTest {
       PeerAddress home = trio.address("victim");
       PeerAddress elsewhere = new PeerAddress(home.ip(), 9);
 
-      // the victim refutes: it takes some tries to get in between
+      // The victim refutes quickly, so it takes several attempts to hit the window.
       await("the agent is deceived")
           .pollInterval(Duration.ofMillis(50))
           .until(
@@ -199,7 +205,7 @@ final class FaultsOfMemberlistInteropTest {
     }
   }
 
-  /** The old version loses count at 128: whatever it makes of such a packet, it is no ping. */
+  /** The old version miscounts from 128 parts on, so it never sees the ping in such a packet. */
   @ParameterizedTest
   @EnumSource(names = {"SERF", "SERF_OLD"})
   void compounds_are_read_to_their_last_part_however_many_there_are(RealProgram serf)
@@ -218,7 +224,7 @@ final class FaultsOfMemberlistInteropTest {
     }
   }
 
-  /** Sends a ping behind other messages in one packet, and waits for its ack. */
+  /** Sends a ping after other messages in one packet, and waits for its ack. */
   private void ping(PeerAddress to, List<Message> before) throws Exception {
     long seqNo = 1_000_000L + before.size();
     List<Message> parts = new ArrayList<>(before);

@@ -37,7 +37,7 @@ final class Ipv6InteropTest {
   private static final byte[] KEY = new byte[16];
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-  private Path folder; // the logs of the agents: wanted after a failure
+  private Path folder; // holds the agent logs, which are kept after a failure
 
   private final List<Runnable> ends = new ArrayList<>();
 
@@ -141,7 +141,7 @@ final class Ipv6InteropTest {
     assertThat(v6.warningsAbout("node")).isEmpty();
   }
 
-  /** How many others it has the coordinates of, which come with direct acks only. */
+  /** Returns the number of peers with known coordinates, which only direct acks carry. */
   private static int rtts(DefaultGossipNode node) {
     return node.coordinates().join().size() - 1;
   }

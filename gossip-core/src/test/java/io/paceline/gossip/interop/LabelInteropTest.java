@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Labels between a node and bare memberlist: {@code serf} has no option for one. */
+/** Tests labels against plain memberlist, because {@code serf} has no option for them. */
 @Timeout(300)
 @Interop
 final class LabelInteropTest {
@@ -39,7 +39,7 @@ final class LabelInteropTest {
   private static final byte[] KEY = new byte[32];
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-  private Path folder; // what the peers said: wanted after a failure
+  private Path folder; // holds the peer logs, which are kept after a failure
 
   private final LoopbackNet net = new LoopbackNet();
   private final List<Runnable> ends = new ArrayList<>();
@@ -91,7 +91,7 @@ final class LabelInteropTest {
       peer.awaitMembers("joined", "joins", "node");
       awaitStatus(node, peer == joined ? "joined" : "joins", MemberStatus.ALIVE);
     }
-    // the joins went by stream; datagrams are answered as well, either way
+    // The joins used TCP. Verify that UDP also works in both directions.
     awaitCount(node, "swim", Map.of("event", "probes_acked"));
     awaitCount(node, "messages", Map.of("direction", "in", "type", "ping"));
     for (MemberlistPeer peer : List.of(joined, joins)) {
@@ -156,7 +156,7 @@ final class LabelInteropTest {
     assertAlone(after);
   }
 
-  /** What memberlist does unless it is told otherwise. */
+  /** This is memberlist's default configuration. */
   @Test
   @Promise("G6")
   void a_peer_without_a_delegate_protocol_is_rejected_with_a_reason() throws Exception {

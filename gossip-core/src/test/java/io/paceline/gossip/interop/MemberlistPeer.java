@@ -12,9 +12,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 
-/**
- * A real member of memberlist without Serf ({@code tests/peers/memberlist}), and what it has said.
- */
+/** A real memberlist process without Serf ({@code tests/peers/memberlist}). */
 final class MemberlistPeer implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String MEMBERS = "members: ";
@@ -37,7 +35,7 @@ final class MemberlistPeer implements AutoCloseable {
     List<String> command = new ArrayList<>(List.of(RealProgram.MEMBERLIST.path().toString()));
     command.addAll(List.of("-name", name, "-bind", ip));
     command.addAll(options);
-    Path log = Files.createTempFile(folder, name + "-", ".log"); // a name may start twice
+    Path log = Files.createTempFile(folder, name + "-", ".log"); // names may be reused
     Process process =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     MemberlistPeer peer = new MemberlistPeer(name, ip, log, process);
@@ -49,7 +47,7 @@ final class MemberlistPeer implements AutoCloseable {
     return ip + ":7946";
   }
 
-  /** Waits until it says something that contains this. */
+  /** Waits for an output line that contains this text. */
   void awaitLine(String part) {
     await(part, () -> logLines().stream().anyMatch(line -> line.contains(part)));
   }
@@ -80,7 +78,7 @@ final class MemberlistPeer implements AutoCloseable {
     return Files.readAllLines(log);
   }
 
-  /** {@code kill -9}, and what ends it after a test. */
+  /** Kills the process with SIGKILL. */
   @Override
   public void close() {
     process.destroyForcibly();

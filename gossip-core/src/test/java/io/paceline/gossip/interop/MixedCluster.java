@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** Agents and nodes that a test starts, each on an address of its own, and ends together. */
+/** Starts Serf agents and Paceline nodes, each on its own address, and stops them together. */
 final class MixedCluster implements AutoCloseable {
   private final RealProgram serf;
   private final Path folder;
@@ -31,7 +31,7 @@ final class MixedCluster implements AutoCloseable {
     return agentAt(net.nextIp(), name, options);
   }
 
-  /** An agent at an address that was another's before. */
+  /** Starts an agent at a previously used address. */
   SerfAgent agentAt(String ip, String name, String... options) throws IOException {
     List<String> all = new ArrayList<>(List.of("-profile=local"));
     all.addAll(List.of(options));
@@ -49,7 +49,7 @@ final class MixedCluster implements AutoCloseable {
     return nodeAt(net.nextIp(), name, configure);
   }
 
-  /** A node at an address that was another's before. */
+  /** Starts a node at a previously used address. */
   DefaultGossipNode nodeAt(String ip, String name, UnaryOperator<GossipConfig.Builder> configure)
       throws IOException {
     GossipConfig.Builder config = GossipConfig.local(name).bind(ip, 7946);

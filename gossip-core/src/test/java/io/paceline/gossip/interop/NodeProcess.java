@@ -51,7 +51,7 @@ final class NodeProcess implements AutoCloseable {
     node.abort();
   }
 
-  /** {@code kill -9}. */
+  /** Kills the process with SIGKILL. */
   void kill() {
     process.destroyForcibly();
     await().atMost(Duration.ofSeconds(30)).until(() -> !process.isAlive());

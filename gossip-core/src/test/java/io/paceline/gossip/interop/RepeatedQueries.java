@@ -19,12 +19,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Sends the query {@code who} from a Serf agent or a node until its targets respond.
+ * Sends the {@code who} query from a Serf agent or a node until its targets respond.
  *
  * <p>Anti-entropy does not repair a missed query. In this profile a member transmits a query twice.
  * If the originator sends both copies to one peer, and that peer sends both back, the third member
- * never receives it. This also happens to Serf's agents, more often on a busy machine. So the query
- * is repeated, as Serf's users must do. A response from a member that was not addressed fails
+ * never receives it. This also happens to Serf agents, more often on a busy machine. So the query
+ * is retried, as Serf's users must do. A response from a member that was not addressed fails
  * immediately.
  */
 final class RepeatedQueries {
@@ -39,7 +39,7 @@ final class RepeatedQueries {
   }
 
   /**
-   * Repeats the query until all addressed members respond; returns the output of {@code serf
+   * Retries the query until all addressed members respond; returns the output of {@code serf
    * query}.
    */
   JsonObject ask(Set<String> targets, String... options) {
@@ -78,7 +78,7 @@ final class RepeatedQueries {
         .build();
   }
 
-  /** Repeats the query until all addressed members respond. */
+  /** Retries the query until all addressed members respond. */
   Finished query(Set<String> targets, QueryRequest request) {
     return await()
         .atMost(patience)

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** A real {@code serf agent} process, and what its command line tool says of the cluster. */
+/** A real {@code serf agent} process, controlled through the Serf CLI. */
 final class SerfAgent implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -40,14 +40,14 @@ final class SerfAgent implements AutoCloseable {
     this.process = process;
   }
 
-  /** Starts an agent on port 7946 of its own address, and waits until it answers its tool. */
+  /** Starts an agent on port 7946 of its own address, and waits until it answers the CLI. */
   static SerfAgent start(
       RealProgram program, String name, String ip, Path folder, String... options)
       throws IOException {
     return start(program, name, ip + ":7946", ip + ":7373", folder, options);
   }
 
-  /** The same at a port of its own, both {@code IP:PORT}. */
+  /** Starts an agent on custom ports. Both addresses have the form {@code IP:PORT}. */
   static SerfAgent start(
       RealProgram program, String name, String gossip, String rpc, Path folder, String... options)
       throws IOException {
@@ -75,7 +75,7 @@ final class SerfAgent implements AutoCloseable {
     return gossip.substring(0, gossip.lastIndexOf(':'));
   }
 
-  /** The result of a run of the tool. */
+  /** The result of a CLI command. */
   record Output(int exitCode, String text) {}
 
   /** Runs {@code serf COMMAND} against this agent. */
@@ -93,7 +93,7 @@ final class SerfAgent implements AutoCloseable {
     }
   }
 
-  /** The same, and the output if the tool succeeds. */
+  /** Runs a command that must succeed, and returns its output. */
   String runSuccessfully(String command, String... arguments) throws IOException {
     Output output = run(command, arguments);
     assertThat(output.exitCode()).as(output.text()).isZero();
@@ -106,7 +106,7 @@ final class SerfAgent implements AutoCloseable {
     return output.text().lines().filter(line -> !line.isBlank()).map(SerfAgent::row).toList();
   }
 
-  /** {@code name address status key=value,…}, padded by blanks. */
+  /** Parses a space-padded line of the form {@code name address status key=value,…}. */
   private static Row row(String line) {
     String[] columns = line.trim().split("\\s+");
     Map<String, String> tags = new TreeMap<>();
@@ -143,12 +143,12 @@ final class SerfAgent implements AutoCloseable {
     runSuccessfully("tags", "-set", tag + "=" + value);
   }
 
-  /** Leaves gracefully; the agent ends by itself. */
+  /** Leaves gracefully; the agent then exits. */
   void leave() throws IOException {
     runSuccessfully("leave");
   }
 
-  /** {@code kill -9}. */
+  /** Kills the process with SIGKILL. */
   void kill() {
     process.destroyForcibly();
     await().atMost(PATIENCE).until(() -> !process.isAlive());
@@ -159,7 +159,7 @@ final class SerfAgent implements AutoCloseable {
     return process.isAlive();
   }
 
-  /** Lines of its log that warn of something or report an error and name the member. */
+  /** Returns the logged warnings and errors that mention the member. */
   List<String> warningsAbout(String member) throws IOException {
     return logLines().stream()
         .filter(line -> line.contains("[WARN]") || line.contains("[ERR]"))
@@ -171,7 +171,7 @@ final class SerfAgent implements AutoCloseable {
     return Files.readAllLines(log);
   }
 
-  /** A graceful end if it is still there, so that nothing outlives the test. */
+  /** Stops the agent gracefully if it is still running, so that it does not outlive the test. */
   @Override
   public void close() {
     process.destroy();

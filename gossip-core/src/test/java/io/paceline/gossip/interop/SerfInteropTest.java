@@ -33,14 +33,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a Paceline node and real {@code serf} agents see of each other. */
+/** Tests membership between Paceline nodes and real {@code serf} agents. */
 @Timeout(300)
 @Interop
 final class SerfInteropTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-  private Path folder; // the logs of the agents: wanted after a failure
+  private Path folder; // holds the agent logs, which are kept after a failure
 
   private MixedCluster cluster(RealProgram serf) {
     return new MixedCluster(serf, folder);
@@ -55,7 +55,8 @@ final class SerfInteropTest {
           cluster.node("node", config -> config.tag("role", "web").tag("dc", "dc1"));
 
       assertThat(node.join(List.of(agent.seed())).join()).isEqualTo(1);
-      assertThat(node.catalog().ready()).succeedsWithin(Duration.ofSeconds(20)); // Serf has none
+      // Serf agents have no catalog.
+      assertThat(node.catalog().ready()).succeedsWithin(Duration.ofSeconds(20));
 
       agent.awaitStatus("node", "alive");
       SerfAgent.Row row = agent.member("node").orElseThrow();
@@ -186,7 +187,7 @@ final class SerfInteropTest {
     }
   }
 
-  /** Three of each; one of each is killed and another one leaves. */
+  /** One agent and one node are killed, and another of each leaves. */
   @ParameterizedTest
   @EnumSource(names = {"SERF", "SERF_OLD"})
   void three_agents_and_three_nodes_agree_on_failed_and_left_members(RealProgram serf)
@@ -206,7 +207,7 @@ final class SerfInteropTest {
       awaitAll(stays, nodeStays, "alive");
       awaitAll(killed, nodeKilled, "alive");
 
-      // before the kills: Serf's agents waste transmissions on dead members
+      // Leave before the kills, because Serf agents waste transmissions on dead members.
       leaves.leave();
       expect(stays, nodeStays, "agent-3", "left");
 

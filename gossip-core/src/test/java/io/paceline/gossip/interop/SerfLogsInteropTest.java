@@ -22,14 +22,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * What real {@code serf} agents log about Paceline nodes: also over the periodic push/pull, which
- * takes a minute to come, and with services that only Paceline nodes may be sent.
+ * Checks what real {@code serf} agents log about Paceline nodes. This includes the periodic
+ * push/pull, which takes a minute, and services, which must only be sent to Paceline nodes.
  */
 @Timeout(300)
 @Extended
 final class SerfLogsInteropTest {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-  private Path folder; // the logs: wanted after a failure
+  private Path folder; // holds the agent logs, which are kept after a failure
 
   @ParameterizedTest
   @EnumSource(names = {"SERF", "SERF_OLD"})
@@ -37,7 +37,7 @@ final class SerfLogsInteropTest {
     try (MixedCluster cluster = new MixedCluster(serf, folder)) {
       List<SerfAgent> agents = new ArrayList<>();
       for (int i = 1; i <= 3; i++) {
-        // more patient than the local profile: this is about the protocol, not about speed
+        // Use longer timeouts than the local profile, because this tests the protocol, not speed.
         agents.add(cluster.agent("agent-" + i, "-profile=lan"));
       }
       GossipNode node = cluster.node("paceline-1", SerfLogsInteropTest::lan);
@@ -72,7 +72,7 @@ final class SerfLogsInteropTest {
     return config.profile(GossipProfile.LAN);
   }
 
-  /** Some agent has opened a periodic exchange of states with a node of ours. */
+  /** Waits until an agent has started a periodic push/pull with a Paceline node. */
   private static void awaitPushPull(List<SerfAgent> agents, List<GossipNode> nodes) {
     await()
         .atMost(Duration.ofMinutes(4))

@@ -50,8 +50,8 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * What operators do with {@code serf} and with a {@link io.paceline.gossip.GossipNode}, in one
- * encrypted cluster of two agents and a node: each command from either side.
+ * Tests operator commands with {@code serf} and with a {@link io.paceline.gossip.GossipNode}, in
+ * one encrypted cluster of two agents and a node. Each command is run from both sides.
  */
 @ParameterizedClass
 @EnumSource(names = {"SERF", "SERF_OLD"})
@@ -106,7 +106,7 @@ final class SerfOperationsInteropTest {
             "-event-handler=user:deploy=echo \"$(cat)\" >> " + eventsOf(name)));
   }
 
-  /** Tries its seed until it answers. */
+  /** Starts a node, and retries its seed until it responds. */
   private DefaultGossipNode node(String name) throws IOException {
     return cluster.node(name, config -> config.key(KEY).tag("role", "web").join(other.seed()));
   }
@@ -237,7 +237,7 @@ final class SerfOperationsInteropTest {
     assertThat(untilAllRespond(() -> node.listKeys()).keyCounts()).containsOnlyKeys(KEY_TEXT);
   }
 
-  /** Key operations are queries, and are safe to repeat. */
+  /** Key operations are queries, and are safe to retry. */
   private String keys(String operation, String expected) {
     Pattern pattern = Pattern.compile(expected);
     return await()
@@ -286,8 +286,8 @@ final class SerfOperationsInteropTest {
     node.forceLeave("second", false).join();
     agent.awaitStatus("second", "left");
 
-    // Repeated until it takes effect: nothing repairs a lost prune, and agents waste transmissions
-    // on the dead.
+    // Retry until it takes effect: nothing repairs a lost prune, and agents waste transmissions on
+    // the dead.
     await()
         .pollInterval(Duration.ofSeconds(1))
         .until(
@@ -313,7 +313,7 @@ final class SerfOperationsInteropTest {
     assertThat(agent.isRunning()).isTrue();
 
     SerfAgent twinAgent = agent("node");
-    twinAgent.run("join", other.seed()); // it may end before the tool has its answer
+    twinAgent.run("join", other.seed()); // the agent may exit before the CLI gets a response
     await().until(() -> !twinAgent.isRunning());
     agent.awaitStatus("node", "alive");
     MixedCluster.awaitStatus(node, "agent", MemberStatus.ALIVE);

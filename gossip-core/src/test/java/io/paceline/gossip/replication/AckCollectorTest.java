@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The wait for acknowledgements, in virtual time. */
+/** Tests waiting for acknowledgements, in virtual time. */
 final class AckCollectorTest {
   private static final Duration SHORT = Duration.ofMillis(100);
 

@@ -43,7 +43,9 @@ class CatalogBoundsTest {
     assertThat(node("n1").registrations()).containsExactly(padded("big", 6_000));
   }
 
-  /** A failed check says why, often at length: that must not keep the service healthy. */
+  /**
+   * A failed check often has long output, which must not prevent its status from being published.
+   */
   @Test
   void a_record_without_room_for_the_output_of_a_check_shows_its_status() {
     cluster.startMany(2);
@@ -410,7 +412,10 @@ class CatalogBoundsTest {
     assertThat(catalog.isCatchingUp()).isFalse();
   }
 
-  /** Returns a peer that shows the owner's service web, and has no room for its further changes. */
+  /**
+   * Returns a peer that shows the owner's service web, and is at its memory limit for further
+   * changes.
+   */
   private Node fullPeerOf(Node owner) {
     Node full = cluster.start("full", 0, true, limited(ENOUGH, 16 << 20, HEAP_FOR_THREE));
     cluster.running().forEach(cluster::announce);

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class CatalogConvergenceTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
 
-  /** What every node should show at the end: what the owners said last. */
+  /** The expected final state on every node: the owners' latest registrations. */
   private final Map<String, Map<String, Integer>> wanted = new LinkedHashMap<>();
 
   static LongStream seeds() {
@@ -132,7 +132,7 @@ class CatalogConvergenceTest {
     return ServiceInstance.builder("svc-" + port % 3).node(node.name).id(id).port(port).build();
   }
 
-  /** A new process under the old name. What it owned is gone unless it registers it again. */
+  /** Restarts a node under the same name. Its services are lost unless it registers them again. */
   private void restart(VirtualCatalogs cluster, Node node) {
     cluster.kill(node);
     long epochKept = cluster.random.nextBoolean() || node.epochs.isEmpty() ? 0 : last(node.epochs);
@@ -155,7 +155,7 @@ class CatalogConvergenceTest {
     return running.get(cluster.random.nextInt(running.size()));
   }
 
-  /** Waits until all show what is wanted, and looks that it stays so. */
+  /** Waits until all nodes converge to the expected state, and verifies that it is stable. */
   private void settle(VirtualCatalogs cluster) {
     List<String> expected = expected();
     cluster.runUntil(c -> c.running().stream().allMatch(n -> n.shown().equals(expected)), BOUND);

@@ -234,7 +234,7 @@ class CatalogProtocolTest {
     node("n1").register("web", "w1");
     cluster.runFor(SETTLED);
     cluster.kill(node("n1"));
-    Node again = cluster.start("n1", 0); // no memory of its epoch: it learns it from its peers
+    Node again = cluster.start("n1", 0); // learns its previous epoch from its peers
     cluster.announce(again);
     cluster.runFor(SETTLED);
     assertThat(node("n2").shown()).isEmpty();
@@ -305,7 +305,7 @@ class CatalogProtocolTest {
     Node late = cluster.start("late", 0);
     late.register("web", "w1");
     cluster.notifyUp(late, node("n1"), false);
-    cluster.runFor(Duration.ofMillis(1_200)); // n1 does not answer a stranger
+    cluster.runFor(Duration.ofMillis(1_200)); // n1 does not answer a non-member
     assertThat(late.epochs).containsExactly(1L);
     assertThat(node("n1").shown()).isEmpty();
     cluster.notifyUp(node("n1"), late, false);

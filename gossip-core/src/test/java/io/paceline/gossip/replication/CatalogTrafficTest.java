@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the catalog costs and how fast it spreads, in bytes and in virtual time. The bounds are
- * those of the requirements and chance could exceed them, so the seed is fixed: a failure is a
- * change of the code. Try others with {@code -Dpaceline.seed=SEED}.
+ * Measures catalog traffic in bytes and propagation in virtual time. An unlucky seed could exceed
+ * the required bounds, so the seed is fixed, and a failure always indicates a code change. Try
+ * other seeds with {@code -Dpaceline.seed=SEED}.
  */
 class CatalogTrafficTest {
   private static final Logger log = LoggerFactory.getLogger(CatalogTrafficTest.class);
@@ -151,7 +151,7 @@ class CatalogTrafficTest {
     return cluster.running().stream().allMatch(n -> n.showing() == 600) && cluster.allShowTheSame();
   }
 
-  /** About 200 bytes. */
+  /** Returns an instance that encodes to about 200 bytes. */
   private static ServiceInstance record(Node node, String id) {
     return ServiceInstance.builder("web")
         .node(node.name)

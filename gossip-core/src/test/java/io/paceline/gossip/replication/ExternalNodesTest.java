@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Nodes without a member, which members register. */
+/** Tests external nodes, which members register but which do not gossip. */
 class ExternalNodesTest {
   private static final Duration SETTLED = Duration.ofSeconds(30);
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Compares what a replica is charged with what the garbage collector finds. */
+/** Compares a replica's estimated size with its measured heap usage. */
 @Extended
 class HeapEstimateTest {
   private static final long FILLED_BYTES = 30 << 20;

@@ -18,10 +18,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Members of this version and of a later one in one cluster. The later one does all that
- * docs/reference/wire.md lets it do: its tag says so, its messages and records have fields that
- * this version does not know, and those that know its tag get messages that this version has no
- * kind for.
+ * Tests a cluster that mixes this version with a simulated future one. The future version uses
+ * every extension that docs/reference/wire.md allows: a new version tag, unknown fields in messages
+ * and records, and new message kinds for peers that support them.
  */
 @Randomized
 class MixedVersionsTest {
@@ -30,7 +29,7 @@ class MixedVersionsTest {
   private static final int SERVICES = 20;
   private static final Duration BOUND = Duration.ofSeconds(20);
 
-  /** The key "new" with a value of some depth. */
+  /** The key "new" with a nested value. */
   private static final Bytes UNKNOWN_FIELD =
       new MsgpackWriter()
           .string("new")
@@ -86,7 +85,8 @@ class MixedVersionsTest {
   }
 
   /**
-   * One member leaves, and comes back in another version. The others show all the rest meanwhile.
+   * Restarts one member with a different version. Its peers must keep showing all other services
+   * meanwhile.
    */
   private static void roll(VirtualCatalogs cluster, String name, int version, boolean dataKept) {
     Node old = cluster.node(name);
@@ -182,7 +182,7 @@ class MixedVersionsTest {
     }
   }
 
-  /** One more entry in the small map that begins at an index. */
+  /** Adds an unknown entry to the small map that starts at the given offset. */
   private static Bytes withUnknownField(Bytes body, int at) {
     MsgpackWriter out = new MsgpackWriter();
     for (int i = 0; i < body.size(); i++) {

@@ -227,7 +227,7 @@ class OwnerLogTest {
     }
   }
 
-  /** Snapshots of one log along its life, with tombstones forgotten here and there. */
+  /** Returns successive snapshots of one log, with tombstones purged at random. */
   private static List<LogBlock> randomHistory(Random random) {
     OwnerLog log = new OwnerLog("n1", LOG_ID);
     List<LogBlock> history = new ArrayList<>();

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** The catalog's part of {@link ReleasedData}. */
+/** Checks the catalog messages in {@link ReleasedData}. */
 class ReleasedCatalogMessagesTest {
   private static final LogId LOG_ID = new LogId(3, 0x0102030405060708L);
 

@@ -29,14 +29,14 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Catalogs of many nodes in one thread: virtual time, and a network that may lose, repeat and
- * reorder datagrams. Membership is told by the test. A message to a member without the catalog
- * fails the test.
+ * Runs the catalogs of many nodes on one thread in virtual time. The network may drop, duplicate
+ * and reorder datagrams, and the test controls membership. Sending a message to a member without
+ * catalog support fails the test.
  */
 final class VirtualCatalogs {
   static final ReplicationConfig CONFIG = ReplicationConfig.DEFAULT;
 
-  /** One node, and what the test wants to know of it. */
+  /** A simulated node, with state that tests can inspect. */
   final class Node {
     final String name;
     final PeerAddress address;
@@ -49,7 +49,7 @@ final class VirtualCatalogs {
     final long bootId = random.nextLong();
     boolean running = true;
 
-    /** What its tag says, and what it makes of the messages that it sends. */
+    /** The protocol version that the node advertises and uses for outgoing messages. */
     int protocol = CatalogProtocol.VERSION;
 
     UnaryOperator<Bytes> dialect = UnaryOperator.identity();
@@ -117,7 +117,7 @@ final class VirtualCatalogs {
       return catalog.snapshot();
     }
 
-    /** Records that it holds, tombstones included. */
+    /** Returns the number of stored records, including tombstones. */
     int records() {
       return catalog.records();
     }
@@ -156,7 +156,7 @@ final class VirtualCatalogs {
     }
   }
 
-  /** What a node sends. */
+  /** Handles a node's outgoing messages. */
   private final class Wire implements CatalogOutbox {
     private final Node from;
 
@@ -243,7 +243,7 @@ final class VirtualCatalogs {
   final Random random;
   final Map<String, Node> nodes = new LinkedHashMap<>();
 
-  /** Every packet, if asked for. */
+  /** Records every packet if tracing is enabled. */
   final List<String> trace = new ArrayList<>();
 
   boolean tracing;
@@ -269,7 +269,7 @@ final class VirtualCatalogs {
     this.random = new Random(seed);
   }
 
-  /** A node starts; no peer knows it yet. */
+  /** Starts a node that no peer knows yet. */
   Node start(String name, long epochStored) {
     return start(name, epochStored, true, CONFIG);
   }
@@ -290,7 +290,7 @@ final class VirtualCatalogs {
     return Objects.requireNonNull(nodes.get(name), name);
   }
 
-  /** Nodes n1, n2, … that all know each other. */
+  /** Starts nodes n1, n2, … that all know each other. */
   void startMany(int count) {
     for (int i = 1; i <= count; i++) {
       start("n" + i, 0);
@@ -298,7 +298,7 @@ final class VirtualCatalogs {
     nodes.values().forEach(this::announce);
   }
 
-  /** All others hear of a node, and it of them. */
+  /** Introduces a node and all of its peers to each other. */
   void announce(Node node) {
     for (Node other : nodes.values()) {
       if (other != node && other.running) {
@@ -314,7 +314,7 @@ final class VirtualCatalogs {
     }
   }
 
-  /** The process is gone; the others do not know yet. */
+  /** Kills the node without notifying its peers. */
   void kill(Node node) {
     node.running = false;
     byAddress.remove(node.address, node);
@@ -375,7 +375,7 @@ final class VirtualCatalogs {
     time.after(delay, action);
   }
 
-  /** Delivers a body as if it came from this address; null is a stream. */
+  /** Delivers a body as if it came from this address; null means that it came over a stream. */
   void inject(Node to, @Nullable PeerAddress from, Bytes body) {
     to.catalog.onMessage(now(), from, body);
   }

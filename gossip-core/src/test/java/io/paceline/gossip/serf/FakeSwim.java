@@ -57,7 +57,7 @@ final class FakeSwim implements SwimView {
     return Objects.requireNonNull(delegate, "not started");
   }
 
-  // ---- what the test makes happen ----
+  // ---- test controls ----
 
   void up(long nowNanos, String name, Bytes meta) {
     up(nowNanos, name, meta, Versions.SERF);
@@ -111,7 +111,7 @@ final class FakeSwim implements SwimView {
     return Objects.requireNonNull(members.get(name), () -> name + " is unknown");
   }
 
-  // ---- what the Serf layer asks ----
+  // ---- calls from the Serf layer ----
 
   @Override
   public SwimMember local() {

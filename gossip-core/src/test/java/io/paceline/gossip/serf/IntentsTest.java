@@ -238,7 +238,7 @@ class IntentsTest {
     assertThat(a.serf.drops().count(SerfDrop.MALFORMED)).isPositive();
   }
 
-  // ---- forcing out ----
+  // ---- force-leave ----
 
   @Test
   void a_failed_member_is_force_left_everywhere() {
@@ -259,7 +259,7 @@ class IntentsTest {
     assertThat(a.spread()).containsExactly(new LeaveIntent(1, "b", true));
   }
 
-  /** A duplicate of an intent that came first travels on for a while. */
+  /** Duplicates of an earlier intent keep circulating for a while. */
   @Test
   void an_older_intent_does_not_override_a_prune() {
     a.knows("b");
@@ -321,7 +321,7 @@ class IntentsTest {
   void a_failed_member_is_dialed_at_its_old_address_without_announcing_a_join() {
     a.knows("b");
     a.swim.down(a.nowNanos, "b", SwimState.DEAD);
-    a.pass(Duration.ofSeconds(31)); // one of one is failed: the chance is certain
+    a.pass(Duration.ofSeconds(31)); // the only peer has failed, so the probability is 1
     assertThat(a.swim.dialed).containsExactly(new FakeSwim.Dialed(TestSerf.B, true));
     a.swim.lastPushPull.accept(a.nowNanos, Optional.empty());
     assertThat(a.spread()).isEmpty();

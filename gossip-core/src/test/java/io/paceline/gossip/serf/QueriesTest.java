@@ -32,7 +32,7 @@ class QueriesTest {
 
   private final TestSerf a = new TestSerf().knows("b", "c");
 
-  /** A query of b's, with what matters in a test changed. */
+  /** Builds a query from b, with fields that a test can override. */
   private static final class Asked {
     long lTime = 5;
     PeerAddress source = TestSerf.B;

@@ -6,7 +6,7 @@ import io.paceline.gossip.cluster.UserEvent;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Keeps what the Serf layer tells its owner. */
+/** Records the events that the Serf layer emits. */
 final class RecordingSerfEvents implements SerfEvents {
   record Progress(long token, QueryProgress progress) {}
 

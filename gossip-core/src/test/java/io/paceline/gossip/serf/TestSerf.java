@@ -68,7 +68,7 @@ final class TestSerf {
     events.membership.clear();
   }
 
-  /** The sizes that messages really have, in packets without encryption. */
+  /** Reports the real encoded size of messages in unencrypted packets. */
   static final class RealSizer implements MessageSizer {
     @Override
     public int bytes(Message message) {
@@ -90,7 +90,7 @@ final class TestSerf {
     }
   }
 
-  /** Peers that are up from the start; what was said meanwhile is forgotten. */
+  /** Adds alive peers, and clears the output recorded so far. */
   TestSerf knows(String... names) {
     for (String name : names) {
       up(name);
@@ -129,14 +129,14 @@ final class TestSerf {
     nowNanos = end;
   }
 
-  /** What the next packet of gossip would carry; taking it counts as one transmission of each. */
+  /** Returns the messages in the next gossip packet, and counts one transmission for each. */
   List<SerfMessage> nextPacket() {
     PacketBuilder packet = new PacketBuilder(null, B, new RealSizer());
     serf.fill(packet);
     return packet.parts().stream().map(part -> decode(((UserMessage) part).body())).toList();
   }
 
-  /** Everything that is to be spread, each message once; afterwards nothing is. */
+  /** Drains the broadcast queue, and returns each message once. */
   List<SerfMessage> spread() {
     List<SerfMessage> all = new ArrayList<>();
     while (serf.hasBroadcasts()) {

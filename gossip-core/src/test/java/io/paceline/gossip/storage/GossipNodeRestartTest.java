@@ -58,7 +58,7 @@ final class GossipNodeRestartTest {
                     .anyMatch(entry -> entry.instance().port() == 81));
   }
 
-  /** It was away during a key rotation, and its operator has configured the new key since. */
+  /** The node was down during a key rotation, and its operator has configured the new key since. */
   @Test
   void a_newly_configured_key_takes_effect_though_another_one_is_stored(@TempDir Path folder)
       throws IOException {

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The data directory's part of {@link ReleasedData}. */
+/** Checks the data directories in {@link ReleasedData}. */
 class ReleasedDataDirectoryTest {
   private static final Bytes CONFIGURED_KEY = Bytes.wrap(new byte[32]);
   private static final Bytes ROTATED_KEY = Bytes.wrap(new byte[16]);

@@ -36,7 +36,7 @@ final class StoredKeysTest {
     return Bytes.wrap(bytes);
   }
 
-  /** One run of a node: it starts with these keys, rotates them perhaps, and ends. */
+  /** Simulates one run of a node: it starts with these keys, optionally rotates them, and stops. */
   private List<Bytes> run(List<Bytes> configured, Bytes... rotatedTo) throws IOException {
     try (DataDirectory directory = DataDirectory.open(path)) {
       StoredKeys keys = StoredKeys.open(configured, directory).orElseThrow();
@@ -125,7 +125,7 @@ final class StoredKeysTest {
   }
 
   @Test
-  @Interop // only root can give a file away
+  @Interop // only root can change a file's owner
   @Promise("G4")
   void a_keyring_of_another_user_is_rejected() throws IOException {
     run(List.of(OLD), NEW);

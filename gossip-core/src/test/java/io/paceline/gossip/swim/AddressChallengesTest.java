@@ -102,7 +102,7 @@ class AddressChallengesTest {
     assertThat(a.member("b").address()).isEqualTo(B);
   }
 
-  /** It heard of the forged leave as well, and answers it from where it is. */
+  /** The member also receives the forged leave, and refutes it from its real address. */
   @Test
   void a_member_that_refutes_a_forged_leave_is_not_moved_even_if_the_challenge_is_lost() {
     a.knows("b");

@@ -103,10 +103,10 @@ class BroadcastQueueTest {
     }
   }
 
-  /** What waits, newest first, and how often it was sent. */
+  /** A queued broadcast and its transmit count. Lists of these are ordered newest first. */
   private record Waiting(Message message, int bytes, int transmits) {}
 
-  /** The rule in its plainest form. */
+  /** A naive reference implementation of the queue's selection rule. */
   private List<Message> walk(List<Waiting> waiting, int transmitsMax) {
     List<Waiting> order = new ArrayList<>(waiting); // a stable sort keeps the newest first
     order.sort(

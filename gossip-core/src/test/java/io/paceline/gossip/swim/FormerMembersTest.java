@@ -24,14 +24,14 @@ class FormerMembersTest {
 
   private final TestEngine a = new TestEngine();
 
-  /** Many members join; their last state follows at once. */
+  /** Adds many members, and immediately marks them as failed or left. */
   private void comeAndGo(int members, String by) {
     for (int i = 0; i < members; i++) {
       String name = "x" + i;
       a.receive(B, alive(1, name));
       a.receive(B, new Dead(1, name, by.isEmpty() ? name : by));
     }
-    a.passAcking(1_000); // their time to refute
+    a.passAcking(1_000); // gives them time to refute
   }
 
   @Test

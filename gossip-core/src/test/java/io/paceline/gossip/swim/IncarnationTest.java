@@ -170,7 +170,7 @@ class IncarnationTest {
     assertThat(a.stateOf("b")).isEqualTo(SwimState.ALIVE);
   }
 
-  /** It refuted in between, though we did not hear of it: it gets the full time once more. */
+  /** The member refuted in the meantime and we missed it, so it gets the full timeout again. */
   @Test
   void a_suspect_message_with_a_later_incarnation_restarts_the_suspicion() {
     a.knows("b", "c", "d", "e");

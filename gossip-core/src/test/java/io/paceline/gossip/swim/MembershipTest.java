@@ -241,7 +241,7 @@ class MembershipTest {
     a.receive(C, alive(5, "b"));
     a.passAcking(30_000);
     assertThat(a.stateOf("b")).isEqualTo(SwimState.LEFT);
-    a.passAcking(10_000); // until the ring turns
+    a.passAcking(10_000); // until the ring rotates
     assertThat(a.swim.member("b")).isNull();
     a.receive(B, alive(1, "b"));
     assertThat(a.stateOf("b")).isEqualTo(SwimState.ALIVE);

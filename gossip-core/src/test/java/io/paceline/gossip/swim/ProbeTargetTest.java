@@ -24,13 +24,13 @@ import org.junit.jupiter.api.Test;
 class ProbeTargetTest {
   private final TestEngine a = new TestEngine();
 
-  /** The next members that are probed; each answers. */
+  /** Returns the next probe targets, each of which acks. */
   private static List<String> probed(TestEngine by, int count) {
     List<String> probed = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       Ping ping = by.passUntilPing();
       by.ack(ping);
-      // An unanswered push/pull starts a firewall check, whose pings would be taken for probes.
+      // An unanswered push/pull starts a firewall check, whose pings would be mistaken for probes.
       by.out.opened.forEach(
           opened ->
               by.swim.onStream(
@@ -152,7 +152,7 @@ class ProbeTargetTest {
   void a_member_that_a_peer_suspects_is_probed_before_its_turn() {
     a.knows("b", "c", "d", "e", "f");
     Ping first = a.passUntilPing();
-    a.ack(first); // its turn has just been
+    a.ack(first); // it was just probed
     a.receive(C, new Suspect(1, first.node(), "x"));
     assertThat(a.passUntilPing().node()).isEqualTo(first.node());
   }

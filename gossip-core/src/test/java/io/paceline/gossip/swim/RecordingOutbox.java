@@ -5,7 +5,7 @@ import io.paceline.gossip.message.PeerAddress;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Keeps what an engine sends, for tests to look at what a peer would see. */
+/** Records an engine's output, so that tests can inspect what a peer would receive. */
 final class RecordingOutbox implements SwimOutbox {
   record Packet(PeerAddress to, List<Message> parts, boolean checksum) {}
 

@@ -35,7 +35,7 @@ class StaleSuspicionRepliesTest {
     a.knows("c");
     a.receive(C, new Suspect(1, "a", "d"));
     assertThat(a.out.messagesTo(C, Alive.class)).extracting(Alive::incarnation).containsExactly(2L);
-    a.receive(C, new Suspect(1, "a", "d")); // it has not heard
+    a.receive(C, new Suspect(1, "a", "d")); // c missed the refutation
     assertThat(a.out.messagesTo(C, Alive.class))
         .extracting(Alive::incarnation)
         .containsExactly(2L, 2L);
@@ -89,7 +89,7 @@ class StaleSuspicionRepliesTest {
     a.knows("b", "c", "d", "e");
     a.receive(C, new Suspect(1, "b", "c"));
     a.receive(C, new Suspect(1, "b", "d"));
-    a.receive(C, new Suspect(1, "b", "e")); // 4 s from the first one on
+    a.receive(C, new Suspect(1, "b", "e")); // the 4 s count from the first suspicion
     a.passAcking(1_950);
     a.out.clear();
     a.passAcking(2_000);
@@ -118,7 +118,7 @@ class StaleSuspicionRepliesTest {
     a.receive(C, new Suspect(1, "b", "c"));
     a.passAcking(8_000);
     a.receive(C, new Suspect(1, "b", "d"));
-    a.receive(C, new Suspect(1, "b", "e")); // 4 s from the first one are over
+    a.receive(C, new Suspect(1, "b", "e")); // 4 s have passed since the first suspicion
     assertThat(a.stateOf("b")).isEqualTo(SwimState.SUSPECT);
     a.passAcking(900);
     assertThat(a.stateOf("b")).isEqualTo(SwimState.SUSPECT);

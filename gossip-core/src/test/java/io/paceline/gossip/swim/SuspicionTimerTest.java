@@ -129,7 +129,7 @@ class SuspicionTimerTest {
     assertThat(a.swim.counters().count(SwimCounter.STALLS)).isZero();
   }
 
-  // ---- after a cut (rule M6) ----
+  // ---- after a partition (rule M6) ----
 
   @Test
   @Promise("M6")

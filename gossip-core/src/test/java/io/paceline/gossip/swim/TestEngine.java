@@ -56,7 +56,10 @@ final class TestEngine {
     swim.start(nowNanos, Bytes.EMPTY);
   }
 
-  /** Every message counts 50 bytes and its meta: enough to test budgets without a codec. */
+  /**
+   * Sizes each message as 50 bytes plus its metadata, which is enough to test budgets without a
+   * codec.
+   */
   static final class TestSizer implements MessageSizer {
     @Override
     public int bytes(Message message) {
@@ -87,7 +90,7 @@ final class TestEngine {
     return this;
   }
 
-  /** Lets peers join, and forgets what was said meanwhile. */
+  /** Adds peers, and clears the output recorded so far. */
   TestEngine knows(String... names) {
     for (String name : names) {
       receive(address(name), alive(1, name));
@@ -113,7 +116,7 @@ final class TestEngine {
     }
   }
 
-  /** A peer declares a member dead, which does not refute it. Forgets what was said meanwhile. */
+  /** A peer declares a member dead, which does not refute it. Clears the recorded output. */
   void learnsOfDeath(long incarnation, String name) {
     receive(address("z"), new Dead(incarnation, name, "z"));
     passAcking(1_000);
@@ -150,7 +153,7 @@ final class TestEngine {
     passAcking(millis, true, true);
   }
 
-  /** The same where a firewall drops one of the two protocols, or both. */
+  /** Advances time while peers ack pings, with a firewall that may drop UDP, TCP or both. */
   void passAcking(long millis, boolean udp, boolean tcp) {
     int acked = out.packets.size();
     int answered = out.opened.size();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class UnknownPingersTest {
   private static final PeerAddress X = address("x");
   private static final long GRACE_MILLIS = 1_000; // five gossip intervals on a LAN
-  private static final long BROADCAST_MILLIS = 2_000; // nothing rides on acks any more
+  private static final long BROADCAST_MILLIS = 2_000; // until nothing is piggybacked on acks
 
   private final TestEngine a = new TestEngine();
 

@@ -159,7 +159,7 @@ class UnverifiedMembersTest {
     assertThat(a.out.messages(Ping.class)).hasSize(200);
     assertThat(a.swim.counters().count(SwimCounter.UNVERIFIED_MEMBERS_REFUSED)).isEqualTo(1);
 
-    a.nowNanos += 1_000_000_000; // deadlines do not run, so no ping is repeated
+    a.nowNanos += 1_000_000_000; // deadlines do not run, so no ping is retried
     flood(201, 402);
     assertThat(a.out.messages(Ping.class)).hasSize(400);
     assertThat(a.swim.counters().count(SwimCounter.UNVERIFIED_MEMBERS_REFUSED)).isEqualTo(2);
@@ -224,7 +224,7 @@ class UnverifiedMembersTest {
     a.receive(B, alive(1, "b"));
     long number = pingTo(B).seqNo();
     a.receive(B, new Ack(number + 1, Bytes.EMPTY));
-    a.receive(B, new Ack(1, Bytes.EMPTY)); // what a counter would have said
+    a.receive(B, new Ack(1, Bytes.EMPTY)); // guesses a sequential number
     assertThat(a.swim.member("b")).isNull();
   }
 

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Watches every buffer of Netty until it is released; while this is open, that is slow. */
+/** Tracks every Netty buffer until it is released. Allocation is slow while tracking is on. */
 final class BufferLeaks implements AutoCloseable {
   private final ResourceLeakDetector.Level before = ResourceLeakDetector.getLevel();
   private final ResourceLeakDetector<?> detector = detector();
@@ -36,7 +36,7 @@ final class BufferLeaks implements AutoCloseable {
 
   /** Buffers that were collected without having been released. */
   List<String> found() {
-    for (int i = 0; i < 2; i++) { // what was collected is handed out in no particular order
+    for (int i = 0; i < 2; i++) { // collected buffers are reported in no particular order
       collectGarbage();
       touch();
     }
@@ -56,7 +56,7 @@ final class BufferLeaks implements AutoCloseable {
             });
   }
 
-  /** The detector looks at what was collected when the next buffer is made. */
+  /** Allocates a buffer, because the leak detector only reports leaks during an allocation. */
   private static void touch() {
     ByteBuf next = PooledByteBufAllocator.DEFAULT.directBuffer(1);
     next.release();

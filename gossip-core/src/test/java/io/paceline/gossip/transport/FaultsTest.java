@@ -74,7 +74,7 @@ final class FaultsTest {
     assertThat(reported(kind, 1, start + 10_000_000_000L)).isEqualTo(6);
   }
 
-  /** What one look at the kind says after some more were counted. */
+  /** Counts more faults of this kind, and returns the count that is then reported. */
   private static long reported(Faults.Kind kind, int more, long nowNanos) {
     for (int i = 0; i < more; i++) {
       kind.increment();

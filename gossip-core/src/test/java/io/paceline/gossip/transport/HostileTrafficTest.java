@@ -35,8 +35,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Attacks a node on real sockets. After each attack the node answers a ping, and holds nothing that
- * it did not hold before.
+ * Attacks a node on real sockets. After each attack the node must answer a ping, and must not have
+ * leaked any resources.
  */
 final class HostileTrafficTest {
   private static final Duration SHORT = Duration.ofMillis(500);
@@ -62,7 +62,7 @@ final class HostileTrafficTest {
     }
   }
 
-  // ---- whatever arrives ----
+  // ---- arbitrary input ----
 
   @Test
   @Promise("L1")
@@ -95,7 +95,7 @@ final class HostileTrafficTest {
     }
   }
 
-  @SuppressWarnings("unused") // that is the point
+  @SuppressWarnings("unused") // intentionally unused
   private static void leak() {
     ByteBuf lost = PooledByteBufAllocator.DEFAULT.directBuffer(16);
   }
@@ -138,7 +138,7 @@ final class HostileTrafficTest {
     RunningEngine node = node(WireOptions.plain(), SHORT);
     connect(node, 50);
     for (Socket socket : connect(node, 50)) {
-      socket.setSoLinger(true, 0); // a reset instead of an orderly end
+      socket.setSoLinger(true, 0); // a reset instead of a graceful close
       socket.getOutputStream().write(promiseOfUserMessage(MEBIBYTE));
       socket.close();
     }
@@ -246,7 +246,7 @@ final class HostileTrafficTest {
 
     assertThat(node.isSilentOn(claim)).isTrue();
 
-    node.assertAnswers(); // to one that has the key
+    node.assertAnswers(); // a client with the key still gets an ack
     assertThat(node.faults("malformed packet: UNDECRYPTABLE")).isEqualTo(1);
     node.assertBackToWhereItWas();
   }

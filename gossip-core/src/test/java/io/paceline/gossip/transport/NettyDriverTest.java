@@ -182,7 +182,7 @@ final class NettyDriverTest {
           driver.engine.deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(10);
           stalled.countDown();
           awaitUninterruptibly(sent);
-          // the deadline is long past when the loop moves again
+          // Stall until the deadline is long past.
           while (System.nanoTime() - driver.engine.deadline < TimeUnit.MILLISECONDS.toNanos(50)) {
             Thread.onSpinWait();
           }
@@ -308,7 +308,7 @@ final class NettyDriverTest {
             .driver
             .command(new Command.Leave(), () -> null)
             .thenApply(done -> driver.driver.isLoopThread());
-    chained.countDown(); // the command was still running when the code was chained
+    chained.countDown(); // the command was still running when the callback was attached
 
     assertThat(onEngineThread.join()).isFalse();
   }

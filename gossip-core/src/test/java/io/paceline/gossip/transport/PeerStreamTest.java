@@ -236,7 +236,7 @@ final class PeerStreamTest {
     RunningDriver driver = driver(WireOptions.plain(), Duration.ofMillis(300));
     Socket socket = connect(driver);
 
-    socket.getOutputStream().write(0); // a ping, but no more of it
+    socket.getOutputStream().write(0); // only the first byte of a ping
 
     assertThat(socket.getInputStream().read()).isEqualTo(-1);
     driver.awaitFault("stream closed: its message took too long");
@@ -392,7 +392,7 @@ final class PeerStreamTest {
       socket.getOutputStream().write(new StreamCodec(WireOptions.plain()).encode(ping(5), true));
       return readAll(socket);
     } catch (IOException e) {
-      return null; // refused: there is no place yet
+      return null; // rejected: no slot is free yet
     }
   }
 
@@ -400,7 +400,7 @@ final class PeerStreamTest {
     return readAll(socket, new StreamCodec(WireOptions.plain()).decoder(false));
   }
 
-  /** The message, once the other side has closed. */
+  /** Reads until the peer closes the stream, and returns the message. */
   private static @Nullable Message readAll(Socket socket, StreamDecoder decoder)
       throws IOException {
     byte[] buffer = new byte[1024];

@@ -27,9 +27,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** An engine that writes down what it is told, and does what the test says. */
+/** A scriptable engine that records its inputs. */
 final class RecordingEngine implements GossipEngine {
-  /** What the engine was told, in order; any thread may read it. */
+  /** The engine's inputs, in order. Thread-safe. */
   final List<Object> inputs = new CopyOnWriteArrayList<>();
 
   final Outbox out;

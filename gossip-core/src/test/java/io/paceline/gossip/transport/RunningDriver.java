@@ -23,10 +23,10 @@ final class RunningDriver implements AutoCloseable {
   final NettyDriver driver;
   final RecordingEngine engine;
 
-  /** Addresses that it takes nothing from. */
+  /** The source addresses that the driver rejects. */
   final Set<InetAddress> refused = ConcurrentHashMap.newKeySet();
 
-  /** What the owner was told. */
+  /** The events emitted to the owner. */
   final List<Object> emitted = new CopyOnWriteArrayList<>();
 
   /** Runs in the owner, after each event. */
@@ -75,7 +75,7 @@ final class RunningDriver implements AutoCloseable {
     return PeerAddress.of(driver.address());
   }
 
-  /** Does something on the engine's thread, as an input would. */
+  /** Runs an action on the engine's thread, as an input would. */
   void act(Runnable action) {
     engine.onCommand = command -> action.run();
     driver.command(new io.paceline.gossip.engine.Command.Leave(), () -> null).join();

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-/** A whole node on loopback, the production engine on real sockets, and a non-member beside it. */
+/** Runs the production engine on real loopback sockets, together with a non-member client. */
 final class RunningEngine implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -74,14 +74,14 @@ final class RunningEngine implements AutoCloseable {
     return new Socket(driver.address().getAddress(), driver.address().getPort());
   }
 
-  /** A ping is answered. It is sent again now and then: datagrams may get lost. */
+  /** Asserts that the node acks a ping. The ping is retried, because datagrams may be lost. */
   void assertAnswers() {
     seqNo++;
     byte[] ping = codec.encode(List.of(new Ping(seqNo, "node", "", null)), false);
     await("an ack").atMost(PATIENCE).pollDelay(Duration.ZERO).until(() -> answers(ping));
   }
 
-  /** Nothing at all comes back for a packet. */
+  /** Returns whether the node sends no response to a packet. */
   boolean isSilentOn(byte[] packet) throws IOException {
     send(packet);
     try {
@@ -116,7 +116,7 @@ final class RunningEngine implements AutoCloseable {
     }
   }
 
-  /** Everything that the non-member made this node hold is gone. */
+  /** Asserts that the node has released all resources that it held for the non-member. */
   void assertBackToWhereItWas() {
     await("no streams").atMost(PATIENCE).until(() -> driver.peerStreams() == 0);
     await("no stream memory").atMost(PATIENCE).until(() -> driver.streamBytes() == 0);

@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The allow-list, at the sockets. */
+/** Tests the allow list on real sockets. */
 @Interop
 final class SourceFilterTest {
   private static void send(String ip, RunningDriver to, Message message) throws Exception {

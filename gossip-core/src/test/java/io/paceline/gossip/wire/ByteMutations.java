@@ -3,7 +3,7 @@ package io.paceline.gossip.wire;
 import java.util.Arrays;
 import java.util.Random;
 
-/** Damages bytes in the ways that find faults in decoders. */
+/** Corrupts bytes in ways that tend to expose decoder bugs. */
 final class ByteMutations {
   /** First bytes of msgpack values that announce large lengths. */
   private static final int[] GREEDY = {0xdf, 0xdd, 0xdb, 0xc6, 0xde, 0xdc, 0xda, 0xff, 0x00, 0xc0};

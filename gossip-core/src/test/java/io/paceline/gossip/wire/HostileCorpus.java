@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** What a hostile peer may send to a node without a key: for tests over real sockets. */
+/** Malicious input for an unencrypted node, for tests over real sockets. */
 public final class HostileCorpus {
   private final ByteMutations mutations;
   private final int perVector;
@@ -17,12 +17,12 @@ public final class HostileCorpus {
     this.perVector = perVector;
   }
 
-  /** Each packet of the test vectors, what is inside it, and both damaged in several ways. */
+  /** Returns each test vector packet and its payload, plus several corrupted copies of both. */
   public List<byte[]> packets() {
     return damaged(WireVector.packets());
   }
 
-  /** The same for what goes by stream. */
+  /** Returns the equivalent of {@link #packets} for streams. */
   public List<byte[]> streams() {
     return damaged(WireVector.streams());
   }
@@ -40,7 +40,7 @@ public final class HostileCorpus {
     return all;
   }
 
-  /** A compressed envelope of so many zeros: a few kilobytes for many megabytes. */
+  /** Returns a decompression bomb: a few kilobytes that expand to the given number of zeros. */
   public static byte[] bomb(int bytes) {
     MsgpackWriter out = new MsgpackWriter();
     new Compression().compress(new byte[bytes], 0, bytes, out);

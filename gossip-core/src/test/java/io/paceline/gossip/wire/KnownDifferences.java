@@ -3,7 +3,9 @@ package io.paceline.gossip.wire;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** A committed list of vectors that do not encode to the bytes they came in: names and reasons. */
+/**
+ * A committed list of the vectors that do not re-encode to their original bytes, with the reasons.
+ */
 final class KnownDifferences {
   private KnownDifferences() {}
 

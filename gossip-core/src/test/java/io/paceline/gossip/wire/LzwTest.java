@@ -22,7 +22,7 @@ class LzwTest {
     return WireVector.all().stream().filter(WireVector::isCompressed).toList();
   }
 
-  /** The envelope of a vector, found by its type byte behind whatever is around it. */
+  /** Finds a vector's compression envelope by its type byte, skipping any outer layers. */
   private static byte[] envelope(WireVector vector) throws WireFormatException {
     byte[] in = vector.bytes();
     if (vector.isEncrypted()) {

@@ -33,7 +33,7 @@ class MemberNamesTest {
   @Promise({"G8", "L4"})
   void control_and_format_characters_make_no_name(String name) {
     assertThat(Names.isValidMember(name)).isFalse();
-    if (!name.equals("\ud83d")) { // which has no encoding
+    if (!name.equals("\ud83d")) { // a lone surrogate cannot be encoded
       assertInvalid(text(name));
     }
   }

@@ -27,11 +27,11 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Our messages in the form that the vectors describe them in. */
+/** Renders our messages in the format of the test vectors. */
 final class MessageRenderer {
   private MessageRenderer() {}
 
-  /** The fields beside the type. */
+  /** Returns all fields except the type. */
   static Map<String, @Nullable Object> render(Message message) throws WireFormatException {
     return switch (message.type()) {
       case PING -> object("body", ping((Ping) message));

@@ -30,7 +30,7 @@ public final class MsgpackFuzz {
     rewrite(in);
   }
 
-  /** The scanner sees the value grow; it must find the end where the reader does. */
+  /** Feeds the scanner incrementally. It must find the same end as the reader. */
   private static int scannedEnd(byte[] in) {
     MsgpackScanner scanner = new MsgpackScanner();
     scanner.await(1, 0);

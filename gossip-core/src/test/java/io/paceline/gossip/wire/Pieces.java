@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 
-/** Cuts bytes the way a network may. */
+/** Splits bytes into fragments, as a network might. */
 final class Pieces {
   private final Random random;
 

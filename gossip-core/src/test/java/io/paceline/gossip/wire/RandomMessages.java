@@ -134,7 +134,7 @@ final class RandomMessages {
     return list;
   }
 
-  /** Each width of encoding about as often. */
+  /** Returns a value whose encoded width is roughly uniformly distributed. */
   private long uint32() {
     return (random.nextInt() & 0xffff_ffffL) >>> random.nextInt(32);
   }

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What a message of the Serf layer may hold, at each bound and one beyond it. */
+/** Tests each Serf message limit, at the boundary and one beyond it. */
 class SerfBoundsTest {
   private static void assertRead(SerfMessage message) throws WireFormatException {
     assertThat(SerfCodec.decode(SerfCodec.encode(message))).isEqualTo(message);

@@ -69,7 +69,7 @@ class SerfCodecTest {
 
   // --- queries
 
-  /** Older Go peers crash over one, and a query is passed on to them as it came. */
+  /** An empty filter crashes older Go peers, and queries are forwarded to them unchanged. */
   @Test
   void a_query_with_an_empty_filter_is_rejected() throws Exception {
     for (Bytes filter : List.of(Bytes.EMPTY, hex("00"))) {

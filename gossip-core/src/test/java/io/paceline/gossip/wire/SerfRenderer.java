@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Our messages of the Serf layer in the form that the vectors describe them in. */
+/** Renders our Serf messages in the format of the test vectors. */
 final class SerfRenderer {
   private SerfRenderer() {}
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** All that the Serf layer reads in the vectors: messages, states, metas, coordinates, payloads. */
+/** Tests the Serf parts of the vectors: messages, states, metadata, coordinates and payloads. */
 class SerfVectorTest {
   private static final Map<String, String> DIFFERENT =
       KnownDifferences.of("serf-not-reencoded.txt");
@@ -62,7 +62,7 @@ class SerfVectorTest {
     assertThat(DIFFERENT.values()).noneMatch(String::isBlank);
   }
 
-  /** Each with a byte in front that tells what it is. */
+  /** Returns the Serf parts of a vector, each prefixed with a type byte. */
   private static List<Bytes> originals(WireVector vector) throws WireFormatException {
     List<Bytes> originals = new ArrayList<>();
     for (Message message : messages(vector)) {
@@ -144,7 +144,7 @@ class SerfVectorTest {
       case SerfCodec.KEY_REQUEST -> SerfCodec.encodeKeyRequest(SerfCodec.decodeKeyRequest(payload));
       case SerfCodec.KEY_RESPONSE ->
           SerfCodec.encodeKeyResponse(SerfCodec.decodeKeyResponse(payload));
-      default -> payload; // the application's own
+      default -> payload; // an application payload
     };
   }
 

@@ -167,8 +167,8 @@ class StreamDecoderTest {
 
   @Test
   void a_sealed_stream_authenticates_its_length() {
-    // Not a multiple of 16 bytes: the version of a block is not authenticated, and one that says it
-    // is padded passes where the plain text happens to look so.
+    // Avoid a multiple of 16 bytes. The block version is not authenticated, so a block that claims
+    // to be padded is accepted if its plaintext happens to look padded.
     Message message = new Ping(1, "abc", "", null);
     byte[] sealed = new StreamCodec(PLAIN.withKeyring(RING)).encode(message, true);
     for (int i = 4; i < sealed.length; i++) {
@@ -196,7 +196,7 @@ class StreamDecoderTest {
   void an_announced_length_is_not_allocated_in_advance() throws Exception {
     StreamDecoder decoder = decoder(PLAIN);
     assertThat(decoder.feed(HexFormat.of().parseHex("0881aa557365724d73674c656ece01400000")))
-        .isNull(); // 20 MiB are promised
+        .isNull(); // the header announces 20 MiB
     assertThat(decoder.feed(new byte[1_000])).isNull();
     assertThat(decoder.bufferCapacity()).isLessThan(4_096);
   }

@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fuzz target: one side of a stream, at once and in pieces. What a stream decompresses to is
- * bounded here at a megabyte instead of forty, so that the bound on memory says something.
+ * Fuzz target: one side of a stream, decoded both whole and in fragments. Decompression is limited
+ * to one megabyte instead of forty, so that the allocation check is meaningful.
  */
 public final class StreamFuzz {
   private static final long DECOMPRESSED = 1 << 20;
@@ -26,7 +26,8 @@ public final class StreamFuzz {
     @Nullable Message message = decode(PLAIN, stream, stream.length);
     int piece = stream.length == 0 ? 1 : 1 + (stream[0] & 0xff);
     @Nullable Message inPieces = decode(PLAIN, stream, piece);
-    if (message != null && inPieces != null) { // a fault behind the message is seen only at once
+    // An error after the message is only seen when decoding the whole input.
+    if (message != null && inPieces != null) {
       FuzzRules.same(message, inPieces);
     }
     if (inPieces != null) {

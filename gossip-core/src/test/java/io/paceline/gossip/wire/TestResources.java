@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Reads the files that lie beside these tests. */
+/** Reads the resource files of these tests. */
 final class TestResources {
   private TestResources() {}
 

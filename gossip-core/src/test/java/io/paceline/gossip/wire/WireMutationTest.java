@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Damaged vectors must never do more harm than a {@link WireFormatException}; {@code -Dwire.seed=N}
- * repeats a run, {@code -Dpaceline.rounds=N} makes it longer.
+ * Corrupted vectors must never cause anything worse than a {@link WireFormatException}; {@code
+ * -Dwire.seed=N} replays a run, {@code -Dpaceline.rounds=N} makes it longer.
  */
 @Randomized
 class WireMutationTest {
@@ -31,7 +31,7 @@ class WireMutationTest {
   /** What a decoder may allocate for each byte that it is given or decompresses. */
   private static final int ALLOCATED_PER_BYTE = 48;
 
-  /** The exception and the first size of every buffer, whatever the input. */
+  /** A fixed allowance for the exception and the initial buffers. */
   private static final int ALLOCATED_ALWAYS = 16 << 10;
 
   private final long seed = Long.getLong("wire.seed", System.nanoTime());
@@ -45,9 +45,9 @@ class WireMutationTest {
   }
 
   /**
-   * Runs a decoder on hostile bytes and holds it to what it may throw and allocate.
+   * Runs a decoder on hostile bytes and checks its exceptions and allocations.
    *
-   * @return what it read, or null
+   * @return the decoded value, or null
    */
   private <T> @Nullable T attack(
       WireVector vector, byte[] bytes, int decompressedMax, Decoding<T> decoding) {
@@ -73,7 +73,9 @@ class WireMutationTest {
     return vector + " as " + MessageRenderer.hex(bytes) + ", repeat with -Dwire.seed=" + seed;
   }
 
-  /** The bytes as they were sent, and what is inside the encryption, which nothing guards. */
+  /**
+   * Returns the wire bytes and the decrypted payload, which has no integrity protection of its own.
+   */
   private static List<byte[]> targets(WireVector vector) {
     return List.of(vector.bytes(), vector.inner());
   }
@@ -133,7 +135,7 @@ class WireMutationTest {
     return false;
   }
 
-  /** What was read is a message like any other: it survives being written and read again. */
+  /** Asserts that a decoded message survives an encode/decode round trip. */
   private void assertStable(WireVector vector, byte[] packet, Message message) {
     try {
       byte[] again = rewriting.encode(List.of(message), false);
@@ -166,7 +168,7 @@ class WireMutationTest {
         attack(
             vector,
             stream,
-            vector.inner().length, // damage cannot multiply it much
+            vector.inner().length, // corruption cannot expand it much
             () -> {
               StreamDecoder decoder = codec.decoder(!vector.json().has("aad_label"));
               @Nullable Message found = null;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * What holds for all messages; {@code -Dwire.seed=N} repeats a run, {@code -Dpaceline.rounds=N}
+ * Property tests for all messages; {@code -Dwire.seed=N} replays a run, {@code -Dpaceline.rounds=N}
  * makes it longer.
  */
 @Randomized

@@ -8,7 +8,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 
-/** One record of the test vectors: bytes of real programs, and what they mean. */
+/** A test vector: bytes captured from real programs, and their decoded form. */
 record WireVector(JsonObject json) {
   private static final String FILE = "memberlist-vectors.jsonl";
 
@@ -55,7 +55,9 @@ record WireVector(JsonObject json) {
     return json.get("encrypted").getAsBoolean();
   }
 
-  /** The label to authenticate; a reply on a stream has one without showing it. */
+  /**
+   * Returns the label to authenticate. A stream reply authenticates its label without sending it.
+   */
   String label() {
     JsonElement hidden = json.get("aad_label");
     JsonElement shown = decoded().get("label");
@@ -67,13 +69,13 @@ record WireVector(JsonObject json) {
     return Keyring.of(List.of(Bytes.wrap(Base64.getDecoder().decode(base64))));
   }
 
-  /** Options under which the bytes were made. */
+  /** Returns the options that the bytes were encoded with. */
   WireOptions options() {
     WireOptions options = WireOptions.plain().withLabel(label()).withCompress(isCompressed());
     return isEncrypted() ? options.withKeyring(keyring()) : options;
   }
 
-  /** Seals with the version and the nonce of the bytes, so that even those can be repeated. */
+  /** Encrypts with the vector's version and nonce, so that the ciphertext can be reproduced. */
   SealedBlock sealedBlock() {
     if (!isEncrypted()) {
       return new SealedBlock(NonceSource.secure());

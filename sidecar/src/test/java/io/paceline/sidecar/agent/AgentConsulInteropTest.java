@@ -52,7 +52,7 @@ class AgentConsulInteropTest {
     return get(agent, "/metrics");
   }
 
-  /** What HTTP shows of a service. */
+  /** Returns the HTTP API's view of a service. */
   private static String curl(Agent agent, String service) throws Exception {
     return get(agent, "/v1/health/service/" + service);
   }

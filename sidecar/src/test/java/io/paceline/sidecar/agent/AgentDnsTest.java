@@ -24,7 +24,7 @@ import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.TXTRecord;
 import org.xbill.DNS.Type;
 
-/** What an agent with DNS options answers, by real sockets. */
+/** Tests the agent's DNS options over real sockets. */
 class AgentDnsTest {
   private static final String WEB =
       """

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** What an agent does with invalid and changed files, at its start and at a reload. */
+/** Tests how an agent handles invalid and changed files at startup and on reload. */
 @Timeout(120)
 class AgentFilesTest {
   @TempDir private Path directory;

@@ -44,7 +44,7 @@ class HttpApiReferenceTest {
   private static final String OWN = "/v1/paceline";
   private static final String DOCUMENT_ID = "https://paceline.invalid/openapi.json";
 
-  /** A row of the page: its requests, and their permission. */
+  /** Matches a table row with endpoints and their required permission. */
   private static final Pattern ROW =
       Pattern.compile(
           "(?m)^\\| (`.*?`) \\| (none|read|register|operate|operate, with a token) \\|");
@@ -247,7 +247,7 @@ class HttpApiReferenceTest {
     return routes;
   }
 
-  /** As the router names it: a path with a parameter ends in a slash. */
+  /** Returns the router's name for a route. A path with a parameter ends in a slash. */
   private static String route(String method, String path) {
     return method.toUpperCase(Locale.ROOT) + " " + withoutParameter(path);
   }

@@ -29,7 +29,7 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
-/** An agent and two members, one of them 40 ms away, by real sockets. */
+/** An agent and two members, one of them 40 ms away, over real sockets. */
 @Timeout(60)
 @Interop // the proxy needs other loopback addresses
 final class NearAnswersTest {

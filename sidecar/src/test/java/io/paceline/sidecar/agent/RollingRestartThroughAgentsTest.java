@@ -83,7 +83,7 @@ final class RollingRestartThroughAgentsTest {
     }
   }
 
-  /** Stops the agent in one of the two ways in which a signal does. */
+  /** Restarts the agent, with or without leaving the cluster, as the two shutdown signals do. */
   private void restartAgent(int index, boolean leaves) throws IOException, InterruptedException {
     Agent old = agents.get(index);
     String addresses =

@@ -15,7 +15,7 @@ import java.util.List;
  * @param name as in the scrape's {@code TYPE} line
  */
 record DeclaredMetric(String name, String type, MetricFamily family) {
-  /** Those of all classes whose name ends in {@code Metrics}, ordered by name. */
+  /** The metrics of all classes whose name ends in {@code Metrics}, ordered by name. */
   static final List<DeclaredMetric> ALL = find();
 
   private static List<DeclaredMetric> find() {

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
-/** The alert rules and the dashboard in {@code deploy} fit the metrics and the guide. */
+/**
+ * Verifies that the alert rules and the dashboard in {@code deploy} match the metrics and the
+ * guide.
+ */
 @Timeout(120)
 class MonitoringFilesTest {
   private static final Path FOLDER = Path.of("../deploy/monitoring");

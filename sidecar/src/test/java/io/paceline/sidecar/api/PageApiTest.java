@@ -58,7 +58,7 @@ class PageApiTest {
                     .containsEntry("Content-Type", "text/css; charset=utf-8"));
   }
 
-  /** Its regular expression means the same in Java. */
+  /** The page's regular expression has the same meaning in Java. */
   @Test
   @Promise("H2")
   void page_replaces_the_characters_that_terminal_and_log_replace() {

@@ -17,9 +17,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/**
- * Options and agents in the test's process, from a line of options that are separated by spaces.
- */
+/** Builds options and in-process agents from a space-separated command line. */
 public final class Agents {
   @Command
   private static final class Parsed {
@@ -53,7 +51,7 @@ public final class Agents {
     return AgentSettings.all().stream().map(Setting::flag).toList();
   }
 
-  /** What {@code validate} prints as the one line of an error with this exit status. */
+  /** Returns the one-line error from {@code validate}, and asserts its exit status. */
   public static String error(int status, String line) {
     StringWriter err = new StringWriter();
     CommandLine paceline = PacelineCommand.commandLine().setErr(new PrintWriter(err));
@@ -62,7 +60,7 @@ public final class Agents {
     return err.toString().substring("paceline: ".length()).strip();
   }
 
-  /** An agent on free ports. */
+  /** Starts an agent on free ports. */
   public static Agent start(String name, String line) throws IOException {
     String free = "127.0.0.1:0";
     return Agent.start(
@@ -71,7 +69,10 @@ public final class Agents {
             Map.of("PACELINE_BIND", free, "PACELINE_DNS", free, "PACELINE_HTTP", free)));
   }
 
-  /** A successful request below {@code /v1/agent/}. The body has single quotes for double ones. */
+  /**
+   * Sends a PUT under {@code /v1/agent/} that must succeed. Single quotes in the body become double
+   * quotes.
+   */
   public static void put(Agent agent, String path, String body) throws Exception {
     String url = "http://127.0.0.1:" + agent.httpAddress().getPort() + "/v1/agent/" + path;
     Http.put(url, body.replace('\'', '"'));

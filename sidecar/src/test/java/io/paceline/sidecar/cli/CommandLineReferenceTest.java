@@ -96,14 +96,17 @@ class CommandLineReferenceTest {
     return String.join("\n\n", parts);
   }
 
-  /** As in a synopsis: in brackets if it is optional, and with dots if it may be repeated. */
+  /**
+   * Formats an argument for a synopsis: in brackets if it is optional, and with dots if it may be
+   * repeated.
+   */
   private static String usage(ArgSpec argument) {
     boolean required = argument.isOption() ? argument.required() : argument.arity().min() > 0;
     String form = required ? form(argument) : "[" + form(argument) + "]";
     return argument.isMultiValue() ? form + "..." : form;
   }
 
-  /** Options first. Omits those that the page lists once for all commands. */
+  /** Returns a command's arguments, options first, except those that all commands share. */
   private List<ArgSpec> ownArguments(CommandSpec command) {
     List<String> shared =
         callsAgent(command)
@@ -186,7 +189,10 @@ class CommandLineReferenceTest {
         + rows.map(row -> "| " + row + " |").collect(joining("\n"));
   }
 
-  /** Renderers disagree about a bar inside code in a table, so it stands between two spans. */
+  /**
+   * Markdown renderers disagree about a pipe inside code in a table, so put it between two code
+   * spans.
+   */
   private static String code(String text) {
     return "`" + text.replace("|", "` \\| `") + "`";
   }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands that say what is wrong, against real agents. */
+/** Tests the diagnostic commands against real agents. */
 @Timeout(120)
 class DiagnosisCommandsTest {
   private record Result(int status, String out) {}

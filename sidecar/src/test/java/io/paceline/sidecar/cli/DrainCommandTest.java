@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** {@code paceline drain} at one agent, as a client of another one sees it. */
+/** Tests how {@code paceline drain} on one agent affects the clients of another. */
 class DrainCommandTest {
   private static final String PASSING = "/v1/health/service/web?passing";
 

@@ -19,11 +19,11 @@ final class AnswerComparison {
   private static final JsonElement ABSENT = new JsonPrimitive("(absent)");
   private static final JsonElement SELF = new JsonPrimitive("srv1");
 
-  /** Compared by their values. */
+  /** Headers whose values are compared. */
   private static final List<String> HEADERS =
       List.of("Content-Type", "Allow", "X-Consul-Default-Acl-Policy");
 
-  /** Compared by whether they are there. */
+  /** Headers that are only checked for presence. */
   private static final List<String> MARKS =
       List.of(
           "X-Consul-Index",
@@ -37,12 +37,12 @@ final class AnswerComparison {
   private final Set<Difference> used = new LinkedHashSet<>();
   private final List<String> unexpected = new ArrayList<>();
 
-  /** Differences that are listed are expected. */
+  /** Creates a comparison that tolerates the listed differences. */
   AnswerComparison(List<Difference> listed) {
     this.listed = listed;
   }
 
-  /** Whether they differ in nothing but what is listed. */
+  /** Returns whether the responses are equal apart from the listed differences. */
   boolean same(HttpExchange consul, HttpExchange ours) {
     AnswerComparison once = new AnswerComparison(listed);
     once.add(consul, ours);
@@ -72,7 +72,7 @@ final class AnswerComparison {
     }
   }
 
-  /** Consul lists the tags of a service in the order of a Go map: another one each time. */
+  /** Sorts the tags, because Consul lists them in Go's random map order. */
   private static JsonElement sorted(JsonElement services) {
     JsonObject sorted = new JsonObject();
     services
@@ -131,12 +131,12 @@ final class AnswerComparison {
     return used.addAll(covering) || !covering.isEmpty();
   }
 
-  /** Each with both values. */
+  /** Returns the unexpected differences, each with both values. */
   List<String> unexpected() {
     return unexpected;
   }
 
-  /** What is listed as always different, and was not. */
+  /** Returns the differences that should always occur but did not. */
   List<Difference> unused() {
     return listed.stream().filter(d -> d.always() && !used.contains(d)).toList();
   }

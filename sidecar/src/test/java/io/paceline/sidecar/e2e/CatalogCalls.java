@@ -25,7 +25,7 @@ final class CatalogCalls {
     register(agent, service.toString());
   }
 
-  /** By a definition in Consul's JSON. */
+  /** Registers a service from a Consul JSON definition. */
   void register(RunningAgent agent, String definition) {
     send(agent, "PUT", "/v1/agent/service/register", definition);
   }
@@ -34,7 +34,7 @@ final class CatalogCalls {
     send(agent, "PUT", "/v1/agent/service/deregister/" + id, "");
   }
 
-  /** What the agent shows, as {@code NODE/ID:PORT} each. */
+  /** Returns the agent's instances as {@code NODE/ID:PORT}. */
   Set<String> shown(RunningAgent agent) {
     String path = "/v1/health/service/" + SERVICE;
     Set<String> shown = new TreeSet<>();

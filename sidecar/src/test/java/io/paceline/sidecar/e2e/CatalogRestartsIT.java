@@ -69,7 +69,7 @@ final class CatalogRestartsIT {
         ROUNDS, slowest / 1_000_000, seed);
   }
 
-  /** At its old address and under its old name. */
+  /** Restarts the process with the same address and name. */
   private void restart() {
     RunningAgent old = agents.get(RESTARTED);
     old.kill();

@@ -21,7 +21,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What becomes of services and their checks when an agent with a data directory is killed. */
+/**
+ * Tests what happens to services and their checks when an agent with a data directory is killed.
+ */
 class ChecksRestartIT {
 
   @TempDir Path directory;
@@ -73,7 +75,7 @@ class ChecksRestartIT {
           """
               .formatted(down, down));
       put(agent, "check/pass/ttl?note=fine", "");
-      put(agent, "service/register", "{\"Name\": \"log\"}"); // is stored with the report before it
+      put(agent, "service/register", "{\"Name\": \"log\"}"); // also persists the preceding report
       put(agent, "service/maintenance/log?enable=true&reason=upgrade", "");
       agent.kill();
     }

@@ -157,7 +157,7 @@ class CliErrorsIT {
     }
   }
 
-  /** An agent on free ports, but for the option that is wrong. */
+  /** Runs an agent on free ports, with one invalid option. */
   private static Result agent(String option, String value) {
     return PacelineJar.run(agentArguments(option, value));
   }

@@ -32,11 +32,11 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
- * Agents from the packaged jar, used as their users use them: two that all tests share, and a third
- * for each test that stops one.
+ * Tests the packaged agent end to end. All tests share two agents, and a test that stops an agent
+ * starts a third.
  */
 class ClusterIT {
-  private static final int ALIVE = 1; // Serf's numbers
+  private static final int ALIVE = 1; // Serf status codes
   private static final int LEFT = 3;
 
   @TempDir static Path directory;
@@ -160,7 +160,7 @@ class ClusterIT {
     assertThat(UDP.answer(a, instance, Type.SRV))
         .singleElement()
         .asString()
-        .startsWith("0 1 80 "); // no weights between instances of one name: there is one
+        .startsWith("0 1 80 "); // the name has a single instance, so weights do not apply
     assertThat(UDP.answer(a, instance, Type.TXT)).containsExactly("path=/x");
   }
 
@@ -210,7 +210,7 @@ class ClusterIT {
     eventually(() -> status(a, "early") == 0 || status(a, "early") == LEFT);
   }
 
-  /** Serf's number for a member's status; 0 for one that is not known. */
+  /** Returns the member's Serf status code, or 0 if the member is unknown. */
   private static int status(RunningAgent agent, String member) {
     return member(agent, member).map(m -> m.get("Status").getAsInt()).orElse(0);
   }

@@ -18,7 +18,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The real {@code consul} command line against an agent that asks for a token; no Consul runs. */
+/**
+ * Runs the real {@code consul} CLI against an agent that requires a token, without a Consul server.
+ */
 @Interop
 class ConsulCliIT {
   private static final String DEFINITION =

@@ -25,7 +25,7 @@ class ConsulContractIT {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
   private static final int REQUESTS = 145;
 
-  /** Of the recorded catalog, what the requests do not register. */
+  /** The parts of the recorded catalog that the replayed requests do not register. */
   private static final List<String> CATALOG =
       List.of(
           """
@@ -121,7 +121,7 @@ class ConsulContractIT {
     comparison.add(theirs, ours);
   }
 
-  /** With the tags of the agent that it is compared with, and its catalog. */
+  /** Starts an agent with the same tags and catalog as the Consul agent. */
   private RunningAgent start(HttpExchange self) {
     List<String> options = new ArrayList<>();
     JsonObject tags =

@@ -8,14 +8,13 @@ final class ConsulDifferences {
   private ConsulDifferences() {}
 
   /**
-   * One difference.
+   * An intended difference.
    *
-   * @param request which requests, as a regular expression for the whole of method and path
-   * @param field which one field of the answer: {@code status}, a header, or a path, where {@code
-   *     [srv1]} is what belongs to the agent's own node and {@code []} any element, {@code $} for
-   *     all of it
-   * @param reason why
-   * @param always whether it is there whenever it is asked for; if not, it depends on chance
+   * @param request a regular expression that matches the whole method and path
+   * @param field the response field: {@code status}, a header, or a JSON path, in which {@code
+   *     [srv1]} is the agent's own node, {@code []} is any element, and {@code $} is the whole body
+   * @param reason why the responses differ
+   * @param always whether the difference occurs in every matching response
    */
   record Difference(Pattern request, String field, String reason, boolean always) {
     boolean covers(String asked, String differing) {

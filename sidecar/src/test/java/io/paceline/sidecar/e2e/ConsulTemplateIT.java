@@ -70,7 +70,7 @@ class ConsulTemplateIT {
 
   private static void awaitText(Path file, String text) {
     await()
-        .atMost(Duration.ofSeconds(30)) // before its blocking query ends by itself
+        .atMost(Duration.ofSeconds(30)) // before its blocking query times out
         .ignoreExceptionsInstanceOf(IOException.class)
         .until(() -> Files.readString(file), text::equals);
   }

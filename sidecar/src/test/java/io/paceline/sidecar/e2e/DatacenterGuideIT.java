@@ -50,7 +50,7 @@ class DatacenterGuideIT {
 
     berlin.terminate();
     berlin.awaitEnd();
-    // With a join address, only the list can be what keeps the two apart.
+    // A join address is set, so only the datacenter list can keep the two apart.
     String remove = linkGuide.block("Add, remove or rename a datacenter", "sh");
     RunningAgent refusing = start("b", remove + " --wan-join " + paris.wan());
     awaitListed(refusing, list, "\\A(?!.*paris +(linked|stale)).*problem.*does not list paris");

@@ -40,7 +40,7 @@ class DigAndCurlIT {
   /** Where instances of some services are registered: at an agent, or in a catalog. */
   private record Source(String http, boolean agent, List<String> services) {}
 
-  /** Its port is unique. */
+  /** A registered instance, identified by its unique port. */
   private record Instance(
       String service, int port, String address, String tag, String status, boolean draining) {}
 
@@ -130,7 +130,7 @@ class DigAndCurlIT {
         .containsExactlyInAnyOrderElementsOf(served(curl(agent, "consul")));
   }
 
-  /** Only HTTP is waited for: from then on DNS has to agree. */
+  /** Waits only for HTTP. Once HTTP shows the change, DNS must agree. */
   private void compareService(RunningAgent agent, String service) {
     List<Instance> expected =
         registered.keySet().stream().filter(one -> one.service().equals(service)).toList();

@@ -60,7 +60,7 @@ class EcwidClientIT {
     }
   }
 
-  /** As {@code ConsulAutoRegistration} makes it. */
+  /** Builds the registration as {@code ConsulAutoRegistration} does. */
   private static NewService orders() {
     NewService service = new NewService();
     service.setId("orders-8080");

@@ -20,7 +20,8 @@ class FirstStepsIT {
 
   @BeforeAll
   static void start() {
-    // A newcomer's profile. With "local", two cold JVMs would have one second for a join.
+    // Use the profile that a new user gets. With "local", two cold JVMs would have one second for a
+    // join.
     agent = RunningAgent.start(directory, "laptop", "--profile", "lan");
   }
 

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** A command of the packaged jar that goes on until it is closed. */
+/** A long-running command of the packaged jar, which is stopped on close. */
 final class FollowingCommand implements AutoCloseable {
   private final Process process;
   private final Path out;
@@ -29,7 +29,7 @@ final class FollowingCommand implements AutoCloseable {
     return new FollowingCommand(process, out);
   }
 
-  /** What it printed so far. */
+  /** Returns the output so far. */
   String out() throws IOException {
     return PacelineJar.text(out);
   }

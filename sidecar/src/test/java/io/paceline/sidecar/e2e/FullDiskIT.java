@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The packaged agent, with its data directory on a file system that has no room. */
+/** Tests the packaged agent with its data directory on a full file system. */
 @Interop
 class FullDiskIT {
   @Test

@@ -30,7 +30,7 @@ final class HeadlessBrowser implements AutoCloseable {
 
   private final ChromeDriver chromium;
 
-  /** A new one, with a profile of its own. */
+  /** Starts a browser with a fresh profile. */
   HeadlessBrowser(Path directory) {
     ChromeOptions options = new ChromeOptions();
     options.setBinary(RealProgram.CHROMIUM.path().toFile());
@@ -44,7 +44,7 @@ final class HeadlessBrowser implements AutoCloseable {
         "--window-size=1280,900",
         "--user-data-dir=" + directory.resolve("chromium"));
     if (System.getProperty("user.name").equals("root")) {
-      options.addArguments("--no-sandbox"); // Chromium refuses to start as root with one
+      options.addArguments("--no-sandbox"); // required to run Chromium as root
     }
     LoggingPreferences logs = new LoggingPreferences();
     logs.enable(LogType.BROWSER, Level.ALL);
@@ -61,7 +61,7 @@ final class HeadlessBrowser implements AutoCloseable {
     chromium.get(url);
   }
 
-  /** Another view of the page that is open. */
+  /** Navigates to another view of the open page. */
   void go(String hash) {
     run("location.hash = arguments[0]", hash);
   }
@@ -79,7 +79,7 @@ final class HeadlessBrowser implements AutoCloseable {
     return String.valueOf(run("return document.querySelector(arguments[0])?.innerText", selector));
   }
 
-  /** Waits until the element shows this. */
+  /** Waits until the element's text matches. */
   void awaitText(String selector, Predicate<String> wanted) {
     await()
         .atMost(SEEN_MAX)

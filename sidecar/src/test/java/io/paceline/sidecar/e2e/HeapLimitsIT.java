@@ -54,7 +54,7 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
 
-/** Offers an agent with 128 MiB of heap more than it can hold, by every input at the same time. */
+/** Overloads an agent that has 128 MiB of heap, through all of its inputs at once. */
 @Extended
 final class HeapLimitsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -193,7 +193,7 @@ final class HeapLimitsIT {
     awaitLog("member limit reached");
   }
 
-  /** A name becomes a member only after an ack. Returns when the agent is silent. */
+  /** A name becomes a member only after an ack. Returns when the agent stops pinging. */
   private static void ackPings(DatagramSocket socket, PacketCodec codec) throws IOException {
     byte[] buffer = new byte[65_536];
     while (true) {

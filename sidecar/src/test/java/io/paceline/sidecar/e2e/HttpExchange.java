@@ -17,14 +17,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A request and how it was answered.
+ * A request and its response.
  *
  * @param request method and path, as {@code GET /v1/agent/self}
- * @param content JSON, or a text that is none
+ * @param content JSON or plain text
  */
 record HttpExchange(
     String request, String body, int status, Map<String, String> headers, JsonElement content) {
-  /** What was recorded at a real Consul agent, in order. */
+  /** Returns the exchanges recorded from a real Consul agent, in order. */
   static List<HttpExchange> recorded() throws IOException {
     try (BufferedReader lines =
             new BufferedReader(
@@ -62,7 +62,7 @@ record HttpExchange(
     return new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   }
 
-  /** The same request to another server. */
+  /** Sends the same request to another server. */
   HttpExchange at(String server) throws IOException {
     return ask(server, request, body);
   }

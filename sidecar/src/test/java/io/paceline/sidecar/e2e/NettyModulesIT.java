@@ -33,7 +33,7 @@ class NettyModulesIT {
           "channel(/(embedded|epoll|group|internal|local|nio|oio|pool|socket.*|unix))?",
           "handler/(address|flow|flush|ipfilter|logging|pcap|ssl|ssl/util|stream|timeout|traffic)",
           "handler/codec(/(base64|bytes|json|serialization|string))?",
-          "handler/codec/(compression|http|http/.*|http2)"); // what HTTP brings
+          "handler/codec/(compression|http|http/.*|http2)"); // HTTP and its dependencies
 
   private static final Set<String> files = new TreeSet<>();
   private static final Set<String> referencedClasses = new TreeSet<>();

@@ -89,7 +89,10 @@ class NomadIT {
     }
   }
 
-  /** Its namespaces hide the host's cgroups, and take its mounts and tasks with them. */
+  /**
+   * Starts Nomad in namespaces that hide the host's cgroups and clean up its mounts and tasks on
+   * exit.
+   */
   private Process start(RunningAgent agent) throws IOException {
     String config =
         CONFIG.formatted(

@@ -121,7 +121,7 @@ class OperatorIT {
     try (FollowingCommand text = follow("monitor", "--log-level", "trace");
         FollowingCommand programs = follow("monitor", "--json")) {
       AtomicInteger times = new AtomicInteger();
-      eventually( // once both follow
+      eventually( // wait until both are streaming
           () -> {
             String tag = "times=" + times.incrementAndGet();
             succeed(b.cli("tags", "--set", tag));
@@ -274,7 +274,7 @@ class OperatorIT {
   void diagnostics_are_given_only_where_they_are_switched_on() throws Exception {
     assertThat(get(a, "/debug/threads").body()).contains("\"paceline-http");
     assertThat(get(a, "/debug/heap").body()).contains("java.lang.String");
-    assertThat(get(a, "/debug/jfr?seconds=1").body()).startsWith("FLR"); // the format's magic
+    assertThat(get(a, "/debug/jfr?seconds=1").body()).startsWith("FLR"); // the JFR magic number
     assertThat(get(a, "/debug/jfr?seconds=x").statusCode()).isEqualTo(400);
     assertThat(get(b, "/debug/threads").statusCode()).isEqualTo(404);
   }
@@ -316,7 +316,7 @@ class OperatorIT {
     return get(agent, "/v1/agent/members").body();
   }
 
-  /** Serf's number for a member's status; 0 for one that is not known. */
+  /** Returns the member's Serf status code, or 0 if the member is unknown. */
   private static int status(RunningAgent agent, String member) throws Exception {
     for (JsonElement element : JsonParser.parseString(members(agent)).getAsJsonArray()) {
       if (element.getAsJsonObject().get("Name").getAsString().equals(member)) {

@@ -48,7 +48,7 @@ class PageIT {
     }
   }
 
-  /** A broken security policy, a failed request or script would show here. */
+  /** Catches security policy violations, failed requests and script errors. */
   @AfterEach
   void the_browser_console_has_no_errors() {
     assertThat(browser.consoleErrors()).isEmpty();
@@ -68,7 +68,8 @@ class PageIT {
     browser.awaitText("main", text -> text.contains("Lost with its") && text.contains("1 of 2"));
     assertThat(browser.text(".names")).doesNotContain("undefined");
     browser.awaitText("#connection", text -> text.endsWith("a in dc1"));
-    browser.awaitText("#announcements", text -> text.contains("b failed")); // is read out
+    // Announced to screen readers.
+    browser.awaitText("#announcements", text -> text.contains("b failed"));
     browser.go("#/");
     browser.awaitText(".troubles", text -> text.startsWith("b failed; 1 service has lost an"));
     browser.go("#/members/b");
@@ -223,7 +224,7 @@ class PageIT {
     browser.type("/");
     browser.type("web 8080");
     browser.awaitText("h1", "1 match"::equals);
-    browser.press(Keys.TAB); // the first link of what was found
+    browser.press(Keys.TAB); // the first search result
     browser.press(Keys.ENTER);
     browser.awaitText("h1", text -> text.startsWith("web"));
   }

@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real Prometheus that finds what to scrape at an agent, and scrapes the agent. */
+/** Tests a real Prometheus that discovers its targets through an agent, and scrapes the agent. */
 @Interop
 class PrometheusIT {
   /** A host that no other test uses, so that the port is free. */

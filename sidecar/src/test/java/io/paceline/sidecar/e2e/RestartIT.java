@@ -20,12 +20,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a data directory is for. */
+/** Tests the state that the data directory preserves across a restart. */
 class RestartIT {
   @TempDir Path directory;
 
   @Test
-  @Interop // Windows cannot replace the file of peers while the test reads it
+  @Interop // Windows cannot replace the peers file while the test reads it
   void registrations_and_peers_survive_a_crash_with_a_data_directory() {
     String data = directory.resolve("data").toString();
     try (RunningAgent peer = RunningAgent.start(directory, "peer")) {
@@ -33,7 +33,8 @@ class RestartIT {
           RunningAgent.start(directory, "a", "--join", peer.gossip(), "--data-dir", data)) {
         agent.cli("register", "--name", "web", "--id", "w1", "--port", "80", "--attr", "k=v");
         eventually(() -> peer.cli("services").out().contains("w1"));
-        // registrations are kept before they are confirmed, peers a moment after they are met
+        // Registrations are stored before they are confirmed. Peers are stored shortly after they
+        // join.
         Path peers = Path.of(data, "peers");
         eventually(() -> Files.exists(peers) && Files.readString(peers).contains(peer.gossip()));
         agent.kill();

@@ -54,7 +54,7 @@ final class RollingUpgradeIT {
         .count();
   }
 
-  /** Returns what each of them shows then. */
+  /** Starts all agents, and returns the instances that they all show. */
   private Set<String> startAll() {
     Set<String> all = new TreeSet<>();
     for (int i = 0; i < MEMBERS; i++) {
@@ -77,7 +77,7 @@ final class RollingUpgradeIT {
     return RunningAgent.start(directory, "n" + index, options.toArray(String[]::new)).awaitReady();
   }
 
-  /** It leaves, and starts again. The others show the rest all the time. */
+  /** Gracefully restarts one agent. Its peers must keep showing all other instances meanwhile. */
   private void roll(int index, Set<String> all) {
     Set<String> rest = new TreeSet<>(all);
     rest.removeIf(shown -> shown.startsWith("n" + index + "/"));

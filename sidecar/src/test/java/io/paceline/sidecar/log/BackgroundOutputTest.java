@@ -18,7 +18,7 @@ class BackgroundOutputTest {
   private final Semaphore reader = new Semaphore(0);
   private final CompletableFuture<Long> reported = new CompletableFuture<>();
 
-  /** A pipe that takes bytes only when the test lets its reader go on. */
+  /** A pipe that blocks until the test releases its reader. */
   private final OutputStream pipe =
       new OutputStream() {
         @Override
@@ -35,12 +35,12 @@ class BackgroundOutputTest {
     for (String line : List.of("one\n", "two\n", "three\n", "four\n")) {
       output.write(line.getBytes(UTF_8));
     }
-    output.awaitWritten(1); // the end of the process does not wait indefinitely either
+    output.awaitWritten(1); // shutdown does not wait indefinitely either
     assertThat(output.dropped()).isEqualTo(2);
 
     reader.release(100);
     assertThat(reported.get()).isEqualTo(2);
-    output.write("around\n".getBytes(UTF_8)); // the end of the ring
+    output.write("around\n".getBytes(UTF_8)); // wraps around the ring buffer
     output.awaitWritten(TimeUnit.MINUTES.toNanos(1));
     assertThat(read.toString(UTF_8)).isEqualTo("one\ntwo\naround\n");
   }

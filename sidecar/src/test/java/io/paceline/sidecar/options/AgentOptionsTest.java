@@ -33,7 +33,7 @@ import picocli.CommandLine.Model.CommandSpec;
 
 class AgentOptionsTest {
 
-  /** Such a default is a library's, so the description repeats it as text. */
+  /** These defaults are defined in the libraries, and the descriptions duplicate them as text. */
   @Test
   void a_described_default_changes_nothing_when_it_is_given() throws IOException {
     List<String> given =

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What {@code deploy/} ships, as far as it can be checked without a cluster and an init system. */
+/** Checks the files in {@code deploy/} as far as possible without a cluster or an init system. */
 class DeploymentFilesTest {
   private static final Path DEPLOY = Path.of("..", "deploy");
 
@@ -47,7 +47,7 @@ class DeploymentFilesTest {
   @Interop
   void the_unit_and_its_example_configuration_are_valid() throws Exception {
     String analyze = RealProgram.SYSTEMD_ANALYZE.path().toString();
-    // It wants the program to be there.
+    // The validator requires the executable to exist.
     String unit =
         Files.readString(DEPLOY.resolve("systemd/paceline.service"))
             .replace("/opt/paceline/bin/paceline", "/bin/true");

@@ -53,7 +53,7 @@ class ArchitectureTest {
   private static List<Path> modules;
   private static JavaClasses classes;
 
-  /** One top-level folder uses another. */
+  /** A dependency between two top-level directories. */
   private record Arrow(String from, String to) {}
 
   @BeforeAll

@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
-/** The protocol engines are deterministic, and only the transports know sockets. */
+/** The protocol engines are deterministic, and only the transports use sockets. */
 @AnalyzeClasses(
     packages = {"io.paceline.gossip", "io.paceline.wan"},
     importOptions = DoNotIncludeTests.class)

@@ -34,7 +34,7 @@ public final class SpringApplications {
                 "spring.main.web-application-type=none",
                 "spring.cloud.gateway.server.webflux.enabled=false",
                 "spring.cloud.gateway.server.webmvc.enabled=false",
-                // This part of the servlet gateway fails if that is switched off.
+                // This part of the servlet gateway fails if the gateway is disabled.
                 "spring.autoconfigure.exclude=org.springframework.cloud.gateway.server.mvc.filter.FilterAutoConfiguration",
                 "spring.cloud.loadbalancer.retry.enabled=false",
                 "spring.cloud.loadbalancer.eager-load.clients=" + Deployment.SERVICE,

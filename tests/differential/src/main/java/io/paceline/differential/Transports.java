@@ -37,7 +37,7 @@ final class Transports {
     return factory;
   }
 
-  /** Apache's own retries are off, because they repeat even a POST a second after a 503. */
+  /** Apache's own retries are off, because they retry even a POST a second after a 503. */
   static CloseableHttpClient apache(Deployment deployment) {
     ClientSettings settings = deployment.settings();
     var timeouts =

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * end of that file. Thread-safe, except for {@link #startAgain}.
  */
 public final class ChildProcess {
-  /** Generous, because tests share their machine. */
+  /** A generous timeout, because tests run concurrently on one machine. */
   private static final Duration WAIT_MAX = Duration.ofMinutes(3);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
@@ -138,7 +138,7 @@ public final class ChildProcess {
     }
   }
 
-  /** Returns the whole log, with the line endings of Unix. */
+  /** Returns the whole log, with Unix line endings. */
   public String output() {
     try {
       return Files.exists(log)
@@ -154,12 +154,12 @@ public final class ChildProcess {
     return run.process.pid();
   }
 
-  /** Returns the folder in which Linux describes the process. */
+  /** Returns the process's directory in {@code /proc}. */
   public Path procFolder() {
     return Path.of("/proc", Long.toString(pid()));
   }
 
-  /** Returns whether the process has not ended yet. */
+  /** Returns whether the process is still running. */
   public boolean isRunning() {
     return run.process.isAlive();
   }
@@ -202,7 +202,9 @@ public final class ChildProcess {
     run.process.toHandle().destroy(); // Process.destroy would also close the output
   }
 
-  /** Sends SIGKILL, and waits for the end, even if the calling thread is interrupted. */
+  /**
+   * Sends SIGKILL, and waits for the process to exit, even if the calling thread is interrupted.
+   */
   public void kill() {
     run.process.toHandle().destroyForcibly();
     run.exit.join();
@@ -222,7 +224,7 @@ public final class ChildProcess {
     return run.exit.copy();
   }
 
-  /** Waits for the end, and returns the exit status. */
+  /** Waits for the process to exit, and returns the exit status. */
   public int awaitExit() {
     if (!endsWithin(WAIT_MAX)) {
       throw failure("did not end");
@@ -232,7 +234,7 @@ public final class ChildProcess {
     return status;
   }
 
-  /** Waits for the end, and returns whether it came in time. */
+  /** Returns whether the process exits within the timeout. */
   public boolean endsWithin(Duration timeout) {
     try {
       run.exit.get(timeout.toNanos(), TimeUnit.NANOSECONDS);

@@ -2,9 +2,9 @@ package io.paceline.testing;
 
 import java.io.IOException;
 
-/** What a {@link ConsulProcess} runs in: a process of this machine, or a container. */
+/** The environment that runs a {@link ConsulProcess}: a local process or a container. */
 interface ConsulHost {
-  /** Host and port at which its HTTP API is reached. */
+  /** Returns the host and port of the HTTP API. */
   String http();
 
   /** The address at which other agents join its LAN pool. */
@@ -19,7 +19,7 @@ interface ConsulHost {
 
   void resume() throws IOException;
 
-  /** Ends it as SIGKILL does. */
+  /** Kills Consul immediately, as SIGKILL does. */
   void kill();
 
   /** Stops it and cleans up. */

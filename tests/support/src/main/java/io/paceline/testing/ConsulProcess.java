@@ -156,7 +156,7 @@ public final class ConsulProcess implements AutoCloseable {
     return new String(send(HttpRequest.newBuilder(uri(path)).PUT(ofString(body))), UTF_8);
   }
 
-  /** As {@link #put}, with the method POST. */
+  /** Sends a POST and returns the response body. */
   public String post(String path, String body) throws IOException {
     return new String(send(HttpRequest.newBuilder(uri(path)).POST(ofString(body))), UTF_8);
   }
@@ -221,7 +221,7 @@ public final class ConsulProcess implements AutoCloseable {
     return port(2);
   }
 
-  /** The servers' own port, which their service {@code consul} has in the catalog. */
+  /** Returns the server RPC port, which the {@code consul} service has in the catalog. */
   public int serverPort() {
     return port(4);
   }
@@ -249,7 +249,7 @@ public final class ConsulProcess implements AutoCloseable {
     host.resume();
   }
 
-  /** SIGKILL. */
+  /** Sends SIGKILL. */
   public void kill() {
     host.kill();
   }

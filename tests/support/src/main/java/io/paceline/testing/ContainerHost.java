@@ -36,7 +36,7 @@ final class ContainerHost implements ConsulHost {
     container
         .withCommand(command.toArray(String[]::new))
         .withExposedPorts(HTTP)
-        .withTmpFs(Map.of("/tmp", "rw")) // for snapshots; an image made from nothing has no folder
+        .withTmpFs(Map.of("/tmp", "rw")) // for snapshots; a scratch image has no /tmp
         .start();
     return new ContainerHost(container);
   }

@@ -14,7 +14,8 @@ public final class DefaultPatience implements TestExecutionListener {
   @Override
   public void testPlanExecutionStarted(TestPlan plan) {
     Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
-    // Most conditions hold at once, but by default Awaitility sleeps for 100 ms before it looks.
+    // Most conditions hold at once, but by default Awaitility sleeps for 100 ms before its first
+    // poll.
     Awaitility.setDefaultPollInterval(
         (count, previous) -> Duration.ofMillis(Math.min(10L * count, 100)));
   }

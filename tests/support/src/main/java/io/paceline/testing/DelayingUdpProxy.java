@@ -57,7 +57,7 @@ public final class DelayingUdpProxy implements AutoCloseable {
     }
   }
 
-  /** Its threads end by themselves. */
+  /** Closes the proxy. Its threads then exit on their own. */
   @Override
   public void close() {
     socket.close();

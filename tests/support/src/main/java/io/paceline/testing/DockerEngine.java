@@ -26,7 +26,7 @@ public final class DockerEngine {
 
   private DockerEngine() {}
 
-  /** Starts the engine, unless it runs. */
+  /** Starts the engine, unless it is already running. */
   public static synchronized void require() {
     if (!started) {
       try {
@@ -51,7 +51,7 @@ public final class DockerEngine {
   }
 
   private static void start(Path dockerd) throws IOException {
-    // Not below target: the path of a socket has at most 107 bytes.
+    // Don't use target/, because a socket path is limited to 107 bytes.
     Path folder = Files.createTempDirectory("paceline-docker");
     Path log = Files.createTempFile("paceline-docker", ".log");
     log.toFile().deleteOnExit();

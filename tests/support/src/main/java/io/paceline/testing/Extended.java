@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 
 /**
  * Puts a test, or all tests of a class, into the {@linkplain Suite#EXTENDED extended suite}, which
- * runs every night. A test belongs there if it is slow by nature. It may use everything that an
+ * runs every night. A test belongs there if it is inherently slow. It may use everything that an
  * {@link Interop} test may use.
  */
 @Tag("extended")

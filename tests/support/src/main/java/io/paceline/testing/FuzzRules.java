@@ -13,34 +13,34 @@ import org.junit.jupiter.api.DynamicContainer;
 import org.junit.jupiter.api.DynamicNode;
 import org.junit.jupiter.api.DynamicTest;
 
-/** What every decoder is held to, whatever it is given. */
+/** The invariants that every decoder must maintain for any input. */
 public final class FuzzRules {
   /** Bytes allocated per byte that is read or decompressed. */
   private static final long PER_BYTE = 64;
 
-  /** The first size of every buffer, and the exception. */
+  /** A fixed allowance for the initial buffers and the exception. */
   private static final long ALWAYS = 64 << 10;
 
   /**
-   * A fuzzer that watches allocates as well, two hundred times as much for some inputs: under it
-   * only what is far beyond the bound is a finding. The corpus is replayed without it.
+   * Fuzzer instrumentation also allocates, up to 200 times as much for some inputs, so the limit is
+   * multiplied by this factor while fuzzing. The corpus is replayed without instrumentation.
    */
   private static final int SLACK = Integer.getInteger("paceline.fuzzing.slack", 1);
 
   private FuzzRules() {}
 
-  /** A decoder, which refuses its input with a checked exception. */
+  /** A decoder, which rejects invalid input with a checked exception. */
   @FunctionalInterface
   public interface Decoding<T extends @Nullable Object> {
     @Nullable T run() throws Exception;
   }
 
   /**
-   * Decodes. No unchecked exception may be thrown, and no more memory taken than a fixed multiple
-   * of the bytes that are there.
+   * Runs a decoder, which must not throw an unchecked exception or allocate more than a fixed
+   * multiple of the input size.
    *
-   * @param bytes of the input, and of what it may decompress to
-   * @return null if the input was refused
+   * @param bytes the size of the input, including what it may decompress to
+   * @return null if the input was rejected
    */
   public static <T extends @Nullable Object> @Nullable T decode(long bytes, Decoding<T> decoding) {
     try {
@@ -63,7 +63,7 @@ public final class FuzzRules {
     }
   }
 
-  /** Decodes what an encoder of ours has made: it must not be refused. */
+  /** Decodes the output of our own encoder, which must not be rejected. */
   public static <T> T decodeOwn(Decoding<T> decoding) {
     try {
       return Objects.requireNonNull(decoding.run());
@@ -74,7 +74,7 @@ public final class FuzzRules {
 
   /**
    * Returns a test for each file in {@code src/test/fuzz/NAME}: the inputs that were made from the
-   * test vectors, and those that once found a fault.
+   * test vectors, and those that exposed a bug.
    */
   public static DynamicNode replay(String name, Consumer<byte[]> target) throws IOException {
     List<DynamicTest> tests = new ArrayList<>();
@@ -91,7 +91,7 @@ public final class FuzzRules {
     return DynamicContainer.dynamicContainer(name, tests);
   }
 
-  /** Two readings of one thing. */
+  /** Asserts that two decodings of the same input are equal. */
   public static void same(Object first, Object second) {
     if (!first.equals(second)) {
       throw new AssertionError("first " + first + "\nthen  " + second);

@@ -43,7 +43,7 @@ public final class GeneratedPage {
     compare(file, Files.readString(file), text, updateCommand(STACK.getCallerClass()));
   }
 
-  /** A cell of a Markdown table: one line, in which a bar does not end the cell. */
+  /** Formats text as a Markdown table cell: one line, with pipes escaped. */
   public static String cell(String text) {
     return text.strip().replaceAll("\\s*\\R\\s*", " ").replace("|", "\\|");
   }

@@ -85,12 +85,12 @@ public final class IsolatedHost implements AutoCloseable {
     return "/run/" + name;
   }
 
-  /** Gives an existing file another content, for this host only. */
+  /** Replaces the content of an existing file, for this host only. */
   public void replace(String file, String content) throws IOException {
     check("mount", "--bind", write("replaced" + file, content), file);
   }
 
-  /** The file that stands for this host's network, for {@code setns(2)}. */
+  /** Returns this host's network namespace file, for {@code setns(2)}. */
   public Path networkNamespace() {
     return Path.of("/proc/" + anchor.pid() + "/ns/net");
   }
@@ -99,7 +99,7 @@ public final class IsolatedHost implements AutoCloseable {
     return Path.of("/proc/" + anchor.pid() + "/root/run");
   }
 
-  /** Starts this host's D-Bus system bus, unless it runs already. */
+  /** Starts this host's D-Bus system bus, unless it is already running. */
   public synchronized void startBus() throws IOException {
     if (!hasBus) {
       String config = "--config-file=" + write("dbus/bus.conf", BUS);
@@ -143,7 +143,7 @@ public final class IsolatedHost implements AutoCloseable {
   /** Starts a program with the caller's redirections, for a caller that talks to it by pipes. */
   public Process start(ProcessBuilder builder) throws IOException {
     Process process = onHost(builder).start();
-    CompletableFuture<Process> exit = process.onExit(); // later, another process may have its ID
+    CompletableFuture<Process> exit = process.onExit(); // the PID may be reused after exit
     kills.add(
         () -> {
           process.destroyForcibly();

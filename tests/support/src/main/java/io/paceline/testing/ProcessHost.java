@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A process of this machine on free ports of loopback. */
+/** Runs Consul as a local process on free loopback ports. */
 final class ProcessHost implements ConsulHost {
   private static final int PORTS = 5;
 
@@ -48,7 +48,7 @@ final class ProcessHost implements ConsulHost {
     return new ProcessHost(process, ports, directory);
   }
 
-  /** Ports of HTTP, DNS, the LAN pool, the WAN pool, and the servers' own. */
+  /** Returns free ports for HTTP, DNS, LAN gossip, WAN gossip and server RPC. */
   static List<Integer> freePorts() {
     return Stream.generate(Ports::free).limit(PORTS).toList();
   }

@@ -27,7 +27,7 @@ public final class ProcessorWait {
     this.before = waitedNanos();
   }
 
-  /** The share of the time since the start that the worst thread has waited. */
+  /** Returns the largest fraction of the elapsed time that any thread spent waiting for a CPU. */
   public double share() throws IOException {
     long worstNanos = 0;
     for (Map.Entry<Path, Long> thread : waitedNanos().entrySet()) {

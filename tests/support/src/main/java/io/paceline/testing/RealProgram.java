@@ -60,9 +60,9 @@ public enum RealProgram {
   SYSTEMD_RESOLVED("systemd-resolved", "any", "SYSTEMD_RESOLVED_BIN"),
   /** Tests use it by way of {@link DockerEngine}. */
   DOCKERD("dockerd", "any", "DOCKERD_BIN"),
-  /** The files of an image with a JDK, as a tar: what a Dockerfile would pull. */
+  /** A tar file with the root file system of a JDK base image. */
   JDK_ROOT("jdk-root", "17.4", "JDK_ROOT"),
-  /** A folder: the home of a JDK 25. */
+  /** The home directory of JDK 25. */
   JDK_25("jdk", "25", "JDK_25_DIR"),
   /** Makes the launcher smaller. */
   STRIP("strip", "any", "STRIP_BIN"),
@@ -70,7 +70,7 @@ public enum RealProgram {
   HELM("helm", "4.2.0", "HELM_BIN"),
   GPG("gpg", "any", "GPG_BIN"),
   DPKG_SHLIBDEPS("dpkg-shlibdeps", "any", "DPKG_SHLIBDEPS_BIN"),
-  /** A folder whose {@code bin} has the programs of Kubernetes, and etcd. */
+  /** A directory whose {@code bin} contains the Kubernetes binaries and etcd. */
   KUBERNETES("kubernetes", "1.34.3", "KUBERNETES_DIR"),
   SYSTEMD_ANALYZE("systemd-analyze", "any", "SYSTEMD_ANALYZE_BIN");
 

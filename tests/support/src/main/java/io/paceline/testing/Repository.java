@@ -5,7 +5,7 @@ import java.nio.file.Path;
 
 /** The checkout in which the tests run. */
 public final class Repository {
-  /** The absolute path of its top folder. */
+  /** The absolute path of the repository root. */
   public static final Path ROOT = findRoot();
 
   private Repository() {}

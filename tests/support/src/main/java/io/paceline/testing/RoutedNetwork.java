@@ -7,8 +7,8 @@ import java.util.stream.Collectors;
 
 /**
  * Hosts in network namespaces, joined by a router. As in a cloud, the router drops the packets of a
- * lost host without an ICMP error, so its address goes silent. Needs root. Only the rules may be
- * changed by several threads.
+ * lost host without an ICMP error, so its address stops responding. Needs root. Only the rules may
+ * be changed by several threads.
  */
 public final class RoutedNetwork implements AutoCloseable {
   /**

@@ -11,9 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Runs commands as a user types them in the root of the repository, and ends them when closed. */
+/** Runs commands as a user types them in the root of the repository, and kills them when closed. */
 public final class Shell implements AutoCloseable {
-  /** The Java of this test, whatever the PATH has. */
+  /** The JDK that runs this test, regardless of the PATH. */
   private static final Path JAVA_BIN = Path.of(System.getProperty("java.home"), "bin");
 
   private static final Duration TIME_MAX = Duration.ofMinutes(10);
@@ -51,12 +51,12 @@ public final class Shell implements AutoCloseable {
     this.environment = environment;
   }
 
-  /** The output of a command that must succeed. */
+  /** Runs a command that must succeed, and returns its output. */
   public String run(String command) throws IOException {
     return start(command).awaitExit(0);
   }
 
-  /** Starts a command line of bash, which only the interop suite may need. */
+  /** Starts a bash command line. The default suite must not use this. */
   public Job start(String command) throws IOException {
     ProcessBuilder bash = new ProcessBuilder(RealProgram.BASH.path().toString(), "-c", command);
     useThisJava(bash);

@@ -15,7 +15,7 @@ import org.awaitility.Awaitility;
  * 127.0.0.53. It ends with that host.
  */
 public final class SystemdResolved {
-  /** The daemon switches to this user, which only an installation of its package creates. */
+  /** The daemon switches to this user, which exists only if its package is installed. */
   private static final String USERS =
       "root:x:0:0::/root:/bin/sh\nsystemd-resolve:x:64999:64999::/:/bin/false\n";
 

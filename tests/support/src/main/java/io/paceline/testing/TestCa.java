@@ -36,17 +36,17 @@ public final class TestCa {
     return file;
   }
 
-  /** A certificate for this host name and for 127.0.0.1, valid for servers and clients. */
+  /** Issues a certificate for this host name and for 127.0.0.1, valid for servers and clients. */
   public Issued issue(String host) throws IOException {
     return issue(host, Algorithm.ecp256);
   }
 
-  /** The same with another kind of key. */
+  /** Issues a certificate with the given key algorithm. */
   public Issued issue(String host, Algorithm algorithm) throws IOException {
     return issue(host, certificate -> certificate.algorithm(algorithm));
   }
 
-  /** The same with any other change, such as its dates. */
+  /** Issues a customized certificate, for example with different validity dates. */
   public Issued issue(String host, UnaryOperator<CertificateBuilder> change) throws IOException {
     CertificateBuilder certificate =
         change.apply(

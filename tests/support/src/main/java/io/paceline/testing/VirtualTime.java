@@ -22,7 +22,7 @@ public final class VirtualTime {
   private long order;
 
   /**
-   * Creates a clock that stands still until it is run.
+   * Creates a clock that advances only when it is run.
    *
    * @param nextDeadline returns when the first timer of any engine is due, or {@link
    *     Long#MAX_VALUE}

@@ -1,4 +1,4 @@
-/** What the tests of all modules share: the two suites, real programs, certificates and ports. */
+/** Shared test utilities: suites, external programs, certificates and ports. */
 @NullMarked
 package io.paceline.testing;
 

@@ -34,7 +34,7 @@ final class GatewayFixture implements WanOutbox {
 
   static final TopicName DIRECTORY = TopicName.directory("west", "east");
 
-  /** What one peer may hold of the memory for imports. */
+  /** The import memory limit for one peer. */
   static final int PEER_BYTES = (32 << 20) / 100 * 29 / 2;
 
   final HeapBudget heap;

@@ -170,7 +170,7 @@ final class WanEngineTest {
     assertThat(west.received(Update.class).get(updates).removed()).containsExactly("s7");
   }
 
-  /** Notes the services that are looked up. */
+  /** Records the services that are looked up. */
   private record RecordingSnapshot(CatalogSnapshot catalog, List<String> read)
       implements CatalogSnapshot {
     @Override

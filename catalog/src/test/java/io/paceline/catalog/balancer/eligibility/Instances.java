@@ -46,7 +46,7 @@ public final class Instances {
     return entries;
   }
 
-  /** The nodes of a selection in its order. */
+  /** Returns the selected nodes in order. */
   public static List<String> nodes(Shares selection) {
     return nodes(selection.entries());
   }

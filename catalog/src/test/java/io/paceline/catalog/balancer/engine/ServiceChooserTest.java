@@ -71,7 +71,7 @@ class ServiceChooserTest {
       source.publish(builder.snapshot());
     }
 
-    /** Hides the instance of a node, as on evidence of a crash. */
+    /** Hides a node's instance, as crash detection does. */
     void crash(String node) {
       builder.putNode(on(node).node().toBuilder().crashed(true).build());
       builder.freshness("web", Cause.UNAVAILABLE.partial(0, node + " seems to have crashed"));

@@ -49,7 +49,8 @@ class StrategyTest {
       for (int k = 0; k < 3; k++) {
         assertThat((double) count[k])
             .as("choice %s, seed %s", i, seed)
-            .isEqualTo(selection.share(k) * i, offset(3.5)); // 3.4 is the worst of all starts
+            // 3.4 is the worst case over all starting offsets.
+            .isEqualTo(selection.share(k) * i, offset(3.5));
       }
     }
   }

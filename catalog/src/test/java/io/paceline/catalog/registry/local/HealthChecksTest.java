@@ -22,7 +22,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** The scheduling of checks and the handling of their results, in virtual time. */
+/** Tests check scheduling and result handling, in virtual time. */
 class HealthChecksTest {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
@@ -62,7 +62,7 @@ class HealthChecksTest {
           new Random(seed),
           this::probe);
 
-  /** The runs of network probes; they end when a test completes them. */
+  /** The pending network probes, which the test completes. */
   private final List<CompletableFuture<CheckResult>> probes = new ArrayList<>();
 
   /** The callback's next result. */
@@ -250,7 +250,7 @@ class HealthChecksTest {
     assertThat(notifications).containsExactly("web c WARNING run 2", "web c CRITICAL run 4");
   }
 
-  // Time-outs.
+  // Timeouts.
 
   @Test
   @Promise("R7")
@@ -370,7 +370,7 @@ class HealthChecksTest {
       timer.pass(INTERVAL.dividedBy(10));
       probes.forEach(run -> run.complete(CheckResult.critical("refused")));
       timer.pass(Duration.ZERO);
-      run("web", tcp.toBuilder().id("tcp").build()); // equal, and another object
+      run("web", tcp.toBuilder().id("tcp").build()); // equal, but not the same object
     }
     assertThat(timer.waiting()).isEqualTo(waiting);
     assertThat(notifications).as("seed %s", seed).hasSize(1);

@@ -40,14 +40,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What readers see of a registry, and what its disk holds; the time is virtual. */
+/** Tests what a registry publishes and what it stores on disk, in virtual time. */
 class LocalRegistryTest {
   private static final Duration TTL = Duration.ofMinutes(1);
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
   private VirtualTimer timer = new VirtualTimer();
 
-  /** The wall clock, less the time of the present process. */
+  /** The wall clock time, minus the current process's clock. */
   private long wallMillis = 1_800_000_000_000L;
 
   private CompletableFuture<CheckResult> probed =
@@ -82,7 +82,7 @@ class LocalRegistryTest {
     restartAfter(Duration.ZERO);
   }
 
-  /** The process is killed, and a new one finds what is on the disk. */
+  /** Simulates killing the process and starting a new one from the data on disk. */
   private void restartAfter(Duration downtime) {
     long uptimeNanos = timer.nanoTime() - new VirtualTimer().nanoTime();
     wallMillis += downtime.plusNanos(uptimeNanos).toMillis();

@@ -26,7 +26,7 @@ final class VirtualTimer implements CheckTimer {
   private final PriorityQueue<Task> tasks =
       new PriorityQueue<>(
           (a, b) -> a.at != b.at ? Long.compare(a.at - b.at, 0) : Long.compare(a.order, b.order));
-  private long now = Long.MAX_VALUE - Duration.ofSeconds(30).toNanos(); // wraps around on its way
+  private long now = Long.MAX_VALUE - Duration.ofSeconds(30).toNanos(); // overflows during the test
   private long order;
   private boolean closed;
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The library's calls against a real Consul with ACLs. One of the configured servers is down. */
+/** Tests the library against a real Consul with ACLs. One of the configured servers is down. */
 @Timeout(120)
 @ConsulOverHttp
 final class AgentlessConsulInteropTest {

@@ -29,8 +29,8 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * What {@link ManagedRegistry} promises, for every implementation. It is in this module because no
- * other sees them all. No registry may need Consul's servers to keep these promises.
+ * Tests the {@link ManagedRegistry} contract against every implementation. Only this module can see
+ * them all. Every registry must meet the contract without reaching a Consul server.
  */
 @ParameterizedClass
 @EnumSource(RegistryContractTest.Implementation.class)
@@ -133,7 +133,7 @@ final class RegistryContractTest {
     CompletableFuture<Void> chained = new CompletableFuture<>();
     CompletableFuture<?> both =
         registry
-            .change(draft -> chained.join()) // it must not complete before the code is chained
+            .change(draft -> chained.join()) // must not complete before the callback is attached
             .thenRun(() -> registry.register(DB).join());
     chained.complete(null);
     get(both);

@@ -6,7 +6,7 @@ import io.paceline.http.routing.HttpCaller;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A client with a token, and its lines of the audit log. */
+/** A client with a token. It records its audit log lines. */
 public final class TestClient implements AuditLog {
   public final List<String> audited = new CopyOnWriteArrayList<>();
   private final Identity identity;

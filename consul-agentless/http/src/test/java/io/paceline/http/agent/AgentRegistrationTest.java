@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Services and checks that are registered by {@code /v1/agent/}, at real nodes. */
+/** Tests service and check registration through {@code /v1/agent/} on real nodes. */
 class AgentRegistrationTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class QueryIndexesTest {
-  /** More reads than are remembered. */
+  /** Exceeds the number of reads that the agent tracks. */
   private static final int MANY = 30_000;
 
   private final QueryIndexes indexes = new QueryIndexes(new HeapBudget());

@@ -35,7 +35,7 @@ class ChoiceApiTest {
       assertThat(order).containsExactlyInAnyOrder("webA", "webB", "webD");
       heaviestFirst += order.get(0).equals("webA") ? 1 : 0;
     }
-    // ten of twelve parts; six standard deviations of a mean of 2,000
+    // Expect 10/12, with a tolerance of six standard deviations for 2,000 samples.
     assertThat(heaviestFirst / (double) MANY).isEqualTo(10 / 12.0, offset(0.05));
   }
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Reads of a catalog that is not current. */
+/** Tests reads while the catalog is stale or unknown. */
 class UnknownReadsTest {
   private static final Freshness UNKNOWN = Cause.UNAVAILABLE.unknown("no seed has answered");
   private static final Freshness STALE =

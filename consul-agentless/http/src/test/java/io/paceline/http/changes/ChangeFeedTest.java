@@ -119,7 +119,7 @@ class ChangeFeedTest implements ChangeFeed.Source {
     return Members.of(name, address, Map.of(), status, false, Versions.SERF, 1);
   }
 
-  /** The events' names and what they are about. */
+  /** Returns the name and subject of each event. */
   private List<String> changes(ChangeFeed feed) {
     feed.offerChanges();
     return StreamedChunks.of(stream).stream().map(ChangeFeedTest::brief).toList();

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("AddressSelection") // a literal
+@SuppressWarnings("AddressSelection") // the address is an IP literal
 class AgentJoinTest {
   @Test
   @Interop

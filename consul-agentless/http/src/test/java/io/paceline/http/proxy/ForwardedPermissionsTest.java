@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ForwardedPermissionsTest {
-  /** No server listens, so a request that the permissions permit ends in a 500. */
+  /** No server is listening, so an authorized request fails with 500. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -131,7 +131,7 @@ class CheckDefinitionsTest {
         .hasMessageContaining("not an absolute http or https URL");
   }
 
-  /** As applications of Spring Cloud do: they register the address that others see. */
+  /** Spring Cloud applications register their externally visible address. */
   @Test
   void every_address_of_this_host_may_be_checked() throws SocketException {
     List<InetAddress> own =

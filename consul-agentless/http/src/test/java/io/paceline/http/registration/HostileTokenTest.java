@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A token that may register only {@code web*} sends random requests, built from the IDs and names
- * of the other services, and fills the agent until it is refused. No answer about the others may
- * change, and their own token must still be able to do all that it could do before.
+ * of the other services, and fills the agent until it is refused. Responses about the other
+ * services must not change, and their token must still be able to do everything it could before.
  */
 @Randomized
 class HostileTokenTest {
@@ -147,7 +147,7 @@ class HostileTokenTest {
     fillUntilRefused(hostile, "web");
   }
 
-  /** With large registrations, and then with smaller ones for the gaps that remain. */
+  /** Fills the agent with large registrations, then fills the remaining space with smaller ones. */
   private void fillUntilRefused(TestClient client, String service) {
     int count = 0;
     for (int tags : List.of(120, 8, 0)) {

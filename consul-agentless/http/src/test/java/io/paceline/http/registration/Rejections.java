@@ -6,7 +6,7 @@ import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
 import java.util.concurrent.CompletableFuture;
 
-/** What a client gets if reading its request fails. */
+/** Helpers for the error that a client gets when its request cannot be parsed. */
 final class Rejections {
   private Rejections() {}
 

@@ -148,7 +148,7 @@ class ScopedRegistryTest {
     assertThat(checksOf("x")).containsExactly("_service_maintenance:x");
   }
 
-  /** Without the copies of the agent's node check. */
+  /** Returns the service's checks, excluding copies of the agent's node check. */
   private List<String> checksOf(String id) {
     return agent.registry().service(id).orElseThrow().instance().checks().stream()
         .map(CheckReport::id)

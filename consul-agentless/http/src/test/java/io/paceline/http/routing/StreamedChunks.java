@@ -4,7 +4,7 @@ import io.paceline.catalog.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a client that reads everything would have read. */
+/** Collects the chunks of a streamed response, as a client would receive them. */
 public final class StreamedChunks {
   private StreamedChunks() {}
 

@@ -33,7 +33,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Bytes over real loopback sockets: what no handler ever sees. */
+/** Tests protocol handling below the handlers, by sending raw bytes over loopback sockets. */
 class HttpServerTest {
   private static final Duration SHORT = Duration.ofMillis(200);
   private static final Duration LONG = Duration.ofSeconds(60);
@@ -127,7 +127,7 @@ class HttpServerTest {
 
   @Test
   void fragmented_request_is_reassembled() throws IOException {
-    String query = "?q=" + "x".repeat(7_000); // several reads of the socket
+    String query = "?q=" + "x".repeat(7_000); // spans several socket reads
     assertThat(exchange(GET_AND_CLOSE.replace("/x", "/x" + query)))
         .startsWith("HTTP/1.1 200 ")
         .endsWith("x]} 0");
@@ -177,7 +177,7 @@ class HttpServerTest {
     }
   }
 
-  /** What the server would have to keep for it is bounded by the sockets' buffers, a few MiB. */
+  /** The data buffered for such a client is limited to the socket buffers, a few MiB. */
   @Test
   @Promise("L7")
   void client_that_does_not_read_its_replies_gets_no_further_ones() throws IOException {
@@ -301,7 +301,7 @@ class HttpServerTest {
   @Test
   @Promise("L7")
   void more_than_100_headers_are_431() throws IOException {
-    String headers = "a:b\r\n".repeat(98); // beside Host and Connection
+    String headers = "a:b\r\n".repeat(98); // plus Host and Connection
     assertThat(exchange(with(headers.strip()))).startsWith("HTTP/1.1 200 ");
     assertThat(exchange(with(headers + "a:b"))).startsWith("HTTP/1.1 431 ");
   }
@@ -398,7 +398,7 @@ class HttpServerTest {
       try {
         client.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
       } catch (IOException e) {
-        // the server may answer and close before it was sent everything
+        // The server may respond and close before the whole request is sent.
       }
       return readAll(client);
     }
@@ -416,7 +416,7 @@ class HttpServerTest {
     try {
       in.transferTo(answer);
     } catch (java.net.SocketException e) {
-      // reset after the answer: what was read counts
+      // The connection was reset after the response, so return what was read.
     }
     return Bytes.wrap(answer.toByteArray()).utf8();
   }

@@ -74,7 +74,7 @@ class HttpStreamTest {
   void slow_reader_has_a_bounded_buffer_and_gets_every_accepted_part() throws IOException {
     try (Socket client = connect()) {
       BufferedReader in = reader(client);
-      readUntil(in, ""); // the head is here, so the connection takes parts
+      readUntil(in, ""); // the headers have arrived, so the stream accepts chunks
       String filler = "x".repeat(8 << 10);
       int taken = 0;
       int refused = 0;

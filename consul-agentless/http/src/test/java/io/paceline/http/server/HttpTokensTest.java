@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class HttpTokensTest {
-  /** Of "abc", from FIPS 180-2. */
+  /** The hash of "abc", from FIPS 180-2. */
   private static final String HASH =
       "sha256:ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad";
 

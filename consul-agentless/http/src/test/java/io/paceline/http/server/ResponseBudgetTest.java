@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ResponseBudgetTest {
-  /** What one address gets. */
+  /** The response budget per client address. */
   private static final int ROOM = 1 << 20;
 
   private static final String DROPPED = "response dropped: too little memory";

@@ -1,6 +1,6 @@
 package io.paceline.testing.differential;
 
-/** The application of one instance, without its protocol. */
+/** The protocol-independent application logic of one instance. */
 @FunctionalInterface
 public interface Backend {
   /** The reply that stands for status 503. */

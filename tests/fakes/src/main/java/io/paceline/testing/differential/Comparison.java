@@ -6,7 +6,7 @@ import java.util.List;
 
 /** The checker: compares the two outcomes of a workload by their counts, never by a time. */
 record Comparison(Workload workload, Outcome plain, Outcome paceline) {
-  /** Returns the harm that Paceline has done, if any. */
+  /** Returns the ways in which Paceline did worse than the plain client, if any. */
   List<String> violations() {
     List<String> violations = new ArrayList<>();
     if (plain.failures().size() >= workload.requests()) {
@@ -36,8 +36,8 @@ record Comparison(Workload workload, Outcome plain, Outcome paceline) {
   }
 
   /**
-   * A pool grows to the most requests that happened to overlap, so two runs of the same client
-   * differ too. The margin does not grow with the number of requests.
+   * A pool grows to the peak number of concurrent requests, so two runs of the same client differ
+   * too. The margin does not grow with the number of requests.
    */
   private long about(long count) {
     return count + count / 2 + workload.concurrency() + 8;

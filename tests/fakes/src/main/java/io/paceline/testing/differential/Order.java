@@ -1,7 +1,8 @@
 package io.paceline.testing.differential;
 
 /**
- * One request. Its path tells the server how to treat it, so it has the same fate on both sides.
+ * One request. Its path tells the server how to treat it, so it is handled the same way on both
+ * sides.
  *
  * @param body empty if the request has none
  */

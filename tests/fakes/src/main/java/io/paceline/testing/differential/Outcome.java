@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * What one side made of a workload.
+ * The result of running a workload on one side.
  *
  * @param failures the exception or the wrong response of each failed request
  * @param duplicates the requests that were executed more than once
@@ -73,7 +73,7 @@ record Outcome(Map<Order, String> failures, Set<Order> duplicates, long connecti
             .toArray(CompletableFuture<?>[]::new));
   }
 
-  /** A few of the reasons, for a message. */
+  /** Returns a few failure reasons for an error message. */
   List<String> someFailures() {
     return failures.entrySet().stream()
         .sorted(Comparator.comparing(it -> it.getKey().kind()))

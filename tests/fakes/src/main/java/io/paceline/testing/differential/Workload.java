@@ -27,7 +27,7 @@ public record Workload(
     Fault fault,
     ClientSettings client) {
 
-  /** What goes wrong. A faulty instance stays in the catalog. */
+  /** The injected fault. A faulty instance stays in the catalog. */
   public enum Fault {
     NONE,
     REFUSING_INSTANCE,
@@ -56,7 +56,7 @@ public record Workload(
           Fault.DROPPED_REQUESTS,
           new ClientSettings(false, UNLIMITED, PATIENCE, PATIENCE, false, true, false));
 
-  /** Distant instances with TLS, a small pool and the host's retries. One instance is down. */
+  /** High-latency instances with TLS, a small pool and the host's retries. One instance is down. */
   static final Workload FAR =
       new Workload(
           0,
@@ -94,7 +94,7 @@ public record Workload(
     int concurrency = expires ? oneOf(random, 4, 16) : oneOf(random, 1, 4, 16, 64, 200);
     int requests = Math.max(8, Math.min(400, concurrency * 1_600 / (roundTrip + 10)));
     if (fault.isInstanceDown()) {
-      // Enough that a round robin meets the instance several times, wherever it starts.
+      // Use enough requests that round robin hits the instance several times, wherever it starts.
       concurrency = Math.max(concurrency, instances);
       requests = 4 * concurrency;
     }
@@ -106,7 +106,7 @@ public record Workload(
                 : 2 + concurrency / 8,
             Duration.ofSeconds(fault == Fault.UNREACHABLE_INSTANCE ? 5 : oneOf(random, 30, 60)),
             Duration.ofSeconds(fault == Fault.OVERDUE_REQUEST ? 10 : oneOf(random, 60, 90)),
-            // OkHttp's own retries would repeat a dropped POST.
+            // OkHttp's own retries would resend a dropped POST.
             fault == Fault.REJECTING_INSTANCE
                 || (fault != Fault.DROPPED_REQUESTS && random.nextBoolean()),
             random.nextBoolean(),
@@ -163,8 +163,8 @@ public record Workload(
   }
 
   /**
-   * The host's retries disturb its round robin, so it is chance how many requests meet an instance
-   * that is down. Then all must be requests that it may retry.
+   * The host's retries disturb its round robin, so a random number of requests hit the instance
+   * that is down. In that case, all requests must be retryable.
    */
   private Order order(int id, Kind kind, String method, String body) {
     return fault.isInstanceDown() && client.retries()

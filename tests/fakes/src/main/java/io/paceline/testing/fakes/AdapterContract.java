@@ -55,10 +55,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The rules that every adapter keeps, tested with real sockets. Each client has a subclass, which
- * implements {@link #send}, and sets its adapter up with {@link #configure}, {@link #HOSTS} and
- * {@link #trust}. If a client cannot keep a rule, its subclass overrides and disables that test,
- * with the reason.
+ * The rules that every adapter must follow, tested with real sockets. Each client has a subclass,
+ * which implements {@link #send}, and sets its adapter up with {@link #configure}, {@link #HOSTS}
+ * and {@link #trust}. If a client cannot follow a rule, its subclass overrides and disables that
+ * test, with the reason.
  *
  * <p>Each test has a service of its own, so all tests can share one application.
  */
@@ -73,7 +73,7 @@ public abstract class AdapterContract {
   /** The domain in which each host stands for a service. */
   public static final String DOMAIN = "svc.example.com";
 
-  /** A service's name that no URL can hold. */
+  /** A service name that is not valid in a URL. */
   public static final String ODD_NAME = "Order service_v2.1/ü";
 
   /** The host that stands for {@link #ODD_NAME}. */
@@ -130,10 +130,10 @@ public abstract class AdapterContract {
     }
   }
 
-  /** For subclasses. */
+  /** Creates the fixture for one test. */
   protected AdapterContract() {}
 
-  // What a subclass provides.
+  // Hooks for subclasses.
 
   /**
    * Starts a call through the adapter. The result is the body of a successful response. Any other
@@ -190,19 +190,19 @@ public abstract class AdapterContract {
     return true;
   }
 
-  // What a subclass uses.
+  // Helpers for subclasses.
 
   /**
-   * Returns whether to send a POST. A client without proof sends a GET to tests that expect
-   * retries.
+   * Returns whether to send a POST. A client that cannot prove that a request was unsent uses GET
+   * in tests that expect retries.
    */
   protected final boolean isPost() {
     return needsPost || provesUnsent();
   }
 
   /**
-   * Applies the settings that the tests expect to a chooser. Its time stands still, far enough
-   * ahead that no timer of an adapter fires.
+   * Applies the settings that the tests expect to a chooser. Its clock is fixed far enough in the
+   * future that no adapter timer fires.
    */
   public static ServiceChooser.Builder configure(ServiceChooser.Builder chooser) {
     return chooser
@@ -223,7 +223,7 @@ public abstract class AdapterContract {
     return configure(ServiceChooser.builder(catalog.front(), name)).build();
   }
 
-  /** Returns the trust in the authority of all test certificates. */
+  /** Returns a trust manager factory for the test CA. */
   public static TrustManagerFactory trust() {
     try {
       return AUTHORITY.toTrustManagerFactory();
@@ -640,7 +640,10 @@ public abstract class AdapterContract {
     return server;
   }
 
-  /** Starts a near instance, and calls it once. A slow first handshake leaves no trace. */
+  /**
+   * Starts a near instance, and calls it once, so that a slow first handshake does not affect the
+   * test.
+   */
   private InstanceServer connected(String name) throws Exception {
     InstanceServer server = instance(name, NEAR);
     assertThat(call()).isEqualTo(name);
@@ -731,7 +734,7 @@ public abstract class AdapterContract {
     return answers;
   }
 
-  /** A client with lasting connections uses an instance only once it is connected. */
+  /** A client with persistent connections uses an instance only once it is connected. */
   private void awaitAnswers(Request request, String... names) {
     until(() -> answers(request).equals(Set.of(names)));
   }

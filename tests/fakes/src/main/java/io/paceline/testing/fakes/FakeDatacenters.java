@@ -28,7 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * A local catalog (dc1) and linked datacenters that a test fills. A datacenter's instance of a
- * service is on the node {@code n} at 10.0.0.N for dcN. Changed by one thread.
+ * service is on the node {@code n} at 10.0.0.N for dcN. Only one thread may modify it.
  */
 public final class FakeDatacenters implements RemoteCatalogs {
   private record Remote(

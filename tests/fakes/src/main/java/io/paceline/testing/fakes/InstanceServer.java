@@ -34,13 +34,13 @@ public interface InstanceServer extends AutoCloseable {
   /** Returns whether the clients have stopped waiting for all requests that got no response. */
   boolean isAbandoned();
 
-  /** From now on it accepts connections and requests, but never responds. */
+  /** Makes the server hang: it accepts connections and requests, but never responds. */
   void freeze();
 
-  /** From now on it responds with a server error whose text is "broken". */
+  /** Makes the server respond with a server error whose text is "broken". */
   void fail();
 
-  /** From now on it responds with its name again. */
+  /** Makes the server respond with its name again. */
   void recover();
 
   /** Closes all sockets, as the kernel does for a killed process. */

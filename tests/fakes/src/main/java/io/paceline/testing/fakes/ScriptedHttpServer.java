@@ -20,7 +20,7 @@ import javax.net.ServerSocketFactory;
 import javax.net.ssl.SSLSocket;
 
 /**
- * An HTTP/1.1 server on a real socket that can freeze and die. It records the requests, and by
+ * An HTTP/1.1 server on a real socket that can hang or crash. It records the requests, and by
  * default responds with its name. Safe for use by many threads.
  */
 public final class ScriptedHttpServer implements InstanceServer {

@@ -32,7 +32,7 @@ public final class SilentHost implements AutoCloseable {
     }
   }
 
-  /** Returns the silent port. */
+  /** Returns the unresponsive port. */
   public int port() {
     return listener.getLocalPort();
   }

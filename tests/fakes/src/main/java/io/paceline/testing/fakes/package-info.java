@@ -1,4 +1,4 @@
-/** Sources of a catalog that a test fills by hand. */
+/** Fake catalog sources that tests populate directly. */
 @NullMarked
 package io.paceline.testing.fakes;
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The rules that the front adds to every source. */
+/** Tests the behavior that {@code CatalogFront} adds to every source. */
 final class CatalogFrontTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What counts as evidence for a retry. The first attempt goes to the zone of node a. */
+/** Tests which failures are safe to retry. The first attempt goes to the zone of node a. */
 @Timeout(60)
 class UnsentCallTest {
   private final FakeSource catalog = new FakeSource();

@@ -6,16 +6,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The real {@code dig}. A test that needs it ends at once where it is missing. */
+/** Runs the real {@code dig}. The test fails immediately if it is not installed. */
 public final class Dig {
   private final Path dig = RealProgram.DIG.path();
 
-  /** The whole output. */
+  /** Queries an agent and returns the full output. */
   public String ask(RunningAgent agent, String... question) {
     return ask(agent.dns(), question);
   }
 
-  /** The same for the DNS server at this host and port. */
+  /** Queries the DNS server at this host and port, and returns the full output. */
   public String ask(String[] server, String... question) {
     List<String> words = new ArrayList<>();
     words.add(dig.toString());
@@ -29,7 +29,7 @@ public final class Dig {
     return result.out();
   }
 
-  /** The data of the answer section only, one record a line, in order. */
+  /** Returns the record data of the answer section, one line per record, in order. */
   public List<String> answer(RunningAgent agent, String... question) {
     return answer(agent.dns(), question);
   }

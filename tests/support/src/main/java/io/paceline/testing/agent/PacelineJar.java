@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** The packaged jar, run as a process of its own: what a user runs. */
+/** Runs the packaged jar as a separate process, as a user would. */
 public final class PacelineJar {
-  /** The Java that runs the tests. */
+  /** The Java executable that runs the tests. */
   public static final String JAVA =
       Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
@@ -37,7 +37,7 @@ public final class PacelineJar {
   private static final List<String> JVM_OPTION_VARIABLES =
       List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
-  /** What a command did. */
+  /** The exit code and output of a command. */
   public record Result(int exitCode, String out, String err) {}
 
   private PacelineJar() {}
@@ -57,7 +57,10 @@ public final class PacelineJar {
     return process(command);
   }
 
-  /** Without the variables that a JVM announces on standard error, which tests compare. */
+  /**
+   * Builds a process without the environment variables that a JVM echoes to standard error, which
+   * tests compare.
+   */
   public static ProcessBuilder process(List<String> command) {
     ProcessBuilder process = new ProcessBuilder(command);
     process.environment().keySet().removeAll(JVM_OPTION_VARIABLES);
@@ -73,7 +76,9 @@ public final class PacelineJar {
         : byJava(path(), COVERAGE_OPTION.orElseGet(() -> ClassArchive.OPTION));
   }
 
-  /** The same with options that both a JVM and a native image accept. */
+  /**
+   * Returns the launch command with extra options, which both a JVM and a native image must accept.
+   */
   public static List<String> programWith(String... options) {
     return IS_NATIVE ? command(List.of(options)).command() : byJava(path(), options);
   }
@@ -102,7 +107,7 @@ public final class PacelineJar {
     return result.out();
   }
 
-  /** Runs any process to its end; what takes too long is killed and fails. */
+  /** Runs a process to completion. If it times out, it is killed and the test fails. */
   public static Result finish(ProcessBuilder command) {
     try {
       Path out = Files.createTempFile("paceline-out", ".txt");
@@ -138,7 +143,7 @@ public final class PacelineJar {
     return text(Files.readAllBytes(file));
   }
 
-  /** The output of a command, with the line endings of Unix. */
+  /** The output of a command, with Unix line endings. */
   public static String text(byte[] output) {
     return new String(output, StandardCharsets.UTF_8).replace("\r\n", "\n");
   }

@@ -32,7 +32,9 @@ public final class RunningAgent implements AutoCloseable {
     this.banner = banner;
   }
 
-  /** Started and bound. Output goes to files in the directory. */
+  /**
+   * Starts an agent and waits until it has bound its ports. Output goes to files in the directory.
+   */
   public static RunningAgent start(Path directory, String name, String... options) {
     return start(PacelineJar.program(), directory, name, options);
   }
@@ -94,7 +96,7 @@ public final class RunningAgent implements AutoCloseable {
     return banner.group(2);
   }
 
-  /** Host and port. */
+  /** Returns the host and port of the DNS server. */
   public String[] dns() {
     return banner.group(3).split(":");
   }
@@ -122,7 +124,7 @@ public final class RunningAgent implements AutoCloseable {
     return process.pid();
   }
 
-  /** What it logged so far. */
+  /** Returns the agent's log so far. */
   public String log() {
     return process.output();
   }
@@ -159,17 +161,19 @@ public final class RunningAgent implements AutoCloseable {
     process.kill();
   }
 
-  /** SIGTERM. */
+  /** Sends SIGTERM. */
   public void terminate() {
     process.terminate();
   }
 
-  /** The exit status, once it has ended. */
+  /** Waits for the agent to exit, and returns its exit status. */
   public int awaitEnd() {
     return process.awaitExit();
   }
 
-  /** Waits for the end, because Windows cannot delete the files of a running process. */
+  /**
+   * Waits for the process to exit, because Windows cannot delete the files of a running process.
+   */
   @Override
   public void close() {
     if (PacelineJar.COVERAGE_OPTION.isPresent()) {

@@ -67,7 +67,7 @@ class EurekaMigrationIT {
       replace(slot, BOTH);
     }
 
-    replace(1, EUREKA); // the way back, while its callers have Paceline
+    replace(1, EUREKA); // roll back while its callers use Paceline
     replace(1, BOTH);
 
     eureka.process().kill();
@@ -107,7 +107,7 @@ class EurekaMigrationIT {
       old.app.setStatus("OUT_OF_SERVICE"); // Eureka has no drain
       for (Instance caller : callersOf(slot)) {
         caller.app.awaitInstances(service(slot), at(slot + 3).app);
-        caller.calls.next(1); // the call that was under way
+        caller.calls.next(1); // the in-flight call
       }
     }
     old.calls.close();

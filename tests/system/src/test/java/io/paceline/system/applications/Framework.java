@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The applications that use Consul through their framework and contain nothing of Paceline, and the
+ * The applications that use Consul through their framework and do not depend on Paceline, and the
  * properties that point each at an agent.
  */
 enum Framework {

@@ -107,7 +107,7 @@ class FrameworksIT {
     return new Application(launcher.start(framework.app(), properties), port, agent);
   }
 
-  /** At every agent, because the frameworks cache an empty result. */
+  /** Waits on every agent, because the frameworks cache an empty result. */
   private static void awaitPassingCheck(Framework framework) {
     Application application = application(framework);
     for (RunningAgent agent : agents) {

@@ -43,7 +43,7 @@ final class SteadyCalls implements AutoCloseable {
     return List.copyOf(failures);
   }
 
-  /** Waits for the call that is under way. */
+  /** Waits for the in-flight call. */
   @Override
   public void close() {
     thread.shutdown();

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * What a team has before it moves to Paceline: a Consul server and Consul's agents under systemd,
- * with mutual TLS and with ACLs that deny by default.
+ * A typical installation before a migration to Paceline: a Consul server and Consul agents under
+ * systemd, with mutual TLS and with ACLs that deny by default.
  */
 final class ConsulInstallation {
   private static final String READ =

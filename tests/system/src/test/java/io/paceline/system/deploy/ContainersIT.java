@@ -35,7 +35,7 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
-/** The Dockerfile that is shipped, built and run. */
+/** Builds and runs the shipped Dockerfile. */
 @EnabledOnJre(value = JRE.JAVA_17, disabledReason = "the image brings a Java of its own")
 @Interop
 @JvmOnly
@@ -151,7 +151,7 @@ class ContainersIT {
             .toList();
   }
 
-  /** Without a library that it needs, Netty's native one does not load, and NIO takes its place. */
+  /** Netty silently falls back to NIO if a dependency of its native library is missing. */
   private static void assertUsesEpoll(GenericContainer<?> sidecar) throws IOException {
     long pid = Objects.requireNonNull(sidecar.getContainerInfo().getState().getPidLong());
     assertThat(Files.readString(Path.of("/proc", Long.toString(pid), "maps")))

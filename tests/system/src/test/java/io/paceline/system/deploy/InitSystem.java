@@ -13,7 +13,7 @@ import java.util.List;
 
 /**
  * A host with a real systemd as PID 1 of new namespaces. It has the programs of this machine, but
- * its own files and network. It ends with this JVM at the latest. Needs root.
+ * its own files and network. It never outlives this JVM. Needs root.
  */
 final class InitSystem implements AutoCloseable {
   private static final String BOOTED = "init ";
@@ -38,7 +38,7 @@ final class InitSystem implements AutoCloseable {
     return host;
   }
 
-  /** Shuts the host down in order, and waits until it has started its enabled units again. */
+  /** Shuts the host down gracefully, and waits until it has started its enabled units again. */
   void reboot() {
     int earlierBoots = boots().size();
     run("systemctl", "reboot"); // the shutdown may kill this command
@@ -62,7 +62,10 @@ final class InitSystem implements AutoCloseable {
     return name;
   }
 
-  /** Gives this host a link {@code eth0}. Its end at the other host has the name of this one. */
+  /**
+   * Connects the hosts. The link is called {@code eth0} here, and is named after this host on the
+   * other one.
+   */
   void connectTo(InitSystem other) {
     String link = "ip link add eth0 netns %s type veth peer name %s netns %s";
     PacelineJar.succeed(new ProcessBuilder("sh", "-c", link.formatted(pid, name, other.pid)));

@@ -128,7 +128,7 @@ class LauncherIT {
       }
       assertThat(debug(agent, "threads")).contains("\"paceline-http");
       assertThat(debug(agent, "heap")).contains("java.lang.String");
-      assertThat(debug(agent, "jfr?seconds=1")).startsWith("FLR"); // the format's magic
+      assertThat(debug(agent, "jfr?seconds=1")).startsWith("FLR"); // the JFR magic number
     }
   }
 

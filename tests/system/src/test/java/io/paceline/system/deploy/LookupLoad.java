@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Runs {@code web-application.py} on each host, and judges each lookup that it has made. */
+/** Runs {@code web-application.py} on each host, and verifies each lookup that it has made. */
 final class LookupLoad {
   private static final String LOG = "/var/log/lookups";
 
@@ -77,7 +77,10 @@ final class LookupLoad {
     verify(step, line -> false);
   }
 
-  /** Does the same, but also accepts the lookups that this step excuses. */
+  /**
+   * Verifies the lookups since the previous step, except those that are allowed to fail in this
+   * step.
+   */
   void verify(String step, Predicate<Line> excused) {
     List<Line> lines = readUntilComplete();
     List<Line> incomplete = lines.stream().filter(line -> !isComplete(line)).toList();
@@ -90,7 +93,7 @@ final class LookupLoad {
     assertThat(incomplete.stream().filter(excused.negate()).distinct()).as(step).isEmpty();
   }
 
-  /** Reads on until each kind of lookup has been made again on each host, and is complete. */
+  /** Keeps reading until each kind of lookup has returned a complete result on each host. */
   private List<Line> readUntilComplete() {
     List<Line> lines = readNewLines();
     Map<List<String>, Line> latest = new HashMap<>();

@@ -46,7 +46,7 @@ final class ProductionHostsIT {
   private InitSystem first;
   private TestCa ca;
 
-  /** Runs Prometheus and Consul's server, and is the switch of the network. */
+  /** Runs Prometheus and the Consul server, and acts as the network switch. */
   private InitSystem server;
 
   @BeforeAll

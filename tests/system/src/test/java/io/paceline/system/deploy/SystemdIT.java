@@ -165,7 +165,7 @@ class SystemdIT {
       system.run("systemctl", "start", "paceline");
       awaitLog(system, "left the cluster", "unit is up");
       assertThat(log(system)).containsOnlyOnce("left the cluster");
-      // The first step of every shutdown; the later ones would take the journal away.
+      // Run only the first step of a shutdown, because the later steps would stop the journal.
       String target =
           "[Unit]\\nDefaultDependencies=no\\nRequires=shutdown.target\\nAfter=shutdown.target\\n";
       system.run("sh", "-c", "printf '" + target + "' >/etc/systemd/system/down.target");
@@ -220,7 +220,7 @@ class SystemdIT {
     return system.run("journalctl", "-u", "paceline", "--priority", "err").out();
   }
 
-  /** More often than the five times after which systemd gives up by default. */
+  /** The agent must be restarted more often than systemd's default limit of five times. */
   @Test
   void an_address_that_is_missing_is_waited_for() throws IOException {
     try (InitSystem system = bootWithUnit()) {

@@ -152,7 +152,7 @@ class ChartFeaturesIT {
             .formatted(name, main));
   }
 
-  /** The machine outside runs Consul's server with ACLs, and the gateway of another datacenter. */
+  /** The external machine runs a Consul server with ACLs, and the gateway of another datacenter. */
   private void useTlsConsulAndLink() throws IOException {
     Files.writeString(
         folder.resolve("values.yaml"),
@@ -210,7 +210,7 @@ class ChartFeaturesIT {
     awaitOutput("kubectl -n paceline get daemonset paceline", "paceline +3 +\\d +2 +2 ");
   }
 
-  /** It takes another node, because the upgraded agents have never seen n2. */
+  /** Uses a different node, because the upgraded agents have never seen n2. */
   private void deleteNode() {
     cluster.shell("cluster crash n3; kubectl delete node n3");
     String agent = "$(kubectl -n paceline get pods --field-selector spec.nodeName=n1 -o name)";

@@ -28,12 +28,12 @@ enum ClusterEvent {
       10,
       "kubectl drain $node --pod-selector app=web --skip-wait-for-delete-timeout 1",
       "kubectl uncordon $node"),
-  /** It lasts until the agents have noticed the silence. */
+  /** Lasts until the agents have noticed that the API server is unresponsive. */
   NO_API_SERVER("an API server that is away", 35, "cluster freeze", "cluster thaw"),
   /** The pod is replaced afterwards, because the kubelet would delay its next restart. */
   KILLED_AGENT(
       "a killed agent", 20, "cluster on $node kill -KILL $(agent_process)", "replace_agent"),
-  /** As by an init system, without the kubelet's graceful node shutdown. */
+  /** Shuts down as an init system would, without the kubelet's graceful node shutdown. */
   SHUTDOWN(
       "a node that is shut down",
       0,

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What can be checked of the chart without a cluster. */
+/** Checks the chart as far as possible without a cluster. */
 @Interop
 class HelmChartTest {
   private static final Path DEPLOY = Repository.ROOT.resolve("deploy");
@@ -42,7 +42,7 @@ class HelmChartTest {
         .doesNotContainPattern("(?m): (yes|1234)([,}]|$)");
   }
 
-  /** A namespace with a quota admits no pod otherwise. */
+  /** A namespace with a quota rejects pods that do not declare their resources. */
   @ParameterizedTest
   @ValueSource(strings = {"image=a", "image=a,agent.erase=true"})
   void every_container_declares_its_resources(String values) throws Exception {

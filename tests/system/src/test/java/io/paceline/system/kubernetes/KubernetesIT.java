@@ -44,7 +44,7 @@ class KubernetesIT {
   private final List<WebTraffic> callers = new ArrayList<>();
   private final List<String> table = new ArrayList<>();
 
-  /** A run takes minutes, so it goes on after a fault on which the later steps do not depend. */
+  /** A run takes minutes, so it continues after failures that do not affect later steps. */
   private final SoftAssertions softly = new SoftAssertions();
 
   /** Run at the end, when the last lookup of their period is over: waiting for it costs 5 s. */
@@ -101,7 +101,8 @@ class KubernetesIT {
     step("kill the sidecar", this::killSidecar);
     assertNoWarnings();
     step(
-        "the permissions of the tokens", this::assertPermissionsOfTokens); // a refusal is a warning
+        // Rejected requests log warnings.
+        "the permissions of the tokens", this::assertPermissionsOfTokens);
     evaluations.forEach(Runnable::run);
     assertThat(run("Rotate the gossip key")).containsOnlyOnce("4 of 4");
 
@@ -124,7 +125,7 @@ class KubernetesIT {
   // ---- updates ----
 
   private void upgradeAgents(String heading, String how) {
-    assertNoWarnings(); // the logs end with their pods
+    assertNoWarnings(); // logs are deleted with their pods
     Set<String> pods = addresses("pods -l app=web");
     callers.forEach(
         caller -> caller.awaitSample(currentTimeMillis(), s -> s.addresses().equals(pods)));
@@ -274,7 +275,10 @@ class KubernetesIT {
 
   // ---- faults ----
 
-  /** Only counted: a killed agent announces nothing, so its node's pods may be missing briefly. */
+  /**
+   * Failures are counted but not asserted: a killed agent announces nothing, so its node's pods may
+   * be missing briefly.
+   */
   private void killEachAgent() {
     Set<String> pods = addresses("pods -l app=web");
     long fromMillis = currentTimeMillis();
@@ -342,7 +346,9 @@ class KubernetesIT {
     reboot(lost);
   }
 
-  /** The node gives out its addresses from the start again, now to pods without an annotation. */
+  /**
+   * After a reboot, the node reuses its pod addresses, this time for pods without an annotation.
+   */
   private void reboot(Set<String> lost) {
     long fromMillis = currentTimeMillis();
     cluster.run("boot", "n2");

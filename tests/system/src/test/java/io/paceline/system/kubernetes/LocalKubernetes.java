@@ -65,19 +65,19 @@ final class LocalKubernetes implements AutoCloseable {
     return await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(500));
   }
 
-  /** Starts the cluster, in place of one that a killed test has left, and loads the image. */
+  /** Starts the cluster, replacing any left over from a killed test, and loads the image. */
   void start() {
     run("down");
     run("up");
     run("image", IMAGE);
   }
 
-  /** Whether the first address of a pod is of IPv6. */
+  /** Returns whether a pod's primary address is IPv6. */
   boolean isIpv6() {
     return ipv6;
   }
 
-  /** The disk of a node, where it has {@code /var/lib}. */
+  /** Returns the directory that a node mounts as {@code /var/lib}. */
   Path varLib(String node) {
     return Path.of(shell("echo $KUBE_STATE"), node, "lib");
   }
@@ -87,12 +87,12 @@ final class LocalKubernetes implements AutoCloseable {
     return run("outside", "bash", "-euo", "pipefail", "-c", script);
   }
 
-  /** The same for the script {@code cluster} itself. */
+  /** Runs the {@code cluster} script, and returns its output. */
   String run(String... arguments) {
     return PacelineJar.succeed(command(arguments)).strip();
   }
 
-  /** Follows the output of a command of {@code cluster} that runs until it is ended. */
+  /** Follows the output of a long-running {@code cluster} command. */
   TimedOutput follow(String... arguments) {
     try {
       return new TimedOutput(command(arguments).redirectErrorStream(true).start());

@@ -114,7 +114,7 @@ class OverlappingEventsIT {
     overlap(first, second, web.service);
     long toMillis = currentTimeMillis();
 
-    // A rolling update may delete the dead pod early, which ends the losses of the Service too.
+    // A rolling update may delete the dead pod early, which also stops the Service's failures.
     int factor = second.endsNode() && first != ClusterEvent.ROLLING_UPDATE ? 5 : 1;
     List<Object> row = new ArrayList<>(List.of(first.description, second.description));
     row.add(web.paceline.between(fromMillis, toMillis).size());

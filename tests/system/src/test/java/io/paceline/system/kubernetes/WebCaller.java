@@ -31,7 +31,7 @@ import org.xbill.DNS.Type;
 final class WebCaller {
   private static final Duration PERIOD = Duration.ofMillis(100);
 
-  /** The C library's, for DNS. */
+  /** The C library's DNS timeout. */
   static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   static final int WEB_PORT = 8080;

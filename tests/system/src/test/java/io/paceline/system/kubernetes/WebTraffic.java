@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** A running {@link WebCaller}, and what it has seen. All times are of this machine's clock. */
+/** A running {@link WebCaller}, and its results. All times are from this machine's clock. */
 final class WebTraffic implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
@@ -112,7 +112,7 @@ final class WebTraffic implements AutoCloseable {
     return new WebTraffic(place, cluster.follow(words.toArray(String[]::new)));
   }
 
-  /** An IP address as the samples have it. */
+  /** Normalizes an IP address to the format used in the samples. */
   static String canonical(String address) {
     try {
       return InetAddress.getByName(address).getHostAddress();
@@ -152,7 +152,7 @@ final class WebTraffic implements AutoCloseable {
     return failed.size();
   }
 
-  /** Waits for a matching lookup that is sent after a moment. */
+  /** Waits for a matching lookup that is sent after the given time. */
   void awaitSample(long afterMillis, Predicate<Sample> condition) {
     await("a lookup from " + place)
         .atMost(PATIENCE)
