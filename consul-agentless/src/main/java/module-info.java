@@ -48,7 +48,8 @@ module io.paceline.consul {
   exports io.paceline.consul.proxy to
       io.paceline.http;
   exports io.paceline.consul.read to
-      io.paceline;
+      io.paceline,
+      io.paceline.consul.ecwid;
   exports io.paceline.consul.reap to
       io.paceline;
   exports io.paceline.consul.register to

@@ -55,7 +55,6 @@ module io.paceline.gossip {
       io.paceline.wan;
   exports io.paceline.gossip.node to
       io.paceline,
-      io.paceline.testkit,
       io.paceline.wan;
   exports io.paceline.gossip.regex to
       io.paceline.http;

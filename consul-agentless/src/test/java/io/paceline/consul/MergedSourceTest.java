@@ -23,6 +23,7 @@ import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.gossip.GossipCluster;
 import io.paceline.consul.merge.MergedSource;
 import io.paceline.consul.merge.SharedServices;
+import io.paceline.consul.read.ConsulFront;
 import io.paceline.consul.read.ServiceNameStore;
 import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulCatalogConfig;
@@ -64,7 +65,7 @@ final class MergedSourceTest {
   private ScriptedCatalog server;
   private ConsulConnection servers;
   private DefaultGossipNode node;
-  private @Nullable CatalogFront consul;
+  private @Nullable ConsulFront consul;
   private @Nullable CatalogFront merged;
   private volatile Set<String> stored = Set.of();
 
@@ -108,7 +109,7 @@ final class MergedSourceTest {
             stored = names;
           }
         };
-    CatalogFront catalog = servers.startCatalog(ConsulCatalogConfig.DEFAULT);
+    ConsulFront catalog = servers.startCatalog(ConsulCatalogConfig.DEFAULT);
     consul = catalog;
     merged =
         CatalogFront.open(

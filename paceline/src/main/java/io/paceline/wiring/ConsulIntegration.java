@@ -18,6 +18,7 @@ import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.merge.MergedSource;
+import io.paceline.consul.read.ConsulFront;
 import io.paceline.consul.read.ServiceNameStore;
 import io.paceline.consul.reap.DeadPeerReaper;
 import io.paceline.consul.settings.RegistrationConfig;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +58,7 @@ public final class ConsulIntegration {
 
   private final ConsulConnection servers;
   private volatile RegistrationConfig ownNode;
-  private final Optional<CatalogFront> catalog;
+  private final Optional<ConsulFront> catalog;
   private final Optional<CatalogSource> merged;
   private final boolean exported;
   private final CompletableFuture<Void> nodeWanted = new CompletableFuture<>();
@@ -144,7 +146,7 @@ public final class ConsulIntegration {
     return own.build();
   }
 
-  private CatalogSource merge(CatalogFront consul, GossipConfig gossip) {
+  private CatalogSource merge(ConsulFront consul, GossipConfig gossip) {
     ServiceNameStore names =
         gossip
             .dataDir()
@@ -287,7 +289,7 @@ public final class ConsulIntegration {
    * shown.
    */
   public Optional<CatalogFront> catalog() {
-    return catalog;
+    return catalog.map(Function.identity());
   }
 
   /**

@@ -80,6 +80,16 @@ final class MemberServiceSource implements CatalogSource {
   }
 
   @Override
+  public boolean requestAll() {
+    return gossip.requestAll();
+  }
+
+  @Override
+  public Subscription retainAll() {
+    return gossip.retainAll();
+  }
+
+  @Override
   public CompletableFuture<Void> caughtUp() {
     return gossip.caughtUp();
   }

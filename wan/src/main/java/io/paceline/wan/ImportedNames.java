@@ -1,6 +1,5 @@
 package io.paceline.wan;
 
-import static io.paceline.catalog.source.CatalogSource.ALL;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Subscription;
@@ -8,9 +7,11 @@ import io.paceline.common.validation.Names;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -35,7 +36,8 @@ final class ImportedNames {
   private final Map<String, Integer> retained = new HashMap<>(); // guarded by this
   private Map<String, Boolean> changes = new LinkedHashMap<>(); // guarded by this
   private int evictionSize = EVICTION_SIZE; // guarded by this
-  private volatile long allQueriedNanos;
+  private int scansRetained; // guarded by this
+  private OptionalLong scanQueriedNanos = OptionalLong.empty(); // guarded by this
 
   ImportedNames(Predicate<String> isListed, LongSupplier clockNanos, Runnable onChanged) {
     this.isListed = isListed;
@@ -46,9 +48,6 @@ final class ImportedNames {
   /** Records a query, and returns whether the name is valid. */
   boolean request(String service) {
     String name = Names.lowerCase(service);
-    if (name.equals(ALL)) {
-      allQueriedNanos = clockNanos.getAsLong();
-    }
     if (!queried.containsKey(name)) {
       if (!Names.isValid(name)) {
         return false;
@@ -60,9 +59,7 @@ final class ImportedNames {
 
   private synchronized void add(String name) {
     if (queried.size() >= evictionSize) {
-      queried.keySet().stream()
-          .filter(old -> !old.equals(ALL) && !isListed.test(old))
-          .forEach(this::forget);
+      queried.keySet().stream().filter(old -> !isListed.test(old)).forEach(this::forget);
       evictionSize = Math.max(EVICTION_SIZE, 2 * queried.size());
     }
     queried.computeIfAbsent(name, this::retain);
@@ -74,14 +71,16 @@ final class ImportedNames {
 
   Subscription retain(String service) {
     String name = Names.lowerCase(service);
-    if (!Names.isValid(name)) {
-      return () -> {};
-    }
-    count(name, 1);
+    return Names.isValid(name) ? hold(change -> count(name, change)) : () -> {};
+  }
+
+  /** Increments a count until the subscription is first closed. */
+  private static Subscription hold(IntConsumer count) {
+    count.accept(1);
     AtomicBoolean closed = new AtomicBoolean();
     return () -> {
       if (!closed.getAndSet(true)) {
-        count(name, -1);
+        count.accept(-1);
       }
     };
   }
@@ -104,10 +103,34 @@ final class ImportedNames {
     return taken;
   }
 
+  /** Starts a scan of all services and nodes, or extends the running one. */
+  synchronized void requestAll() {
+    boolean first = scanQueriedNanos.isEmpty();
+    scanQueriedNanos = OptionalLong.of(clockNanos.getAsLong());
+    if (first) {
+      countScans(1);
+    }
+  }
+
+  Subscription retainAll() {
+    return hold(this::countScans);
+  }
+
+  private synchronized void countScans(int change) {
+    scansRetained += change;
+    onChanged.run();
+  }
+
+  synchronized boolean wantsScan() {
+    return scansRetained > 0;
+  }
+
   /** Ends a scan that is no longer queried. */
-  void expire() {
-    if (queried.containsKey(ALL) && clockNanos.getAsLong() - allQueriedNanos > ALL_NANOS) {
-      forget(ALL);
+  synchronized void expire() {
+    if (scanQueriedNanos.isPresent()
+        && clockNanos.getAsLong() - scanQueriedNanos.getAsLong() > ALL_NANOS) {
+      scanQueriedNanos = OptionalLong.empty();
+      countScans(-1);
     }
   }
 }

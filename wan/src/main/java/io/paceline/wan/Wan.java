@@ -1,6 +1,5 @@
 package io.paceline.wan;
 
-import static io.paceline.catalog.source.CatalogSource.ALL;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.CatalogSnapshot;
@@ -75,6 +74,7 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
   private volatile @Nullable List<Member> members;
   private @Nullable CatalogSnapshot catalog;
   private volatile boolean joined;
+  private boolean scanning;
 
   public Wan(WanConfig config) {
     this.config = config;
@@ -191,11 +191,11 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
       catalog = exported;
       running.input((engine, now) -> engine.onCatalog(now, exported));
     }
-    Map<String, Boolean> imports = names.takeChanges();
-    Boolean scan = imports.remove(ALL);
-    if (scan != null) {
-      running.input((engine, now) -> engine.onScan(now, scan));
+    if (scanning != names.wantsScan()) {
+      scanning = !scanning;
+      running.input((engine, now) -> engine.onScan(now, scanning));
     }
+    Map<String, Boolean> imports = names.takeChanges();
     if (!imports.isEmpty()) {
       running.input((engine, now) -> engine.onImports(now, imports));
     }
@@ -241,7 +241,7 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
   // The next two methods run in every lookup, and do not allocate.
 
   private boolean mayExist(String service) {
-    boolean may = !freshness.isCurrent() || service.equals(ALL);
+    boolean may = !freshness.isCurrent();
     List<RemoteDatacenter> all = datacenters;
     for (int i = 0; i < all.size() && !may; i++) {
       may = all.get(i).mayHave(service);
@@ -254,12 +254,14 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
     List<RemoteDatacenter> all = datacenters;
     for (int i = 0; i < all.size() && !pending; i++) {
       RemoteDatacenter one = all.get(i);
-      pending =
-          service.equals(ALL)
-              ? isLoading(one.catalog().freshness())
-              : one.mayHave(service) && isLoading(one.catalog().service(service).freshness());
+      pending = one.mayHave(service) && isLoading(one.catalog().service(service).freshness());
     }
     return pending;
+  }
+
+  private boolean areListsPending() {
+    return isLoading(freshness)
+        || datacenters.stream().anyMatch(each -> isLoading(each.catalog().freshness()));
   }
 
   private static boolean isLoading(Freshness freshness) {
@@ -278,6 +280,7 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
       ready =
           !isLoading(freshness)
               && datacenters.stream().noneMatch(each -> isLoading(each.freshness()))
+              && !(config.importsAll() && areListsPending())
               && config.imports().stream().noneMatch(this::isPending);
     }
     return ready || hasMissedItsCluster();
@@ -313,6 +316,17 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
   }
 
   @Override
+  public boolean requestAll() {
+    names.requestAll();
+    return areListsPending();
+  }
+
+  @Override
+  public Subscription retainAll() {
+    return names.retainAll();
+  }
+
+  @Override
   public Subscription subscribe(Runnable onChange) {
     listeners.add(onChange);
     return () -> listeners.remove(onChange);
@@ -340,7 +354,7 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
     }
     CatalogSource local = external.source();
     source = local;
-    sourceWatch = local.subscribe(SourceListener.of(this::feedSoon)).and(local.retain(ALL));
+    sourceWatch = local.subscribe(SourceListener.of(this::feedSoon)).and(local.retainAll());
     feedSoon();
   }
 

@@ -1,6 +1,5 @@
 package io.paceline.wan;
 
-import static io.paceline.catalog.source.CatalogSource.ALL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Subscription;
@@ -66,16 +65,22 @@ final class ImportedNamesTest {
 
   @Test
   void an_import_of_all_ends_when_it_is_no_longer_queried() {
-    names.request(ALL);
+    names.requestAll();
     nowNanos += ImportedNames.ALL_NANOS;
-    names.request(ALL);
+    names.requestAll();
     nowNanos += ImportedNames.ALL_NANOS;
     names.expire();
-    assertThat(wanted()).containsExactly(ALL);
-
+    assertThat(names.wantsScan()).isTrue();
     nowNanos++;
     names.expire();
-    assertThat(wanted()).isEmpty();
+    assertThat(names.wantsScan()).isFalse();
+  }
+
+  @Test
+  void no_service_name_starts_a_scan() {
+    names.request("*");
+    names.retain("*");
+    assertThat(names.wantsScan()).isFalse();
   }
 
   @Test

@@ -109,6 +109,16 @@ final class UnionSource implements CatalogSource {
   }
 
   @Override
+  public boolean requestAll() {
+    return own.requestAll();
+  }
+
+  @Override
+  public Subscription retainAll() {
+    return own.retainAll();
+  }
+
+  @Override
   public CompletableFuture<Void> caughtUp() {
     return own.caughtUp();
   }

@@ -7,6 +7,7 @@ import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.common.validation.Names;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,27 +24,28 @@ final class AnswerWaits {
    */
   static final int MAX_WAITS = 32_768;
 
-  private record Key(String service, Scope scope) {}
+  /** What a caller waits for: one service, or the whole catalog if the service is empty. */
+  private record Key(Optional<String> service, Scope scope) {}
 
   private record Wait(Key key, CompletableFuture<Void> ended) {}
 
-  private final BiPredicate<String, Scope> isPending;
+  private final BiPredicate<Optional<String>, Scope> isPending;
   private final Set<Wait> waits = ConcurrentHashMap.newKeySet();
 
   /** Runs on a shared thread, because many waits must not delay the thread of a source. */
   private final CoalescedTask recheck =
       new CoalescedTask("the wait for a service", this::endAnswered, SharedThreads.EXECUTOR);
 
-  AnswerWaits(BiPredicate<String, Scope> isPending) {
+  AnswerWaits(BiPredicate<Optional<String>, Scope> isPending) {
     this.isPending = isPending;
   }
 
   /** Returns a future for one caller. Canceling or completing it ends only this wait. */
-  CompletableFuture<Void> await(String service, Scope scope, Duration timeout) {
+  CompletableFuture<Void> await(Optional<String> service, Scope scope, Duration timeout) {
     if (timeout.compareTo(Duration.ZERO) <= 0 || waits.size() >= MAX_WAITS) {
       return Futures.DONE;
     }
-    Wait wait = new Wait(new Key(Names.lowerCase(service), scope), new CompletableFuture<>());
+    Wait wait = new Wait(new Key(service.map(Names::lowerCase), scope), new CompletableFuture<>());
     waits.add(wait);
     wait.ended().whenComplete((done, cancelled) -> waits.remove(wait));
     if (!isPending.test(service, scope)) { // the answer has arrived before the wait was added

@@ -1,6 +1,5 @@
 package io.paceline.catalog.front;
 
-import static io.paceline.catalog.source.CatalogSource.ALL;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.CatalogSnapshot;
@@ -22,6 +21,7 @@ import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.common.memory.HeapBudget;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -192,7 +192,9 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
    */
   public CompletableFuture<Void> load(String service, Scope scope, Duration timeout) {
     requireOpen();
-    return isService(service) ? await(service, scope, timeout) : Futures.DONE;
+    return request(service, scope)
+        ? waits.await(Optional.of(service), scope, timeout)
+        : Futures.DONE;
   }
 
   /** Loads all services and nodes of the given datacenters. */
@@ -203,19 +205,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   /** Loads all services and nodes, and waits at most for the timeout. */
   public CompletableFuture<Void> loadAll(Scope scope, Duration timeout) {
     requireOpen();
-    return await(ALL, scope, timeout);
-  }
-
-  /**
-   * Returns whether a name is not the wildcard. Clients choose the names, and must not be able to
-   * make the sources load everything.
-   */
-  private static boolean isService(String name) {
-    return !name.equals(ALL);
-  }
-
-  private CompletableFuture<Void> await(String service, Scope scope, Duration timeout) {
-    return request(service, scope) ? waits.await(service, scope, timeout) : Futures.DONE;
+    return requestAll(scope) ? waits.await(Optional.empty(), scope, timeout) : Futures.DONE;
   }
 
   /**
@@ -228,6 +218,12 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
     return linked || local;
   }
 
+  private boolean requestAll(Scope scope) {
+    boolean linked = scope != Scope.LOCAL && remotes.requestAll();
+    boolean local = scope == Scope.LINKED ? isJoining() : source.requestAll();
+    return linked || local;
+  }
+
   /**
    * Returns whether the member is still joining, and so does not know whether its cluster has
    * gateways.
@@ -237,8 +233,8 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   }
 
   /** Returns whether a load is pending. Reissues the request to reach newly found gateways. */
-  private boolean isPending(String service, Scope scope) {
-    return !closed && request(service, scope);
+  private boolean isPending(Optional<String> service, Scope scope) {
+    return !closed && (service.isPresent() ? request(service.get(), scope) : requestAll(scope));
   }
 
   /** Returns whether the catalog is closed. */
@@ -248,19 +244,19 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
 
   /** Keeps a service loaded until the subscription is closed. */
   public Subscription retain(String service, Scope scope) {
-    return isService(service) ? keep(service, scope) : () -> {};
-  }
-
-  /** Keeps all services and nodes loaded until the subscription is closed. */
-  public Subscription retainAll(Scope scope) {
-    return keep(ALL, scope);
-  }
-
-  private Subscription keep(String service, Scope scope) {
     return switch (scope) {
       case LOCAL -> source.retain(service);
       case LINKED -> remotes.retain(service);
       case EVERYWHERE -> source.retain(service).and(remotes.retain(service));
+    };
+  }
+
+  /** Keeps all services and nodes loaded until the subscription is closed. */
+  public Subscription retainAll(Scope scope) {
+    return switch (scope) {
+      case LOCAL -> source.retainAll();
+      case LINKED -> remotes.retainAll();
+      case EVERYWHERE -> source.retainAll().and(remotes.retainAll());
     };
   }
 
@@ -286,9 +282,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
    */
   public CatalogSnapshot snapshotFor(String service) {
     requireOpen();
-    if (isService(service)) {
-      request(service, Scope.EVERYWHERE);
-    }
+    request(service, Scope.EVERYWHERE);
     return snapshot();
   }
 

@@ -101,14 +101,22 @@ final class ForeignCatalog extends CatalogFront {
 
     @Override
     public boolean request(String service) {
-      return !service.equals(ALL) && !catalog.load(service).isDone();
+      return !catalog.load(service).isDone();
     }
 
     @Override
     public Subscription retain(String service) {
-      return service.equals(ALL)
-          ? catalog.watchAll(snapshot -> {})
-          : catalog.watch(service, event -> {});
+      return catalog.watch(service, event -> {});
+    }
+
+    @Override
+    public boolean requestAll() {
+      return false;
+    }
+
+    @Override
+    public Subscription retainAll() {
+      return catalog.watchAll(snapshot -> {});
     }
 
     @Override

@@ -15,8 +15,6 @@ import java.util.concurrent.CompletableFuture;
  * Implementations are thread-safe, and no method blocks.
  */
 public interface CatalogSource extends AutoCloseable {
-  /** The name that stands for all services and nodes. */
-  String ALL = "*";
 
   /** Returns the current state, without taking a lock. It can still be read after closing. */
   CatalogSnapshot snapshot();
@@ -25,17 +23,23 @@ public interface CatalogSource extends AutoCloseable {
   Subscription subscribe(SourceListener listener);
 
   /**
-   * Records that a service, or {@link #ALL}, is in use. A source that loads on demand starts to
-   * load it, and keeps it until it is idle. Every lookup calls this method, so it must neither lock
-   * nor allocate for a service that the snapshot already has.
+   * Records that a service is in use. A source that loads on demand starts to load it, and keeps it
+   * until it is idle. Every lookup calls this method, so it must neither lock nor allocate for a
+   * service that the snapshot already has.
    *
    * @return whether an answer is on its way. Callers wait while this is true, so it must be false
    *     once the request has failed, and while the source is known to be down
    */
   boolean request(String service);
 
-  /** Keeps a service, or {@link #ALL}, in the snapshots until the subscription is closed. */
+  /** Like {@link #request}, for all services and nodes. */
+  boolean requestAll();
+
+  /** Keeps a service in the snapshots until the subscription is closed. */
   Subscription retain(String service);
+
+  /** Like {@link #retain}, for all services and nodes. */
+  Subscription retainAll();
 
   /**
    * Completes when the snapshot shows what the local registry had published before the call. Never

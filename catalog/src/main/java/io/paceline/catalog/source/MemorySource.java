@@ -67,6 +67,16 @@ public final class MemorySource implements CatalogSource {
   }
 
   @Override
+  public boolean requestAll() {
+    return false;
+  }
+
+  @Override
+  public Subscription retainAll() {
+    return () -> {};
+  }
+
+  @Override
   public CompletableFuture<Void> caughtUp() {
     return Futures.DONE;
   }

@@ -37,6 +37,16 @@ public interface RemoteCatalogs {
         public Subscription retain(String service) {
           return () -> {};
         }
+
+        @Override
+        public boolean requestAll() {
+          return false;
+        }
+
+        @Override
+        public Subscription retainAll() {
+          return () -> {};
+        }
       };
 
   /**
@@ -53,13 +63,21 @@ public interface RemoteCatalogs {
 
   /**
    * Imports a service from now on, if a datacenter may have it. Beyond 1,024 such names, those that
-   * no datacenter exports are evicted. {@link CatalogSource#ALL} loads the lists of services and
-   * nodes into separate memory, for ten minutes after the last call. An invalid name is ignored.
+   * no datacenter exports are evicted. An invalid name is ignored.
    *
    * @return whether the response of a reachable datacenter is pending
    */
   boolean request(String service);
 
-  /** Imports a service, or {@link CatalogSource#ALL}, until the subscription is closed. */
+  /**
+   * Like {@link #request}, but loads the lists of services and nodes into separate memory, for ten
+   * minutes after the last call.
+   */
+  boolean requestAll();
+
+  /** Imports a service until the subscription is closed. */
   Subscription retain(String service);
+
+  /** Keeps the lists of services and nodes loaded until the subscription is closed. */
+  Subscription retainAll();
 }

@@ -3,6 +3,7 @@ package io.paceline.catalog.front;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -15,8 +16,8 @@ final class AnswerWaitsTest {
 
   @Test
   void each_caller_waits_until_the_answer_or_its_own_deadline() {
-    CompletableFuture<Void> patient = waits.await("web", Scope.LOCAL, LONG);
-    waits.await("web", Scope.LOCAL, Duration.ofMillis(1)).join();
+    CompletableFuture<Void> patient = waits.await(Optional.of("web"), Scope.LOCAL, LONG);
+    waits.await(Optional.of("web"), Scope.LOCAL, Duration.ofMillis(1)).join();
     assertThat(patient).isNotDone();
 
     pending.set(false);
@@ -27,7 +28,7 @@ final class AnswerWaitsTest {
   @Test
   void cancelled_waits_do_not_count_toward_the_limit() {
     for (int i = 0; i <= AnswerWaits.MAX_WAITS; i++) {
-      assertThat(waits.await("web", Scope.LOCAL, LONG).cancel(false)).isTrue();
+      assertThat(waits.await(Optional.of("web"), Scope.LOCAL, LONG).cancel(false)).isTrue();
     }
   }
 }

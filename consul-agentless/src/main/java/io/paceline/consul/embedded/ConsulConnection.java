@@ -3,6 +3,7 @@ package io.paceline.consul.embedded;
 import io.paceline.catalog.front.CatalogFront;
 import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.read.ConsulFront;
 import io.paceline.consul.read.ConsulSource;
 import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulAddress;
@@ -36,11 +37,11 @@ public final class ConsulConnection implements AutoCloseable {
    *
    * @throws IllegalStateException if this client is closed
    */
-  public synchronized CatalogFront startCatalog(ConsulCatalogConfig config) {
+  public synchronized ConsulFront startCatalog(ConsulCatalogConfig config) {
     if (closed) {
       throw new IllegalStateException("the Consul client is closed");
     }
-    CatalogFront catalog = CatalogFront.open(new ConsulSource(group, config));
+    ConsulFront catalog = new ConsulFront(new ConsulSource(group, config));
     catalogs.add(catalog);
     return catalog;
   }

@@ -149,7 +149,12 @@ final class MergeEngine {
 
   /** Returns whether an unknown service may become known after a short wait. Thread-safe. */
   boolean isAboutToKnow(String service) {
-    return awaitsNames || isBehind() || awaited.contains(service);
+    return isAboutToChange() || awaited.contains(service);
+  }
+
+  /** Returns whether a merge or Consul's service names are pending. Thread-safe. */
+  boolean isAboutToChange() {
+    return awaitsNames || isBehind();
   }
 
   /** Returns a comparison against the current gossip state. Thread-safe. */

@@ -4,7 +4,6 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.ForwardedLookups;
@@ -15,6 +14,7 @@ import io.paceline.common.concurrent.Futures;
 import io.paceline.consul.client.ConsulDriver;
 import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.cluster.ClusterMember;
+import io.paceline.consul.read.ConsulFront;
 import io.paceline.consul.read.ConsulNames;
 import io.paceline.consul.read.ConsulSource;
 import io.paceline.consul.read.ServiceNameStore;
@@ -38,10 +38,10 @@ public final class MergedSource implements CatalogSource {
   private final CoalescedTask update;
   private final List<Subscription> sources = new ArrayList<>();
 
-  private MergedSource(Cluster peers, CatalogFront consul, Ownership ownership, String cluster) {
+  private MergedSource(Cluster peers, ConsulFront consul, Ownership ownership, String cluster) {
     this.peers = peers;
     this.memberServices = peers.catalog().source();
-    this.consul = ConsulSource.of(consul);
+    this.consul = consul.source();
     this.cluster = cluster;
     this.ownership = ownership;
     this.engine =
@@ -58,7 +58,7 @@ public final class MergedSource implements CatalogSource {
    */
   public static MergedSource start(
       Cluster peers,
-      CatalogFront consul,
+      ConsulFront consul,
       SharedServices shared,
       String cluster,
       ServiceNameStore store) {
@@ -68,7 +68,7 @@ public final class MergedSource implements CatalogSource {
 
   /** Starts a source with only Consul's services, corrected by gossip. See {@link #start}. */
   public static MergedSource startWithoutGossipServices(
-      Cluster peers, CatalogFront consul, String cluster) {
+      Cluster peers, ConsulFront consul, String cluster) {
     Ownership ownership =
         new Ownership(false, SharedServices.NONE, new ConsulNames(ServiceNameStore.NONE));
     return new MergedSource(peers, consul, ownership, cluster).listen();
@@ -132,8 +132,7 @@ public final class MergedSource implements CatalogSource {
   public boolean request(String service) {
     boolean pendingInConsul = consul.request(service);
     CatalogSnapshot shown = snapshot();
-    return (service.equals(ALL) ? shown.freshness() : shown.service(service).freshness())
-            .isUnknown()
+    return shown.service(service).freshness().isUnknown()
         && (pendingInConsul
             || (ownership.showsGossip() && memberServices.request(service))
             || engine.isAboutToKnow(service)
@@ -143,6 +142,22 @@ public final class MergedSource implements CatalogSource {
   @Override
   public Subscription retain(String service) {
     return consul.retain(service);
+  }
+
+  @Override
+  public boolean requestAll() {
+    boolean pendingInConsul = consul.requestAll();
+    CatalogSnapshot shown = snapshot();
+    return shown.freshness().isUnknown()
+        && (pendingInConsul
+            || (ownership.showsGossip() && memberServices.requestAll())
+            || engine.isAboutToChange()
+            || snapshot().version() != shown.version());
+  }
+
+  @Override
+  public Subscription retainAll() {
+    return consul.retainAll();
   }
 
   @Override

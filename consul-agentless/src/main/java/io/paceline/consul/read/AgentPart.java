@@ -1,7 +1,6 @@
 package io.paceline.consul.read;
 
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.source.CatalogSource;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.Pending;
@@ -15,7 +14,7 @@ import java.util.List;
 /**
  * Reads the instances of one service, or of all services, from a Paceline agent.
  *
- * @param name a service, or {@link CatalogSource#ALL}
+ * @param name a service, or {@link Interest#ALL}
  * @param watcher identifies this query, so that the agent can tell when it has received a drain
  */
 record AgentPart(String name, String watcher, ServerGroup agents) implements CatalogPart {
@@ -25,7 +24,7 @@ record AgentPart(String name, String watcher, ServerGroup agents) implements Cat
   }
 
   private boolean isEverything() {
-    return name.equals(CatalogSource.ALL);
+    return name.equals(Interest.ALL);
   }
 
   @Override

@@ -4,7 +4,6 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.snapshot.Failover;
 import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.ForwardedLookups;
@@ -53,11 +52,6 @@ public final class ConsulSource implements CatalogSource {
     this.lookups = new ServerLookups(servers, config.consistency(), this::probedServer);
     published.publish(SnapshotPublisher.initial(servers.kind()));
     servers.driver().execute(() -> engine = new ReadEngine(servers, config, interest, published));
-  }
-
-  /** Returns the source of a catalog that {@code ConsulConnection.startCatalog} has returned. */
-  public static ConsulSource of(CatalogFront catalog) {
-    return (ConsulSource) catalog.source();
   }
 
   public ServerGroup servers() {
@@ -153,21 +147,34 @@ public final class ConsulSource implements CatalogSource {
   @Override
   public boolean request(String service) {
     String name = Names.lowerCase(service);
-    if (!interest.onLookup(name, onWanted) || closed) {
+    if (name.equals(Interest.ALL) || !interest.onLookup(name, onWanted) || closed) {
       return false;
     }
     CatalogSnapshot shown = snapshot();
     // The full-catalog query may be about to stop before this service's query has a result.
-    return (name.equals(ALL) ? shown.freshness() : shown.service(name).freshness()).isUnknown()
-        || (!shown.freshness().isUnknown() && !interest.contains(ALL));
+    return shown.service(name).freshness().isUnknown()
+        || (!shown.freshness().isUnknown() && !interest.contains(Interest.ALL));
   }
 
   @Override
   public Subscription retain(String service) {
     String name = Names.lowerCase(service);
-    if (!Interest.canFollow(name)) {
-      return () -> {};
-    }
+    return OneService.canRead(name) ? watch(name) : () -> {};
+  }
+
+  @Override
+  public boolean requestAll() {
+    return interest.onLookup(Interest.ALL, onWanted)
+        && !closed
+        && snapshot().freshness().isUnknown();
+  }
+
+  @Override
+  public Subscription retainAll() {
+    return watch(Interest.ALL);
+  }
+
+  private Subscription watch(String name) {
     interest.onWatch(name);
     follow(name);
     AtomicBoolean open = new AtomicBoolean(true);

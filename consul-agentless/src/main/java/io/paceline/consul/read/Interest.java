@@ -3,7 +3,6 @@ package io.paceline.consul.read;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Policy.FixedExpiration;
-import io.paceline.catalog.source.CatalogSource;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +18,11 @@ import java.util.function.Predicate;
  * Names are in lower case. Thread-safe.
  */
 final class Interest {
+  /**
+   * The key of the query for all services. {@link ConsulSource} never accepts it as a service name.
+   */
+  static final String ALL = "*";
+
   /**
    * Caps the tracked names, because DNS clients can query any name. An evicted name is reloaded on
    * its next lookup.
@@ -74,7 +78,7 @@ final class Interest {
   }
 
   static boolean canFollow(String name) {
-    return name.equals(CatalogSource.ALL) || OneService.canRead(name);
+    return name.equals(ALL) || OneService.canRead(name);
   }
 
   /** Returns whether the name is wanted. It does not count as a lookup. */
@@ -90,7 +94,7 @@ final class Interest {
     watches.computeIfPresent(name, (key, count) -> count == 1 ? null : count - 1);
   }
 
-  /** Returns a copy of the wanted names, which may include {@code CatalogSource.ALL}. */
+  /** Returns a copy of the wanted names, which may include {@link #ALL}. */
   Set<String> names() {
     Set<String> names = new TreeSet<>(watches.keySet());
     names.addAll(lookups.asMap().keySet());

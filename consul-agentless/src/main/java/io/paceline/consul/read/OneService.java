@@ -1,7 +1,6 @@
 package io.paceline.consul.read;
 
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.source.CatalogSource;
 import io.paceline.common.validation.Names;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
@@ -28,7 +27,7 @@ record OneService(String name, ServerGroup servers) implements CatalogPart {
 
   /** Returns whether the service name can be used in a request path. */
   static boolean canRead(String name) {
-    return !name.equals(CatalogSource.ALL)
+    return !name.equals(Interest.ALL)
         && PRINTABLE.matcher(name).matches()
         && !DOT_SEGMENT.matcher(name).find();
   }

@@ -1,6 +1,6 @@
 package io.paceline.consul.read;
 
-import static io.paceline.catalog.source.CatalogSource.ALL;
+import static io.paceline.consul.read.Interest.ALL;
 import static java.util.stream.Collectors.groupingBy;
 
 import io.paceline.catalog.CatalogSnapshot;

@@ -6,7 +6,6 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.registry.local.RegisteredService;
 import io.paceline.catalog.snapshot.NodeRecord;
@@ -19,6 +18,7 @@ import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.cluster.Cluster;
 import io.paceline.consul.embedded.NodeRegistration;
 import io.paceline.consul.json.CheckJson;
+import io.paceline.consul.read.ConsulFront;
 import io.paceline.consul.read.ConsulSource;
 import io.paceline.consul.read.OwnInstances;
 import io.paceline.consul.register.OwnNode;
@@ -65,11 +65,11 @@ public final class RegistrySync implements AutoCloseable {
       ServerGroup servers,
       Cluster cluster,
       NodeRegistration registration,
-      Optional<CatalogFront> catalog) {
+      Optional<ConsulFront> catalog) {
     this.servers = servers;
     this.cluster = cluster;
     this.registration = registration;
-    this.catalog = catalog.map(ConsulSource::of);
+    this.catalog = catalog.map(ConsulFront::source);
     this.node = new OwnNode(registration.config(), field -> true);
     this.update = new CoalescedTask("the sync with Consul", this::update, servers.driver());
     this.watch = cluster.catalog().watchAll(snapshot -> update.wake(), servers.driver());
@@ -89,7 +89,7 @@ public final class RegistrySync implements AutoCloseable {
       ServerGroup servers,
       Cluster cluster,
       NodeRegistration registration,
-      Optional<CatalogFront> catalog) {
+      Optional<ConsulFront> catalog) {
     RegistrySync sync = new RegistrySync(servers, cluster, registration, catalog);
     sync.catalog.ifPresent(shown -> shown.awaitOverlay(sync::caughtUp));
     return sync;

@@ -2,7 +2,6 @@ package io.paceline.consul.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.catalog.source.CatalogSource;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.ServerKind;
 import io.paceline.consul.model.ConsulModel;
@@ -20,7 +19,7 @@ final class AgentPartTest {
   void list_of_everything_does_not_deny_a_service_that_the_agent_doubts() {
     ServerGroup agents = new ServerGroup(ServerKind.AGENT, driver.servers().config(), driver);
     ConsulSource source = new ConsulSource(agents, ConsulCatalogConfig.DEFAULT);
-    source.request(CatalogSource.ALL);
+    source.requestAll();
 
     respondWith("[{\"Service\":{\"Service\":\"Web\"}}]");
     assertThat(source.snapshot().service("web").isUnknown()).isTrue();

@@ -3,7 +3,6 @@ package io.paceline.consul.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.front.CatalogFront;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.settings.ClientConfig;
@@ -16,7 +15,7 @@ import java.util.function.BooleanSupplier;
 /** A process that reads a {@link ConsulModel}, in virtual time. */
 public final class ReadingProcess {
   public final VirtualDriver driver;
-  public final CatalogFront catalog;
+  public final ConsulFront catalog;
   private final ConsulModel consul;
 
   public ReadingProcess(ConsulModel consul) {
@@ -30,7 +29,7 @@ public final class ReadingProcess {
   public ReadingProcess(ConsulModel consul, ClientConfig config, ConsulCatalogConfig reads) {
     this.consul = consul;
     this.driver = new VirtualDriver(consul, config, 1);
-    this.catalog = CatalogFront.open(new ConsulSource(driver.servers(), reads));
+    this.catalog = new ConsulFront(new ConsulSource(driver.servers(), reads));
   }
 
   /** Registers the only instance of a service, on the node "ext". */

@@ -2,7 +2,6 @@ package io.paceline.consul.simulation;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.front.CatalogFront;
 import io.paceline.catalog.source.CatalogSource;
 import io.paceline.consul.cluster.ClusterMember;
 import io.paceline.consul.embedded.ConsulConnection;
@@ -11,6 +10,7 @@ import io.paceline.consul.gossip.VirtualCluster;
 import io.paceline.consul.merge.MergedSource;
 import io.paceline.consul.merge.SharedServices;
 import io.paceline.consul.model.VirtualDriver;
+import io.paceline.consul.read.ConsulFront;
 import io.paceline.consul.read.ServiceNameStore;
 import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.consul.settings.ConsulToken;
@@ -48,7 +48,7 @@ final class MemberProcess {
     driver.latency = Duration.ofMillis(1 + world.random.nextInt(20));
     world.bug.putInto(driver);
     servers = new ConsulConnection(driver.servers());
-    CatalogFront consul =
+    ConsulFront consul =
         servers.startCatalog(
             ConsulCatalogConfig.builder()
                 .maxStale(Duration.ofSeconds(10))

@@ -276,6 +276,12 @@ public final class DefaultGossipNode implements GossipNode {
     return catalog.registry();
   }
 
+  /** Returns the driver, through which the test kit reaches the node's sockets and threads. */
+  @SuppressWarnings("exports")
+  public NettyDriver driver() {
+    return driver;
+  }
+
   /**
    * Returns the estimated round trips from a member, using the coordinates known to this node.
    * There are no estimates if that member is unknown or has not acked a ping from this node. While

@@ -23,7 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * The catalog that gossip replicates. It has every service of the datacenter, so it loads nothing
  * on demand. An answer is pending only while the member joins or catches up.
  */
-public final class GossipSource implements CatalogSource {
+final class GossipSource implements CatalogSource {
   private final MemorySource published;
   private final NettyDriver driver;
 
@@ -36,14 +36,6 @@ public final class GossipSource implements CatalogSource {
   GossipSource(MemorySource published, NettyDriver driver) {
     this.published = published;
     this.driver = driver;
-  }
-
-  /**
-   * Returns the driver, through which the test kit reaches a node's sockets and threads without
-   * their being part of the API.
-   */
-  public NettyDriver driver() {
-    return driver;
   }
 
   @Override
@@ -71,6 +63,16 @@ public final class GossipSource implements CatalogSource {
 
   @Override
   public Subscription retain(String service) {
+    return () -> {};
+  }
+
+  @Override
+  public boolean requestAll() {
+    return Cause.LOADING.explains(snapshot().freshness());
+  }
+
+  @Override
+  public Subscription retainAll() {
     return () -> {};
   }
 

@@ -3,7 +3,6 @@ package io.paceline.testkit;
 import io.paceline.Paceline;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.node.GossipSource;
 import io.paceline.gossip.transport.NettyDriver;
 import io.paceline.wiring.PacelineInternals;
 import java.util.concurrent.CompletableFuture;
@@ -35,8 +34,7 @@ public final class TestNode {
   }
 
   static NettyDriver driverOf(Paceline paceline) {
-    return ((GossipSource) PacelineInternals.runtime(paceline).gossipNode().catalog().source())
-        .driver();
+    return PacelineInternals.runtime(paceline).gossipNode().driver();
   }
 
   /** Returns the member's name. */

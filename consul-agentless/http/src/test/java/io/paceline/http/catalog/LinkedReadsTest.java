@@ -70,7 +70,7 @@ class LinkedReadsTest {
 
     assertThat(first.join().body().utf8()).contains("10.0.0.2");
     assertThat(first.join().headers()).doesNotContainKey("X-Paceline-Stale");
-    assertThat(world.imported).containsExactly(path.endsWith("web") ? "web" : "*");
+    assertThat(world.imported).containsExactly(path.endsWith("web") ? "web" : FakeDatacenters.ALL);
     assertThat(get(path)).doesNotContain("10.0.0.2");
     world.cut("dc2");
     assertThat(agent.get("/v1/" + path + "?dc=DC2").headers())

@@ -31,6 +31,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * service is on the node {@code n} at 10.0.0.N for dcN. Only one thread may modify it.
  */
 public final class FakeDatacenters implements RemoteCatalogs {
+  /** The entry that records a request for all services. */
+  public static final String ALL = "(all services)";
+
   private record Remote(
       String name,
       CatalogSnapshot catalog,
@@ -192,6 +195,16 @@ public final class FakeDatacenters implements RemoteCatalogs {
   public Subscription retain(String service) {
     retained.add(service);
     return () -> retained.remove(service);
+  }
+
+  @Override
+  public boolean requestAll() {
+    return request(ALL);
+  }
+
+  @Override
+  public Subscription retainAll() {
+    return retain(ALL);
   }
 
   @Override

@@ -131,6 +131,17 @@ public final class FakeSource implements CatalogSource {
   }
 
   @Override
+  public boolean requestAll() {
+    requested = true;
+    return pending;
+  }
+
+  @Override
+  public Subscription retainAll() {
+    return published.retainAll();
+  }
+
+  @Override
   public CompletableFuture<Void> caughtUp() {
     return published.caughtUp();
   }

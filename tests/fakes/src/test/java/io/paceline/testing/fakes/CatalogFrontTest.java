@@ -140,7 +140,7 @@ final class CatalogFrontTest {
     assertThat(source.wasRequested()).isFalse();
     assertThat(linked.load("web", Scope.LOCAL)).isDone();
     assertThat(source.wasRequested()).isTrue();
-    assertThat(world.imported).containsExactly(CatalogSource.ALL);
+    assertThat(world.imported).containsExactly(FakeDatacenters.ALL);
   }
 
   @Test

@@ -4,7 +4,6 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
-import io.paceline.catalog.source.CatalogSource;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.gossip.engine.Command;
@@ -100,7 +99,7 @@ public final class WanScaleRun {
     this.nodes = nodes;
     this.simulation = ConvergedStart.cluster(seed, SimulationOptions.lan(), nodes);
     this.federation = new Federation(simulation);
-    List<String> all = List.of(CatalogSource.ALL);
+    List<String> all = List.of("*");
     List<String> names = IntStream.rangeClosed(1, datacenters).mapToObj(i -> "dc" + i).toList();
     WanConfig gateway =
         WanConfig.builder().candidate(true).datacenters(names).exports(all).imports(all).build();

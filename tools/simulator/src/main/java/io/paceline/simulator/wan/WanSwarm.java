@@ -1,7 +1,6 @@
 package io.paceline.simulator.wan;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.source.CatalogSource;
 import io.paceline.gossip.engine.Command;
 import io.paceline.simulator.InvariantViolation;
 import io.paceline.simulator.SeededRandom;
@@ -256,8 +255,7 @@ public final class WanSwarm implements SeedRun {
       List<WanMember> candidates = pool.subList(0, Math.min(nodes, plan.candidates()));
       for (WanMember member : pool) {
         WanConfig.Builder config =
-            WanConfig.builder()
-                .imports(random.nextBoolean() ? SERVICES : List.of(CatalogSource.ALL));
+            WanConfig.builder().imports(random.nextBoolean() ? SERVICES : List.of("*"));
         if (candidates.contains(member)) {
           config
               .candidate(true)
