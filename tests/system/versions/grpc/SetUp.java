@@ -1,7 +1,7 @@
 import io.paceline.catalog.inmemory.InMemoryCatalog;
 import io.paceline.grpc.PacelineNameResolverProvider;
 
-/** Sets the adapter up. */
+/** Sets up the adapter. */
 class SetUp {
   public static void main(String[] args) {
     new PacelineNameResolverProvider(InMemoryCatalog.create());

@@ -56,7 +56,8 @@ class PacelineTest {
   }
 
   @Test
-  void no_member_denies_a_type_that_is_browsed_on_a_link_that_is_down() throws Exception {
+  void no_member_returns_nxdomain_for_a_type_that_is_browsed_on_a_link_that_is_down()
+      throws Exception {
     try (Paceline a = member(gossip("a")).start()) {
       try (Paceline b =
           member(gossip("b").join(address(a)))

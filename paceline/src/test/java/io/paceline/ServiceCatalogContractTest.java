@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs every method of {@link ServiceCatalog} against every configuration of {@link Paceline}. Each
- * configuration is started once, and each test uses a service of its own, which no other call has
+ * configuration is started once, and each test uses its own service, which no other call has
  * requested.
  */
 final class ServiceCatalogContractTest {
@@ -211,7 +211,8 @@ final class ServiceCatalogContractTest {
       Executor direct = Runnable::run;
       switch (method) {
         case "ready()" -> stays_ready();
-        case "lookup(String)" -> lookup_finds_a_service_in_any_letter_case_and_never_denies_it();
+        case "lookup(String)" ->
+            lookup_finds_a_service_in_any_letter_case_and_never_reports_it_missing();
         case "lookup(String, Predicate)" -> lookup_returns_the_instances_that_pass_the_filter();
         case "load(String)" -> load_brings_a_service_into_the_snapshot();
         case "snapshot()" -> a_snapshot_does_not_change();
@@ -258,7 +259,7 @@ final class ServiceCatalogContractTest {
       assertThat(catalog.snapshot().sourceFreshness().isUnknown()).isFalse();
     }
 
-    private void lookup_finds_a_service_in_any_letter_case_and_never_denies_it()
+    private void lookup_finds_a_service_in_any_letter_case_and_never_reports_it_missing()
         throws IOException {
       setup.owner().register(service, "a");
       eventually(

@@ -107,7 +107,7 @@ final class ThroughAgentTest {
   }
 
   @Test
-  void a_watch_of_everything_shows_which_services_the_agent_doubts() throws IOException {
+  void a_watch_of_everything_shows_which_services_are_stale_at_the_agent() throws IOException {
     EmbeddedAgent agent = agent();
     agent.member.register("orders", 8080);
     agent.member.register("billing", 9090);
@@ -120,7 +120,7 @@ final class ThroughAgentTest {
         .gossipNode()
         .setIncompleteServices("test", Set.of("orders", "printer"))
         .join();
-    CatalogSnapshot doubting =
+    CatalogSnapshot partlyStale =
         await()
             .atMost(TIMEOUT)
             .until(
@@ -131,11 +131,11 @@ final class ThroughAgentTest {
                         && !now.service("orders").isEmpty()
                         && !now.freshness("orders").isCurrent()
                         && now.service("printer").isUnknown());
-    assertThat(doubting.freshness("billing").isCurrent()).isTrue();
-    assertThat(doubting.unknownServices())
+    assertThat(partlyStale.freshness("billing").isCurrent()).isTrue();
+    assertThat(partlyStale.unknownServices())
         .extracting(ServiceView::service)
         .containsExactly("printer");
-    assertThat(doubting.toString())
+    assertThat(partlyStale.toString())
         .endsWith("freshness=current, nodes=1, services=[billing=1, consul=1, orders=1]}");
 
     PacelineInternals.runtime(agent.member)

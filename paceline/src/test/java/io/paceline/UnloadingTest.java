@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Deploys and undeploys an application as a servlet container does. It needs a JVM of its own: a
- * thread of the JDK keeps the class loader of whichever code started it first.
+ * Deploys and undeploys an application as a servlet container does. It needs its own JVM: a thread
+ * of the JDK keeps the class loader of whichever code started it first.
  */
 class UnloadingTest {
   @TempDir Path directory;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class FreshnessTest {
   private static final Freshness STARTING = Cause.UNAVAILABLE.unknown("starting");
-  private static final Freshness CUT_OFF = Cause.UNAVAILABLE.stale(System.nanoTime(), "cut off");
+  private static final Freshness ISOLATED = Cause.UNAVAILABLE.stale(System.nanoTime(), "isolated");
 
   private final WatchedCatalog source = new WatchedCatalog();
   private final ServiceCatalog catalog = source.front();
@@ -32,7 +32,7 @@ class FreshnessTest {
   @Promise("F1")
   void a_service_is_absent_only_in_a_current_catalog() {
     assertThat(catalog.lookup("web").isAbsent()).isTrue();
-    for (Freshness notCurrent : List.of(STARTING, CUT_OFF)) {
+    for (Freshness notCurrent : List.of(STARTING, ISOLATED)) {
       source.freshness(notCurrent);
       assertThat(catalog.lookup("web").isAbsent()).isFalse();
       assertThat(catalog.lookup("web").isUnknown()).isTrue();
@@ -42,20 +42,20 @@ class FreshnessTest {
   @Test
   void known_instances_are_shown_with_the_freshness_of_their_catalog() {
     source.put("w1", 80);
-    source.freshness(CUT_OFF);
+    source.freshness(ISOLATED);
     ServiceView view = catalog.lookup("web");
     assertThat(view.entries()).hasSize(1);
-    assertThat(view.freshness()).isEqualTo(CUT_OFF);
+    assertThat(view.freshness()).isEqualTo(ISOLATED);
     assertThat(view.isUnknown()).isFalse();
   }
 
   @Test
   @Promise("F1")
   void two_sources_are_as_fresh_as_the_worse_one() {
-    assertThat(Freshness.CURRENT.and(CUT_OFF)).isEqualTo(CUT_OFF);
-    assertThat(CUT_OFF.and(Freshness.CURRENT)).isEqualTo(CUT_OFF);
-    assertThat(CUT_OFF.and(STARTING)).isEqualTo(STARTING);
-    assertThat(STARTING.and(CUT_OFF)).isEqualTo(STARTING);
+    assertThat(Freshness.CURRENT.and(ISOLATED)).isEqualTo(ISOLATED);
+    assertThat(ISOLATED.and(Freshness.CURRENT)).isEqualTo(ISOLATED);
+    assertThat(ISOLATED.and(STARTING)).isEqualTo(STARTING);
+    assertThat(STARTING.and(ISOLATED)).isEqualTo(STARTING);
   }
 
   @Test
@@ -69,7 +69,7 @@ class FreshnessTest {
   @Test
   void only_stale_data_has_an_age() {
     Duration hour = Duration.ofHours(1);
-    assertThat(Cause.UNAVAILABLE.stale(System.nanoTime() - hour.toNanos(), "cut off").age())
+    assertThat(Cause.UNAVAILABLE.stale(System.nanoTime() - hour.toNanos(), "isolated").age())
         .isGreaterThanOrEqualTo(hour);
     assertThat(STARTING.age()).isZero();
     assertThat(Freshness.CURRENT.age()).isZero();
@@ -100,7 +100,7 @@ class FreshnessTest {
   void a_filter_that_matches_nothing_proves_absence_only_in_a_current_catalog() {
     source.put("w1", 80);
     assertThat(catalog.lookup("web", ServiceFilter.tag("v2")).isAbsent()).isTrue();
-    source.freshness(CUT_OFF);
+    source.freshness(ISOLATED);
     assertThat(catalog.lookup("web", ServiceFilter.tag("v2")).isUnknown()).isTrue();
   }
 

@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** Runs a model of Consul on a thread of its own, for tests of code that blocks or has threads. */
+/** Runs a Consul model on its own thread, for tests of code that blocks or has threads. */
 public final class BackgroundDriver implements ConsulDriver {
   public final ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 3, 1);
   public final VirtualDriver process = new VirtualDriver(consul, 1);

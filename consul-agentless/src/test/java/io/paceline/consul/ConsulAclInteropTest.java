@@ -157,7 +157,7 @@ final class ConsulAclInteropTest {
   }
 
   @Test
-  void token_that_loses_its_rights_costs_nothing_that_was_known() throws Exception {
+  void token_that_loses_its_permissions_loses_no_cached_data() throws Exception {
     allow("own-b", String.format(OWN, "b"));
     try (ConsulConnection servers = servers("own-b");
         NodeRegistration registration = start(servers, "b");

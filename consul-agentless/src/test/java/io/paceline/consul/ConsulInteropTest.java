@@ -296,7 +296,7 @@ class ConsulInteropTest {
   }
 
   @Test
-  void watcher_is_told_of_instances_that_come_change_and_go() throws Exception {
+  void watcher_is_notified_of_instances_that_come_change_and_go() throws Exception {
     List<CatalogEvent> events = new CopyOnWriteArrayList<>();
     try (NodeRegistration registration = NodeRegistration.start(servers, config());
         CatalogFront catalog = servers.startCatalog(ConsulCatalogConfig.DEFAULT)) {
@@ -385,7 +385,7 @@ class ConsulInteropTest {
   }
 
   @Test
-  void server_that_stops_answering_costs_nothing_that_was_known() throws Exception {
+  void server_that_stops_answering_loses_no_cached_data() throws Exception {
     ClientConfig impatient =
         ClientConfig.builder(consul.address().toString())
             .connectTimeout(Duration.ofSeconds(1))

@@ -152,7 +152,7 @@ final class ConsulLanInteropTest {
   }
 
   @Test
-  void services_on_the_members_own_node_follow_the_servers_word_on_it() throws Exception {
+  void services_on_the_members_own_node_follow_its_health_on_the_servers() throws Exception {
     int port = Ports.free();
     GossipNode node = joined(config("lan-7").bind("127.0.0.1", port));
     RegistrationConfig registered =

@@ -74,7 +74,7 @@ final class FailoverInteropTest {
         .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
   }
 
-  /** How many of the watched services are shown with this port. */
+  /** Returns how many of the watched services are shown with this port. */
   private static long shown(CatalogFront catalog, int port) {
     long shown = 0;
     for (int i = 0; i < WATCHES; i++) {

@@ -131,7 +131,7 @@ final class FleetInteropTest {
         .toList();
   }
 
-  /** Sends blocking queries, so that each needs a connection of its own. */
+  /** Sends blocking queries, so that each needs its own connection. */
   private static List<Integer> statusesOfOtherClients(String url) {
     HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     HttpRequest query =

@@ -171,7 +171,7 @@ final class MergedSourceTest {
 
   @Test
   @Promise("C2")
-  void names_of_an_earlier_run_tell_what_is_consuls_while_it_is_away() {
+  void names_of_an_earlier_run_tell_what_is_consuls_while_it_is_down() {
     server.fault(Fault.FAILING);
     merge(Set.of("consul", "db"));
     awaitPorts("only-gossip", 666);
@@ -214,7 +214,7 @@ final class MergedSourceTest {
 
   @Test
   @Promise("C1")
-  void name_that_may_be_consuls_neither_fails_over_nor_is_denied() {
+  void name_that_may_be_consuls_neither_fails_over_nor_is_reported_missing() {
     server.put("hidden", 80);
     server.deny("hidden");
     server.put("web", 80);
@@ -265,7 +265,7 @@ final class MergedSourceTest {
   }
 
   @Test
-  void instance_of_a_crashed_member_is_omitted_before_its_death_and_not_denied()
+  void instance_of_a_crashed_member_is_omitted_before_its_death_and_not_reported_missing()
       throws IOException {
     server.put("api", "paceline-peer", 80);
     merge(Set.of());
@@ -325,7 +325,7 @@ final class MergedSourceTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void service_that_a_member_has_yet_to_write_again_is_not_denied_after_a_start(
+  void service_that_a_member_has_yet_to_write_again_is_not_reported_missing_after_a_start(
       boolean withGossipServices) throws IOException {
     try (DefaultGossipNode peer = join("peer", REGISTERS)) {
       peer.registry().register(API).join();
@@ -343,7 +343,7 @@ final class MergedSourceTest {
 
   @Test
   @Extended // waits for a real timeout
-  void service_is_no_longer_denied_when_the_write_of_its_only_instance_is_overdue()
+  void service_is_no_longer_reported_missing_when_the_write_of_its_only_instance_is_overdue()
       throws IOException {
     mergeNamesOfConsul(true);
     try (DefaultGossipNode peer = join("peer", REGISTERS)) {
@@ -455,7 +455,7 @@ final class MergedSourceTest {
     }
   }
 
-  /** Consul has had the service {@code api}. */
+  /** Consul has had the {@code api} service. */
   private void mergeNamesOfConsul(boolean withGossipServices) {
     if (withGossipServices) {
       merge(Set.of("api"));

@@ -55,7 +55,7 @@ final class ScriptedCatalog implements AutoCloseable {
     return Awaitility.await().pollInterval(Duration.ofMillis(10));
   }
 
-  /** Looks a service up until it is current. */
+  /** Looks up a service until it is current. */
   static ServiceView current(ServiceCatalog catalog, String service) {
     return eventually().until(() -> catalog.lookup(service), view -> view.freshness().isCurrent());
   }

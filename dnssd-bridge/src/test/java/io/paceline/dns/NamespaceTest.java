@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The server in a network namespace of its own, where port 53 and all addresses are free. */
+/** The server in its own network namespace, where port 53 and all addresses are free. */
 @Interop
 class NamespaceTest {
   /** The private network and mount namespaces are removed when their last process exits. */

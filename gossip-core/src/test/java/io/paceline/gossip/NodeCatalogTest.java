@@ -263,7 +263,8 @@ final class NodeCatalogTest {
   }
 
   @Test
-  void a_stopped_node_rejects_lookups_and_its_last_snapshot_denies_nothing() throws IOException {
+  void a_stopped_node_rejects_lookups_and_its_last_snapshot_reports_nothing_as_missing()
+      throws IOException {
     GossipNode node = start("a", Optional.empty());
     node.abort();
     assertThatThrownBy(() -> node.catalog().lookup("web"))

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How a node stops, calls listeners and rejects arguments. */
+/** Tests how a node stops, calls listeners and rejects arguments. */
 @Timeout(60)
 final class NodeContractTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 class HostilePodsTest {
   private static final int CHANGES = Suite.rounds(30, 5_000);
 
-  /** Its suffix turns the name {@code db-my} into the service {@code db} of {@code my-shop}. */
+  /** Its suffix turns the name {@code db-my} into the {@code db} service of {@code my-shop}. */
   private static final String HOSTILE = "shop";
 
   private static final List<String> OTHER_SERVICES = List.of("db", "db-my-shop", "cache");
@@ -62,7 +62,7 @@ class HostilePodsTest {
 
   @Test
   @Promise("H1")
-  void no_pod_changes_an_answer_about_another_service_or_uses_up_its_room() {
+  void no_pod_changes_an_answer_about_another_service_or_uses_up_its_quota() {
     System.out.println("HostilePodsTest: -Dpaceline.seed=" + seed);
     node.registry().register(ServiceInstance.builder("cache").port(1).build()).join();
     put("default", new TestPod("db-1", "db"));

@@ -148,7 +148,7 @@ class KubernetesPodsTest {
 
   @Test
   @Promise("H1")
-  void follows_the_life_of_a_pod_of_its_own_node_only() throws Exception {
+  void follows_the_lifecycle_of_a_pod_of_its_own_node_only() throws Exception {
     start();
     api.create(pod("elsewhere").node("another"));
     TestPod pod = pod("a").ready(false).addresses("fd00::1", "10.0.0.1");
@@ -264,7 +264,7 @@ class KubernetesPodsTest {
   }
 
   @Test
-  void after_a_reboot_no_stored_instance_is_shown_and_none_is_denied() throws Exception {
+  void after_a_reboot_no_stored_instance_is_shown_and_none_is_reported_missing() throws Exception {
     TestPod pod = create("a");
     start();
     stop();
@@ -446,7 +446,7 @@ class KubernetesPodsTest {
   }
 
   @Test
-  void the_pods_of_a_killed_agent_are_offered_as_long_as_their_kubelet_runs() throws Exception {
+  void the_pods_of_a_killed_agent_are_published_as_long_as_their_kubelet_runs() throws Exception {
     OtherNode other = new OtherNode();
 
     other.killAgent();
@@ -482,7 +482,7 @@ class KubernetesPodsTest {
   }
 
   @Test
-  void an_agent_that_has_lost_the_api_server_gives_up_its_outdated_pods() throws Exception {
+  void an_agent_that_has_lost_the_api_server_removes_its_outdated_pods() throws Exception {
     OtherNode other = new OtherNode();
 
     other.path.cut();

@@ -86,7 +86,7 @@ class ConnectionWatchTest {
   }
 
   @Test
-  void a_server_that_closes_every_connection_is_given_up() throws IOException {
+  void a_server_that_closes_every_connection_is_no_longer_watched() throws IOException {
     CompletableFuture<WatchEnd> watch = watchTcp();
     watch.thenRun(this::closeListener);
     try {

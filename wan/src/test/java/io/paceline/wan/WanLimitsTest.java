@@ -23,7 +23,7 @@ final class WanLimitsTest extends WanFixture {
 
   @Test
   @Promise({"W3", "L6"})
-  void rejects_a_member_without_the_key_and_limits_silent_connections() throws Exception {
+  void rejects_a_member_without_the_key_and_limits_idle_connections() throws Exception {
     GossipNode gateway = start(member("west", "w").cluster(""), candidate().build());
     List<Socket> sockets = new ArrayList<>();
     try {

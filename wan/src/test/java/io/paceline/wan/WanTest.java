@@ -64,7 +64,7 @@ final class WanTest extends WanFixture {
   }
 
   @Test
-  void a_join_to_the_gossip_port_is_explained_and_denies_nothing() throws Exception {
+  void a_join_to_the_gossip_port_is_explained_and_reports_nothing_as_missing() throws Exception {
     List<String> gossip =
         List.of("127.0.0.1:" + start(member("west", "w").cluster("")).address().getPort());
 

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What nodes advertise on a host with many addresses. The host is a network namespace, which ends
- * with the last process in it.
+ * Tests what nodes advertise on a host with many addresses. The host is a network namespace, which
+ * ends with the last process in it.
  */
 @Timeout(180)
 @Interop

@@ -325,7 +325,7 @@ class ChooserLoadBalancerTest {
     return backend;
   }
 
-  /** Each instance has a zone of its own. */
+  /** Each instance has its own zone. */
   private void register(String name, int port) {
     catalog.put(name, ServiceInstance.builder("orders").port(port).zone(name).build());
   }

@@ -94,7 +94,7 @@ class DiscoveryHttpClientTest {
     }
 
     @Test
-    void a_post_without_a_body_is_not_repeated_after_a_redirect() throws Exception {
+    void a_post_without_a_body_is_not_retried_after_a_redirect() throws Exception {
       String dead = "http://127.0.0.1:" + Ports.free();
       nearHttp("a")
           .respond(

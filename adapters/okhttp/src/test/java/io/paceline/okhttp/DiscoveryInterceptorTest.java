@@ -148,7 +148,7 @@ class DiscoveryInterceptorTest extends AdapterContract {
   }
 
   @Test
-  void a_connect_failure_after_a_redirect_repeats_nothing_and_ejects_nothing() throws Exception {
+  void a_connect_failure_after_a_redirect_retries_nothing_and_ejects_nothing() throws Exception {
     String dead = "http://127.0.0.1:" + Ports.free();
     nearHttp("a").respond(request -> response("303 See Other\r\nLocation: " + dead, ""));
     InstanceServer b = far("b");

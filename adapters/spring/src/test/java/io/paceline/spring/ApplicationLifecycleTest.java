@@ -77,7 +77,7 @@ class ApplicationLifecycleTest {
   }
 
   @Test
-  void is_offered_only_while_it_accepts_traffic_and_its_health_group_is_up() {
+  void is_discoverable_only_while_it_accepts_traffic_and_its_health_group_is_up() {
     // Use the liveness indicator, because it exists in both Actuator versions.
     try (var context =
         orders(

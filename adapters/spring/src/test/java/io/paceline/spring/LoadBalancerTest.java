@@ -341,7 +341,7 @@ class LoadBalancerTest {
    * Covers each client, with and without a body. The instance is either killed or redirects to its
    * own closed port.
    */
-  static Stream<Arguments> lastWords() {
+  static Stream<Arguments> failuresAfterArrival() {
     String redirect =
         ScriptedHttpServer.response("303 See Other\r\nLocation: /receipt\r\nConnection: close", "");
     return Stream.of(SpringClient.values())
@@ -354,8 +354,8 @@ class LoadBalancerTest {
   }
 
   @ParameterizedTest(name = "{index}: {0}")
-  @MethodSource("lastWords")
-  void a_post_is_not_repeated_if_its_instance_stops_after_it_arrived(
+  @MethodSource("failuresAfterArrival")
+  void a_post_is_not_retried_if_its_instance_stops_after_it_arrived(
       SpringClient client, @Nullable String body, String response) throws Exception {
     ServerSocket listener = new ServerSocket(0, 50, LOOPBACK);
     String service = "stopped" + listener.getLocalPort();

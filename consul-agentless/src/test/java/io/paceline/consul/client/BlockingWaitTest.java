@@ -15,7 +15,7 @@ final class BlockingWaitTest {
   }
 
   @Test
-  void two_cuts_in_a_row_after_the_same_time_shorten_the_wait() {
+  void two_disconnects_in_a_row_after_the_same_time_shorten_the_wait() {
     cut(0, 30);
     wait.onResponse(30 * SECOND, 31 * SECOND);
     assertThat(wait.get()).hasMinutes(5);
@@ -43,7 +43,7 @@ final class BlockingWaitTest {
   }
 
   @Test
-  void query_that_outlasts_a_cut_shows_that_it_was_no_timeout() {
+  void query_that_outlasts_a_disconnect_shows_that_it_was_no_timeout() {
     cut(0, 30);
     wait.onResponse(30 * SECOND, 90 * SECOND);
     cut(90, 120);

@@ -197,7 +197,7 @@ final class HttpTransportTest {
   }
 
   @Test
-  void get_is_not_repeated_when_the_connection_breaks() {
+  void get_is_not_retried_when_the_connection_breaks() {
     server.script((request, out) -> false);
     assertThat(failure(READ).kind()).isEqualTo(Kind.UNREACHABLE);
     assertThat(server.received()).hasSize(1);
@@ -205,7 +205,7 @@ final class HttpTransportTest {
   }
 
   @Test
-  void hanging_server_is_given_up_at_the_deadline() {
+  void hanging_server_times_out_at_the_deadline() {
     server.script((request, out) -> true);
     ConsulException e = failure(ConsulRequest.get(Duration.ofMillis(150), "status", "leader"));
     assertThat(e.kind()).isEqualTo(Kind.UNREACHABLE);
@@ -225,7 +225,7 @@ final class HttpTransportTest {
   }
 
   @Test
-  void dripping_server_is_given_up_at_the_deadline() {
+  void dripping_server_times_out_at_the_deadline() {
     server.script(
         (request, out) -> {
           out.write("HTTP/1.1 200 OK\r\nContent-Length: 50000\r\n\r\n".getBytes(ascii()));
@@ -253,7 +253,7 @@ final class HttpTransportTest {
   }
 
   @Test
-  void endless_body_without_a_length_is_cut_off() {
+  void endless_body_without_a_length_is_aborted() {
     server.script(
         (request, out) -> {
           out.write("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n".getBytes(ascii()));
@@ -512,7 +512,7 @@ final class HttpTransportTest {
   }
 
   @Test
-  void reads_take_turns_after_a_proxy_has_dropped_a_pipeline() throws ConsulException {
+  void reads_are_picked_round_robin_after_a_proxy_has_dropped_a_pipeline() throws ConsulException {
     server.script(
         (request, out) -> server.received().size() < 3 || !ScriptedServer.write(out, 200, ""));
     await().until(pipeline(3).get(2)::isCompletedExceptionally);

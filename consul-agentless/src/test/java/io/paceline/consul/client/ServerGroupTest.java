@@ -135,7 +135,7 @@ final class ServerGroupTest {
   }
 
   @Test
-  void server_that_failed_is_left_alone_and_tried_again_later() {
+  void server_that_failed_is_skipped_and_retried_later() {
     statuses.putAll(Map.of("a", 0, "b", 500, "c", 500));
     failure();
     failure();

@@ -113,7 +113,7 @@ class ConsulJsonTest {
   }
 
   @Test
-  void a_stream_that_is_cut_off_fails_as_a_stream() {
+  void a_stream_that_is_truncated_fails_as_a_stream() {
     assertThatThrownBy(() -> ConsulJson.readResponse(reader("{'Definition':{"), CheckJson.class))
         .isInstanceOf(EOFException.class);
   }

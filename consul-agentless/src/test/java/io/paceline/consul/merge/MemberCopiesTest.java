@@ -48,10 +48,10 @@ final class MemberCopiesTest {
   }
 
   @Test
-  void member_that_is_cut_off_keeps_the_copies_of_failed_peers_but_not_as_current() {
-    Freshness cutOff = Cause.UNAVAILABLE.partial(0, "cut off");
+  void member_that_is_isolated_keeps_the_copies_of_failed_peers_but_not_as_current() {
+    Freshness isolated = Cause.UNAVAILABLE.partial(0, "isolated");
     SnapshotBuilder gossip = new SnapshotBuilder();
-    gossip.freshness(cutOff);
+    gossip.freshness(isolated);
     ClusterMember failed = new FakeMember("peer", Map.of(), ClusterMember.Status.FAILED);
     MemberCopies copies = new MemberCopies(gossip.snapshot(), only(failed), "", history);
     ServiceEntry copy = copyAt("10.0.0.1");
@@ -59,7 +59,7 @@ final class MemberCopiesTest {
     assertThat(copies.outdated("web")).rejects(copy);
     assertThat(
             copies.freshnessOfCorrection(ServiceView.of("web", List.of(copy), Freshness.CURRENT)))
-        .isEqualTo(cutOff);
+        .isEqualTo(isolated);
   }
 
   @Test
@@ -165,9 +165,9 @@ final class MemberCopiesTest {
   void prepared_query_is_corrected_unless_it_has_failed_over() {
     MemberCopies copies = withoutOriginals(Freshness.CURRENT);
     ServiceEntry copy = copyAt("10.0.0.1");
-    NodeEntry namesake =
+    NodeEntry sameName =
         NodeEntry.builder(copy.node().name(), "10.2.0.1", "dc2").meta(copy.node().meta()).build();
-    PreparedQueryResult failedOver = selecting(ServiceEntry.of(copy.instance(), namesake));
+    PreparedQueryResult failedOver = selecting(ServiceEntry.of(copy.instance(), sameName));
 
     assertThat(copies.corrected(selecting(copy)).entries()).isEmpty();
     assertThat(copies.corrected(selecting(copy)).freshness().isUnknown()).isTrue();
@@ -176,11 +176,11 @@ final class MemberCopiesTest {
 
   @Test
   void prepared_query_that_stale_gossip_contradicts_is_stale() {
-    Freshness cutOff = Cause.UNAVAILABLE.partial(0, "cut off");
+    Freshness isolated = Cause.UNAVAILABLE.partial(0, "isolated");
     ServiceEntry copy = copyAt("10.0.0.1");
 
-    assertThat(withoutOriginals(cutOff).corrected(selecting(copy)))
-        .isEqualTo(new PreparedQueryResult(List.of(copy), Optional.empty(), cutOff));
+    assertThat(withoutOriginals(isolated).corrected(selecting(copy)))
+        .isEqualTo(new PreparedQueryResult(List.of(copy), Optional.empty(), isolated));
   }
 
   private MemberCopies withoutOriginals(Freshness freshness) {

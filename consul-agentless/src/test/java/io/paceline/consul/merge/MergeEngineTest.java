@@ -34,7 +34,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Tests merging a scripted gossip cluster with a model of Consul, in virtual time. */
+/** Tests merging a scripted gossip cluster with a Consul model, in virtual time. */
 final class MergeEngineTest {
   private static final Map<String, String> REGISTERS = Map.of(ClusterMember.ACCESS_TAG, "dc1");
 
@@ -75,7 +75,7 @@ final class MergeEngineTest {
   }
 
   @Test
-  void service_of_gossip_is_current_while_consul_is_away_even_if_it_was_not_in_use() {
+  void service_of_gossip_is_current_while_consul_is_down_even_if_it_was_not_in_use() {
     gossip.put("only-gossip", 80);
     reader.driver.setLink(Link.REFUSED);
     reader.pass(31);
@@ -86,7 +86,8 @@ final class MergeEngineTest {
   }
 
   @Test
-  void member_that_is_cut_off_from_its_peers_doubts_their_copies_and_denies_nothing() {
+  void
+      member_that_is_partitioned_from_its_peers_marks_their_copies_stale_and_reports_nothing_as_missing() {
     gossip.freshness(Cause.UNAVAILABLE.partial(0, "cut off"));
 
     assertThat(lookUp("api").freshness().isStale()).isTrue();
@@ -141,7 +142,7 @@ final class MergeEngineTest {
   }
 
   @Test
-  void service_is_not_denied_when_consul_loses_an_instance_that_gossip_still_has() {
+  void service_is_not_reported_missing_when_consul_loses_an_instance_that_gossip_still_has() {
     assertThat(lookUp("api").entries()).hasSize(1);
 
     consul.put("catalog/deregister", "{Node:paceline-peer}");
@@ -188,7 +189,7 @@ final class MergeEngineTest {
     assertThat(reader.requests("/catalog/services")).hasSize(3);
   }
 
-  /** A cluster whose instances all belong to the member "peer". */
+  /** A cluster whose instances all belong to the "peer" member. */
   private static final class ScriptedCluster implements Cluster {
     private final NodeEntry host = NodeEntry.builder("peer", "10.0.0.1", "dc1").build();
     private final Map<String, ClusterMember> members = new TreeMap<>();

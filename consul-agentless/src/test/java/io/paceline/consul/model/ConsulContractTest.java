@@ -366,7 +366,7 @@ final class ConsulContractTest {
         .isEqualTo(describe(real.send(request)));
   }
 
-  /** The results of a transaction are not modelled, because the client ignores them. */
+  /** The results of a transaction are not modeled, because the client ignores them. */
   private static String describeWrite(ModelResponse response) {
     return response.status() == 200 ? "200" : describe(response);
   }

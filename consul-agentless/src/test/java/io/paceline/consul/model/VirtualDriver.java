@@ -135,7 +135,7 @@ public final class VirtualDriver implements ConsulDriver {
     return calls.size();
   }
 
-  /** Returns how many timers have neither run nor been cancelled. */
+  /** Returns how many timers have neither run nor been canceled. */
   public int openTimers() {
     return timers;
   }

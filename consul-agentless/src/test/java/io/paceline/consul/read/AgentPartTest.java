@@ -16,7 +16,7 @@ final class AgentPartTest {
   private final VirtualDriver driver = new VirtualDriver(consul, 1);
 
   @Test
-  void list_of_everything_does_not_deny_a_service_that_the_agent_doubts() {
+  void list_of_everything_does_not_report_a_stale_service_as_missing() {
     ServerGroup agents = new ServerGroup(ServerKind.AGENT, driver.servers().config(), driver);
     ConsulSource source = new ConsulSource(agents, ConsulCatalogConfig.DEFAULT);
     source.requestAll();

@@ -111,7 +111,7 @@ final class BlockingQueryTest {
   }
 
   @Test
-  void probe_after_a_cut_confirms_nothing_until_the_query_is_answered_again()
+  void probe_after_a_partition_confirms_nothing_until_the_query_is_answered_again()
       throws ConsulException {
     answer(index(42), ONE);
     ask(A);
@@ -237,7 +237,7 @@ final class BlockingQueryTest {
 
   /** A cluster that has lost its data denies every token until the operator has restored it. */
   @Test
-  void denied_read_is_repeated_as_often_as_a_probe_however_long_the_outage_was() {
+  void denied_read_is_retried_as_often_as_a_probe_however_long_the_outage_was() {
     for (int i = 0; i < 20; i++) {
       web.onFailure(broken());
       long delayNanos = web.onFailure(new ConsulException(Kind.DENIED, "ACL not found"));

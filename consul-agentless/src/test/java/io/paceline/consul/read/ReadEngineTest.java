@@ -261,7 +261,7 @@ final class ReadEngineTest {
   }
 
   @Test
-  void probe_reveals_a_change_that_the_query_at_a_cut_off_server_misses() {
+  void probe_reveals_a_change_that_the_query_at_an_isolated_server_misses() {
     startBehindBalancer();
     reader.pass(5);
     consul.servers().stream()
@@ -316,7 +316,7 @@ final class ReadEngineTest {
 
   @Test
   @Promise("A3")
-  void queries_give_up_their_connections_when_the_servers_accept_no_new_one() {
+  void queries_release_their_connections_when_the_servers_accept_no_new_one() {
     useServices(10);
     reader.driver.refusal =
         request ->
@@ -500,7 +500,7 @@ final class ReadEngineTest {
   @ParameterizedTest
   @EnumSource(ReadConsistency.class)
   @Promise("A4")
-  void query_does_not_keep_waiting_at_a_leader_that_is_cut_off(ReadConsistency mode) {
+  void query_does_not_keep_waiting_at_a_leader_that_is_isolated(ReadConsistency mode) {
     ModelServer leader = consul.leader().orElseThrow();
     reader =
         new ReadingProcess(
@@ -533,7 +533,7 @@ final class ReadEngineTest {
   }
 
   @Test
-  void forwarded_lookups_leave_a_server_that_has_gone_silent() {
+  void forwarded_lookups_leave_a_server_that_has_stopped_responding() {
     ForwardedLookups lookups = reader.catalog.source().forwardedLookups().orElseThrow();
     List<String> lookedUpAt = new ArrayList<>();
     reader.driver.script =

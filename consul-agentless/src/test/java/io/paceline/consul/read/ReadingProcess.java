@@ -32,7 +32,7 @@ public final class ReadingProcess {
     this.catalog = new ConsulFront(new ConsulSource(driver.servers(), reads));
   }
 
-  /** Registers the only instance of a service, on the node "ext". */
+  /** Registers the only instance of a service, on the "ext" node. */
   public static void put(ConsulModel consul, String service, int port) {
     consul.put(
         "catalog/register",
@@ -55,7 +55,7 @@ public final class ReadingProcess {
             .formatted(member, service));
   }
 
-  /** Looks a service up, and lets time pass until it is current. */
+  /** Looks up a service, and advances time until it is current. */
   public ServiceView current(String service) {
     within(5, () -> catalog.lookup(service).freshness().isCurrent());
     return catalog.lookup(service);

@@ -66,7 +66,7 @@ final class SessionWatchTest {
   }
 
   @Test
-  void reader_that_starts_after_the_end_of_a_session_never_offers_the_instance() {
+  void reader_that_starts_after_the_end_of_a_session_never_returns_the_instance() {
     putOfMember(consul, "a", "web");
     ReadingProcess reader = new ReadingProcess(consul);
     List<Boolean> offered = new ArrayList<>();
@@ -90,7 +90,7 @@ final class SessionWatchTest {
   }
 
   @Test
-  void instance_is_offered_if_sessions_cannot_be_read() {
+  void instance_is_discoverable_if_sessions_cannot_be_read() {
     putOfMember(consul, "a", "web");
     ReadingProcess reader = new ReadingProcess(consul);
     reader.driver.refusal =

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Ten members and their reapers against the model of Consul, in virtual time. The servers are older
+ * Ten members and their reapers against the Consul model, in virtual time. The servers are older
  * than 1.21, so the end of a session changes no check.
  */
 final class DeadPeerReaperTest {
@@ -79,7 +79,7 @@ final class DeadPeerReaperTest {
     return reaper;
   }
 
-  /** Gives the new reapers the current list of members. */
+  /** Gives the new reapers the current member list. */
   private void restartReapers() {
     reapers.values().forEach(DeadPeerReaper::close);
     reapers.replaceAll((name, old) -> reaper(name));
@@ -166,7 +166,7 @@ final class DeadPeerReaperTest {
   }
 
   @Test
-  void member_that_was_cut_off_marks_no_peer_before_it_has_caught_up() {
+  void member_that_was_isolated_marks_no_peer_before_it_has_caught_up() {
     gossipIsCurrent = false;
     declareDead("m3");
     kill("m4");
@@ -235,7 +235,7 @@ final class DeadPeerReaperTest {
   }
 
   @Test
-  void member_that_is_cut_off_from_its_peers_refutes_once_and_stays_passing() {
+  void member_that_is_partitioned_from_its_peers_refutes_once_and_stays_passing() {
     declareDead("m3");
     run(Duration.ofMinutes(20));
     assertThat(liveness("m3")).isEqualTo("passing");

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A registration against the model of Consul, in virtual time. */
+/** A registration against the Consul model, in virtual time. */
 final class RegistrationEngineTest {
   private static final RegistrationConfig CONFIG =
       RegistrationConfig.builder("web-1", "10.0.0.1").expectedProcesses(1).build();
@@ -512,7 +512,7 @@ final class RegistrationEngineTest {
   }
 
   @Test
-  void silent_process_turns_critical_by_its_session() {
+  void unresponsive_process_turns_critical_by_its_session() {
     want(service("a"));
     run(Duration.ofSeconds(2));
     pauseFor(Duration.ofSeconds(50));
@@ -615,7 +615,7 @@ final class RegistrationEngineTest {
 
   @Test
   @Tag("older-server")
-  void older_server_gets_a_session_and_our_own_word_for_the_liveness() {
+  void older_server_gets_a_session_and_a_self_reported_liveness_check() {
     want(service("a"));
     run(Duration.ofMinutes(5));
     assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
@@ -875,7 +875,8 @@ final class RegistrationEngineTest {
 
   @Test
   @Tag("older-server")
-  void on_an_older_server_a_session_that_ended_during_a_cut_is_replaced_when_the_cut_ends() {
+  void
+      on_an_older_server_a_session_that_ended_during_a_partition_is_replaced_when_the_partition_ends() {
     want(service("a"));
     run(Duration.ofSeconds(2));
     driver.setLink(Link.REFUSED);

@@ -30,8 +30,8 @@ final class ConsulFaults {
     CONSUL_REFUSES,
     CONSUL_SILENT,
     TOKEN_DELETED,
-    GOSSIP_CUT,
-    HOST_CUT_OFF
+    GOSSIP_PARTITIONED,
+    HOST_ISOLATED
   }
 
   /** The longest fault outlasts a session. */
@@ -85,13 +85,13 @@ final class ConsulFaults {
       case HOST_LOSES_POWER -> stop(kind, host, time, () -> host.kill(false));
       case HOST_LOST_FOR_GOOD -> loseHost(host);
       case MEMBER_PAUSED -> atProcess(kind, host, time, host::setPaused);
-      case CONSUL_REFUSES -> cutConsul(kind, host, time, Link.REFUSED);
-      case CONSUL_SILENT -> cutConsul(kind, host, time, Link.SILENT);
+      case CONSUL_REFUSES -> partitionConsul(kind, host, time, Link.REFUSED);
+      case CONSUL_SILENT -> partitionConsul(kind, host, time, Link.SILENT);
       case TOKEN_DELETED -> during(kind, host.name + " to Consul", time, host::setTokenDeleted);
-      case GOSSIP_CUT -> cutGossip(kind, host, time);
-      case HOST_CUT_OFF -> {
-        cutConsul(kind, host, time, Link.SILENT);
-        cutGossip(kind, host, time);
+      case GOSSIP_PARTITIONED -> partitionGossip(kind, host, time);
+      case HOST_ISOLATED -> {
+        partitionConsul(kind, host, time, Link.SILENT);
+        partitionGossip(kind, host, time);
       }
     }
     if (world.random.nextInt(3) == 0) {
@@ -169,13 +169,13 @@ final class ConsulFaults {
     }
   }
 
-  private void cutConsul(Kind kind, Host host, Duration time, Link link) {
+  private void partitionConsul(Kind kind, Host host, Duration time, Link link) {
     during(kind, host.name + " to Consul", time, on -> host.setLink(on ? link : Link.UP));
   }
 
-  private void cutGossip(Kind kind, Host host, Duration time) {
+  private void partitionGossip(Kind kind, Host host, Duration time) {
     if (world.gossip.isPresent()) {
-      during(kind, host.name + " to its peers", time, host::setCutFromPeers);
+      during(kind, host.name + " to its peers", time, host::setPartitionedFromPeers);
     }
   }
 

@@ -60,7 +60,7 @@ final class ConsulSimulationTest {
 
   @Test
   @Extended
-  void a_seed_repeats_its_run() {
+  void a_seed_reproduces_its_run() {
     for (long seed = 1; seed <= 2; seed++) {
       assertThat(history(seed)).isEqualTo(history(seed));
     }

@@ -110,19 +110,20 @@ final class Guarantees {
   private boolean mustBeKnown(Host viewer, Endpoint endpoint) {
     boolean gossiped = isGossiped(endpoint) && !viewer.lacksItsCluster();
     if (gossiped
-        && viewer.wasCutFromItsOnlyPeer()
-        && !viewer.cutFromPeers.isOverFor(DENIAL_BOUND)) {
+        && viewer.wasPartitionedFromItsOnlyPeer()
+        && !viewer.partitionedFromPeers.isOverFor(DENIAL_BOUND)) {
       return false;
     }
     Stream<ConsulOutage> ofOwner =
-        endpoint.owner.stream().flatMap(owner -> Stream.of(owner.paused, owner.cutFromPeers));
+        endpoint.owner.stream()
+            .flatMap(owner -> Stream.of(owner.paused, owner.partitionedFromPeers));
     Stream<ConsulOutage> ofPath =
         gossiped
             ? Stream.empty()
             : Stream.concat(
                 Stream.of(world.consulDown),
                 endpoint.owner.stream()
-                    .flatMap(owner -> Stream.of(owner.cutFromConsul, owner.lateWrite)));
+                    .flatMap(owner -> Stream.of(owner.partitionedFromConsul, owner.lateWrite)));
     return (gossiped || world.dataLoss.isOverFor(REPAIR_BOUND))
         && Stream.of(Stream.of(endpoint.dead, viewer.paused), ofOwner, ofPath)
             .flatMap(outages -> outages)
@@ -156,10 +157,10 @@ final class Guarantees {
    */
   private static boolean maySuspectAlone(Host viewer, Host owner) {
     return !owner.gossipsFor(IN_FLIGHT)
-        && !viewer.cutFromPeers.isOngoing()
-        && !viewer.cutFromPeers.isOverFor(SUSPICION_BOUND)
-        && !viewer.cutFromPeers.precedes(
-            owner.down.isOngoing() ? owner.down : owner.cutFromPeers, Duration.ZERO);
+        && !viewer.partitionedFromPeers.isOngoing()
+        && !viewer.partitionedFromPeers.isOverFor(SUSPICION_BOUND)
+        && !viewer.partitionedFromPeers.precedes(
+            owner.down.isOngoing() ? owner.down : owner.partitionedFromPeers, Duration.ZERO);
   }
 
   /** A permanently failed owner does not count as an outage: the member must omit its instances. */

@@ -50,8 +50,8 @@ final class Host {
   final String name;
   final ConsulOutage down;
   final ConsulOutage paused;
-  final ConsulOutage cutFromPeers;
-  final ConsulOutage cutFromConsul;
+  final ConsulOutage partitionedFromPeers;
+  final ConsulOutage partitionedFromConsul;
 
   /** Touched when a server executes a write to the catalog that this host had aborted. */
   final ConsulOutage lateWrite;
@@ -66,7 +66,7 @@ final class Host {
   /** Records, for each peer, when this run had first gossiped with it long enough to know it. */
   private final Map<Host, ConsulOutage> met = new LinkedHashMap<>();
 
-  private long peersBeforeCut;
+  private long peersBeforePartition;
 
   Host(World world, String name) {
     this.world = world;
@@ -74,8 +74,8 @@ final class Host {
     this.node = world.gossip.map(simulation -> simulation.addNode(name));
     this.down = new ConsulOutage(world.time);
     this.paused = new ConsulOutage(world.time);
-    this.cutFromPeers = new ConsulOutage(world.time);
-    this.cutFromConsul = new ConsulOutage(world.time);
+    this.partitionedFromPeers = new ConsulOutage(world.time);
+    this.partitionedFromConsul = new ConsulOutage(world.time);
     this.lateWrite = new ConsulOutage(world.time);
     down.set(true);
     world.consul.setToken(name, RULES.formatted(name));
@@ -87,7 +87,7 @@ final class Host {
 
   /** Returns whether the member has run without any fault for the given time. */
   boolean isSoundFor(Duration duration) {
-    return Stream.of(down, paused, cutFromPeers, cutFromConsul)
+    return Stream.of(down, paused, partitionedFromPeers, partitionedFromConsul)
         .allMatch(outage -> outage.isOverFor(duration));
   }
 
@@ -96,7 +96,7 @@ final class Host {
     return node.isPresent()
         && down.isOverFor(duration)
         && paused.isOverFor(duration)
-        && cutFromPeers.isOverFor(duration);
+        && partitionedFromPeers.isOverFor(duration);
   }
 
   void recordMeetings() {
@@ -123,8 +123,8 @@ final class Host {
    * Returns whether the last partition separated the member from its only peer, which looks like a
    * crash of that peer.
    */
-  boolean wasCutFromItsOnlyPeer() {
-    return peersBeforeCut <= 1;
+  boolean wasPartitionedFromItsOnlyPeer() {
+    return peersBeforePartition <= 1;
   }
 
   void onLateWrite(ModelRequest write) {
@@ -218,12 +218,12 @@ final class Host {
 
   void setLink(Link value) {
     link = value;
-    cutFromConsul.set(value != Link.UP);
+    partitionedFromConsul.set(value != Link.UP);
     process().driver.setLink(value);
   }
 
   void setTokenDeleted(boolean deleted) {
-    cutFromConsul.set(deleted);
+    partitionedFromConsul.set(deleted);
     if (deleted) {
       world.consul.deleteToken(name);
     } else {
@@ -235,15 +235,16 @@ final class Host {
    * The simulator can only heal all partitions at once, so the other hosts' partitions are
    * reapplied.
    */
-  void setCutFromPeers(boolean cut) {
-    cutFromPeers.set(cut);
+  void setPartitionedFromPeers(boolean cut) {
+    partitionedFromPeers.set(cut);
     if (cut) {
-      peersBeforeCut = world.hosts.stream().filter(host -> host.gossipsFor(MEETING_TIME)).count();
+      peersBeforePartition =
+          world.hosts.stream().filter(host -> host.gossipsFor(MEETING_TIME)).count();
     }
     Simulation gossip = world.gossip.orElseThrow();
     gossip.heal();
     for (Host host : world.hosts) {
-      if (host.cutFromPeers.isOngoing()) {
+      if (host.partitionedFromPeers.isOngoing()) {
         VirtualNode alone = gossip.node(host.name);
         gossip.split(
             List.of(

@@ -23,7 +23,7 @@ final class World {
 
   private static final int HOSTS = 5;
 
-  /** The gossip simulator has a clock of its own, which follows the model's in these steps. */
+  /** The gossip simulator has its own clock, which follows the model's in these steps. */
   private static final Duration STEP = Duration.ofMillis(50);
 
   final RandomGenerator random;

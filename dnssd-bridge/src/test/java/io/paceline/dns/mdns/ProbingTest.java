@@ -154,7 +154,7 @@ class ProbingTest {
   }
 
   @Test
-  void a_long_name_is_cut_at_a_code_point_for_its_number() {
+  void a_long_name_is_truncated_at_a_code_point_for_its_number() {
     ServiceInstance instance = web("🚲".repeat(15)).build();
     host.publish(instance);
     link.add("other", "10.9.0.2").publish(instance);

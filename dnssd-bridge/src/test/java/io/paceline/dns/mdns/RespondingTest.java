@@ -111,7 +111,7 @@ class RespondingTest {
   }
 
   @Test
-  void a_missing_type_is_denied_only_for_our_unique_names() {
+  void a_missing_type_is_reported_missing_only_for_our_unique_names() {
     link.receive(CLIENT, query("h.local. AAAA"));
     Record answer = responseAfter(0, 0).message().getSection(Section.ANSWER).get(0);
     assertThat(((NSECRecord) answer).getTypes()).containsExactly(Type.A);

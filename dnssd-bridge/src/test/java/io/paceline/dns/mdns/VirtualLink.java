@@ -76,7 +76,7 @@ final class VirtualLink {
     random = new SplittableRandom(seed);
   }
 
-  /** The responder of the node {@code n1}, which publishes the service {@code web}. */
+  /** The responder of the {@code n1} node, which publishes the {@code web} service. */
   final class Host implements MdnsOutbox {
     final MdnsResponder responder = new MdnsResponder(this, random.split());
     final Set<Bytes> hostAddresses = new HashSet<>();
@@ -157,7 +157,7 @@ final class VirtualLink {
   }
 
   /**
-   * Lets time pass, and returns the packets since the last call. Senders also receive their own
+   * Advances time, and returns the packets since the last call. Senders also receive their own
    * packets.
    */
   List<Sent> run(long millis) {

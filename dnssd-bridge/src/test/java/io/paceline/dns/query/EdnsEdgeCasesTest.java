@@ -19,7 +19,7 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Responses to all forms of EDNS, and truncation to the advertised size. */
+/** Tests responses to all forms of EDNS, and truncation to the advertised size. */
 class EdnsEdgeCasesTest {
   private static final String WEB = "web.service.consul";
   private static final int[] CLIENT_COOKIE = {1, 2, 3, 4, 5, 6, 7, 8};

@@ -17,7 +17,7 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Responses to unusual and malformed queries. */
+/** Tests responses to unusual and malformed queries. */
 class QueryEdgeCasesTest {
   private static final String WEB = "web.service.consul";
 
@@ -114,7 +114,7 @@ class QueryEdgeCasesTest {
   }
 
   @Test
-  void question_that_is_cut_off_is_a_format_error() {
+  void question_that_is_truncated_is_a_format_error() {
     byte[] whole = RawQuery.of(WEB, Type.A).build();
     for (int length = 12; length < whole.length; length++) {
       byte[] response = server.send(Arrays.copyOf(whole, length), false);

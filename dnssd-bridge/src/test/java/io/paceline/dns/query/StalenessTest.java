@@ -155,7 +155,7 @@ class StalenessTest {
   }
 
   @Test
-  void long_reason_is_cut_at_a_character() {
+  void long_reason_is_truncated_at_a_character() {
     catalog.freshness(Cause.UNAVAILABLE.unknown("x" + "ä".repeat(500)));
     assertThat(summary(resolve("no.service.consul", "A")))
         .isEqualTo("SERVFAIL 0, 14 x" + "ä".repeat(74));
@@ -197,7 +197,7 @@ class StalenessTest {
   }
 
   @Test
-  void recursor_cannot_deny_an_address_that_the_catalog_may_have() {
+  void recursor_cannot_return_nxdomain_for_an_address_that_the_catalog_may_have() {
     QueryProcessor processor =
         server(DnsConfig.builder().recursors(List.of("192.0.2.53"))).processor;
     String name = "9.0.0.10.in-addr.arpa";

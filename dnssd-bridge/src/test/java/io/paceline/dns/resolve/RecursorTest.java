@@ -164,7 +164,7 @@ class RecursorTest {
   }
 
   @Test
-  void silent_recursor_times_out() throws IOException {
+  void unresponsive_recursor_times_out() throws IOException {
     try (DatagramSocket silent = new DatagramSocket(ANY_PORT)) {
       DnsConfig config =
           DnsConfig.builder()

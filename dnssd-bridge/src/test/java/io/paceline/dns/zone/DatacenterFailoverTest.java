@@ -32,7 +32,8 @@ import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
 /**
- * Responses with linked datacenters. One server answers all queries, so its cache is tested too.
+ * Tests responses with linked datacenters. One server answers all queries, so its cache is tested
+ * too.
  */
 class DatacenterFailoverTest {
   private final FakeDatacenters world = new FakeDatacenters();
@@ -100,7 +101,7 @@ class DatacenterFailoverTest {
   }
 
   @Test
-  void nothing_is_denied_until_the_linked_datacenters_are_known() {
+  void nothing_is_reported_missing_until_the_linked_datacenters_are_known() {
     world
         .put("dc1", ServiceInstance.builder("db").port(0))
         .freshness(Cause.UNAVAILABLE.unknown("starting"));
@@ -137,7 +138,7 @@ class DatacenterFailoverTest {
   }
 
   @Test
-  void cut_marks_only_remote_responses_until_the_datacenter_is_removed() {
+  void partition_marks_only_remote_responses_until_the_datacenter_is_removed() {
     world.put("dc1", web(PASSING)).put("dc2", web(PASSING));
     List<String> remote = List.of("web.service.dc2", "n.node.dc2");
     assertThat(remote).noneMatch(this::isStale);

@@ -191,7 +191,7 @@ class ServiceDiscoveryTest {
   }
 
   @Test
-  void long_names_are_cut_at_a_code_point_and_stay_different() {
+  void long_names_are_truncated_at_a_code_point_and_stay_different() {
     String common = "\u00e9".repeat(40);
     catalog.instance(web("a").attributes(Map.of(InstanceName.ATTRIBUTE, common + "1")));
     catalog.instance(web("b").attributes(Map.of(InstanceName.ATTRIBUTE, common + "2")));

@@ -120,7 +120,7 @@ class ClusterSearchTest {
 
   @Test
   @Promise("F3")
-  void one_silent_former_peer_keeps_a_seed_stale_until_the_command_that_the_reason_names() {
+  void one_unresponsive_former_peer_keeps_a_seed_stale_until_the_command_that_the_reason_names() {
     DialingEngine a = start(new PreviousRun(Kind.MEMBER, formerPeers(2)), "local refusing");
     a.refuses(formerPeers(2).get(0).address());
     a.pass(Duration.ofMinutes(10));

@@ -92,12 +92,12 @@ final class EngineNet {
         });
   }
 
-  /** Lets time pass. */
+  /** Advances time. */
   void run(long seconds) {
     time.runFor(Duration.ofSeconds(seconds));
   }
 
-  /** Lets time pass until the condition holds. */
+  /** Advances time until the condition holds. */
   void until(BooleanSupplier condition, long secondsMax) {
     if (!time.runUntil(condition, Duration.ofSeconds(secondsMax))) {
       throw new AssertionError("not within " + secondsMax + " virtual seconds");

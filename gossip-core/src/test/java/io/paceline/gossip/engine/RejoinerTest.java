@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How a node without a seed finds the peers of its previous run. */
+/** Tests how a node without a seed finds the peers of its previous run. */
 class RejoinerTest {
   private static DialingEngine remembering(long seed, int peers) {
     DialingEngine a = new DialingEngine(seed);

@@ -56,7 +56,7 @@ final class WireTransitionTest {
   }
 
   @Test
-  void without_the_steps_a_node_that_requires_encryption_is_cut_off() {
+  void without_the_steps_a_node_that_requires_encryption_is_isolated() {
     for (String name : NAMES) {
       start(name, WireOptions.plain());
     }

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** A Paceline node in a JVM of its own, so that it can be killed like any process. */
+/** A Paceline node in its own JVM, so that it can be killed like any process. */
 final class NodeProcess implements AutoCloseable {
   private final Process process;
 

@@ -154,7 +154,7 @@ final class SerfAgent implements AutoCloseable {
     await().atMost(PATIENCE).until(() -> !process.isAlive());
   }
 
-  /** Whether the process runs. */
+  /** Returns whether the process runs. */
   boolean isRunning() {
     return process.isAlive();
   }

@@ -324,13 +324,13 @@ final class SerfOperationsInteropTest {
   @Order(Integer.MAX_VALUE - 1)
   void a_serf_agent_with_a_members_name_in_another_case_joins_but_does_not_take_its_node()
       throws IOException {
-    SerfAgent namesake = agent("NODE");
-    namesake.join(MixedCluster.seed(node));
+    SerfAgent sameName = agent("NODE");
+    sameName.join(MixedCluster.seed(node));
 
     MixedCluster.awaitStatus(node, "NODE", MemberStatus.ALIVE);
-    namesake.awaitStatus("node", "alive");
+    sameName.awaitStatus("node", "alive");
     assertThat(node.catalog().snapshot().node("NODE").map(NodeEntry::name)).contains("node");
-    namesake.runSuccessfully("leave");
+    sameName.runSuccessfully("leave");
     MixedCluster.awaitStatus(node, "NODE", MemberStatus.LEFT);
     assertThat(node.catalog().snapshot().node("NODE").map(NodeEntry::name)).contains("node");
   }

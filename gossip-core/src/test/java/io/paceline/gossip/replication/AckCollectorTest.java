@@ -72,7 +72,7 @@ final class AckCollectorTest {
 
   @Test
   @Promise("S3")
-  void a_silent_member_is_waited_for_until_it_is_suspect() {
+  void an_unresponsive_member_is_waited_for_until_it_is_suspect() {
     Node owner = ownerAmong(3);
     cluster.kill(cluster.node("n3"));
     owner.register("web", "a");

@@ -397,7 +397,7 @@ class CatalogBoundsTest {
   }
 
   @Test
-  void catching_up_waits_for_a_silent_peer_until_it_is_declared_dead() {
+  void catching_up_waits_for_an_unresponsive_peer_until_it_is_declared_dead() {
     cluster.startMany(2);
     CatalogProtocol catalog = node("n1").catalog;
     cluster.kill(node("n2"));
@@ -432,7 +432,7 @@ class CatalogBoundsTest {
   }
 
   @Test
-  void a_peer_without_room_hides_an_instance_for_as_long_as_it_fails() {
+  void a_peer_over_the_memory_limit_hides_an_instance_for_as_long_as_it_fails() {
     Node owner = cluster.start("owner", 0, true, limited(ENOUGH, 16 << 20, 256L << 20));
     Node full = fullPeerOf(owner);
     String output = "x".repeat(500);
@@ -447,7 +447,7 @@ class CatalogBoundsTest {
   }
 
   @Test
-  void a_peer_without_room_acknowledges_a_drain_whose_broadcast_it_has_missed() {
+  void a_peer_over_the_memory_limit_acknowledges_a_drain_whose_broadcast_it_has_missed() {
     Node owner = cluster.start("owner", 0, true, limited(ENOUGH, 16 << 20, 256L << 20));
     Node full = fullPeerOf(owner);
     cluster.loss = 1;

@@ -96,19 +96,19 @@ class CatalogConvergenceTest {
     cluster.loss = 0.2;
     cluster.startMany(5);
     for (int round = 0; round < 6; round++) {
-      Node cutOff = anyOf(cluster);
+      Node isolated = anyOf(cluster);
       cluster
-          .others(n -> n != cutOff)
-          .forEach(n -> n.catalog.onMemberDown(cluster.now(), cutOff.name));
+          .others(n -> n != isolated)
+          .forEach(n -> n.catalog.onMemberDown(cluster.now(), isolated.name));
       cluster
-          .others(n -> n != cutOff)
-          .forEach(n -> cutOff.catalog.onMemberDown(cluster.now(), n.name));
+          .others(n -> n != isolated)
+          .forEach(n -> isolated.catalog.onMemberDown(cluster.now(), n.name));
       for (int step = 0; step < 40; step++) {
         change(cluster, anyOf(cluster));
         cluster.runFor(Duration.ofMillis(cluster.random.nextInt(50)));
       }
       cluster.runFor(LocalLog.TOMBSTONE_KEEP.plusSeconds(30));
-      cluster.announce(cutOff);
+      cluster.announce(isolated);
       cluster.runFor(Duration.ofSeconds(cluster.random.nextInt(20)));
     }
     settle(cluster);

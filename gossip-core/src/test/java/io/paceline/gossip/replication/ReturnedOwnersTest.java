@@ -36,7 +36,7 @@ class ReturnedOwnersTest {
 
   @Test
   @Promise("F5")
-  void old_instances_are_neither_shown_nor_denied_until_the_current_log_has_arrived() {
+  void old_instances_are_neither_shown_nor_reported_missing_until_the_current_log_has_arrived() {
     cluster.notifyDown("n1");
     cluster.loss = 1;
     owner.deregister("w1");
@@ -113,7 +113,7 @@ class ReturnedOwnersTest {
   }
 
   @Test
-  void a_peer_confirms_an_unchanged_log_if_the_owner_stays_silent() {
+  void a_peer_confirms_an_unchanged_log_if_the_owner_stays_unresponsive() {
     reader.catalog.onMemberDown(cluster.now(), "n1");
     owner.catalog.onMemberDown(cluster.now(), "n2");
     cluster.notifyUp(reader, owner, false);
@@ -216,7 +216,7 @@ class ReturnedOwnersTest {
   }
 
   @Test
-  void an_owner_that_dies_again_is_denied_and_its_log_expires() {
+  void an_owner_that_dies_again_is_reported_missing_and_its_log_expires() {
     cluster.kill(owner);
     cluster.notifyDown("n1");
     cluster.notifyUp(reader, owner, false);

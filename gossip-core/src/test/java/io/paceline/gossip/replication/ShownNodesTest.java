@@ -34,7 +34,7 @@ class ShownNodesTest {
 
   @Test
   @Promise("G8")
-  void a_member_is_shown_when_its_namesake_in_another_case_leaves() {
+  void a_member_is_shown_when_the_same_name_in_another_case_leaves() {
     put("Web");
     put("web");
     assertThat(shown()).containsExactly("Web");

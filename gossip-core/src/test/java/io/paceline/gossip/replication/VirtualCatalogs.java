@@ -131,7 +131,7 @@ final class VirtualCatalogs {
           .toList();
     }
 
-    /** How many services it shows. */
+    /** Returns how many services it shows. */
     int showing() {
       return snapshot().services().stream().mapToInt(view -> view.entries().size()).sum();
     }

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Responses to a serf agent's name conflict query. */
+/** Tests responses to a serf agent's name conflict query. */
 class ConflictQueryTest {
   private final TestSerf a = new TestSerf().knows("b", "c", "d", "e");
 

@@ -134,7 +134,7 @@ class KeyQueriesTest {
   }
 
   @Test
-  void a_long_list_of_keys_is_cut_to_fit_a_response() {
+  void a_long_list_of_keys_is_truncated_to_fit_a_response() {
     keys.keys.clear();
     keys.keys.addAll(new ListedKeys(60).keys);
     KeyResponse response = ask("_serf_list-keys", Bytes.EMPTY);
@@ -176,7 +176,7 @@ class KeyQueriesTest {
   }
 
   @Test
-  void an_operation_is_not_complete_if_a_member_is_silent() {
+  void an_operation_is_not_complete_if_a_member_is_unresponsive() {
     operate(KeyOperation.INSTALL, key(7));
     a.pass(Duration.ofSeconds(10));
     assertThat(reports).hasSize(1);

@@ -119,7 +119,7 @@ final class TestSerf {
     return (SerfState) decode(serf.localState(nowNanos));
   }
 
-  /** Lets time pass, running every deadline at its own time. */
+  /** Advances time, running every deadline at its own time. */
   void pass(Duration time) {
     long end = nowNanos + time.toNanos();
     while (swim.timers().next() <= end) {

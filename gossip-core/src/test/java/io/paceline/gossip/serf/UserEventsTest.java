@@ -152,7 +152,7 @@ class UserEventsTest {
   }
 
   @Test
-  void an_endless_burst_is_cut_after_three_seconds() {
+  void an_endless_burst_is_flushed_after_three_seconds() {
     for (int i = 1; i <= 40; i++) {
       burst(i, "deploy");
       a.pass(Duration.ofMillis(100));

@@ -208,7 +208,7 @@ final class DataDirectoryTest {
   }
 
   @Test
-  void a_file_that_was_cut_off_keeps_its_good_part() throws IOException {
+  void a_file_that_was_truncated_keeps_its_good_part() throws IOException {
     try (DataDirectory directory = DataDirectory.open(path())) {
       directory.writeRegistrations(List.of(instance("one"), instance("two")));
       Path file = path().resolve("registrations");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a real node restores from its data directory after a restart. */
+/** Tests what a real node restores from its data directory after a restart. */
 @Timeout(120)
 final class GossipNodeRestartTest {
   private final LoopbackNodes nodes = new LoopbackNodes();

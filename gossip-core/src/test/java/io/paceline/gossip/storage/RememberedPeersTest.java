@@ -121,16 +121,16 @@ final class RememberedPeersTest {
   @Test
   void a_peer_that_is_lost_while_the_catalog_is_not_current_may_still_run() {
     load(List.of(up("b")));
-    StoredPeers cutOff = store(false, member("c", MemberStatus.FAILED));
-    assertThat(cutOff.peers()).containsExactly(up("c"), up("b"));
-    assertThat(cutOff.last()).isFalse();
+    StoredPeers isolated = store(false, member("c", MemberStatus.FAILED));
+    assertThat(isolated.peers()).containsExactly(up("c"), up("b"));
+    assertThat(isolated.last()).isFalse();
 
     assertThat(store(true, member("c", MemberStatus.FAILED)).last()).isTrue();
     assertThat(store(false, member("c", MemberStatus.FAILED)).last()).as("at its stop").isTrue();
   }
 
   @Test
-  void the_last_member_of_a_cluster_is_told_from_a_node_that_never_had_a_peer() {
+  void the_last_member_of_a_cluster_is_distinguished_from_a_node_that_never_had_a_peer() {
     assertThat(kindOfNextRun(store(true))).isEqualTo(Kind.UNKNOWN);
     store(true, member("b", MemberStatus.LEFT));
     assertThat(kindOfNextRun(store(true))).isEqualTo(Kind.MEMBER);

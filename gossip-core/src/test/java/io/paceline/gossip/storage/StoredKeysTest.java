@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which keyring a node starts with, if the configured keys and the stored ones differ. */
+/** Tests which keyring a node starts with, if the configured keys and the stored ones differ. */
 final class StoredKeysTest {
   private static final Bytes OLD = key('o');
   private static final Bytes NEW = key('n');

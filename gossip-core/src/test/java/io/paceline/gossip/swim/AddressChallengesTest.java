@@ -16,7 +16,7 @@ import io.paceline.gossip.message.Versions;
 import io.paceline.testing.Promise;
 import org.junit.jupiter.api.Test;
 
-/** When a member may return at another address (wire reference, section 6.7). */
+/** Tests when a member may return at another address (wire reference, section 6.7). */
 class AddressChallengesTest {
   private static final PeerAddress ELSEWHERE = TestEngine.address("z");
 
@@ -65,7 +65,7 @@ class AddressChallengesTest {
   }
 
   @Test
-  void a_member_that_left_may_come_back_elsewhere_once_its_old_address_is_silent() {
+  void a_member_that_left_may_come_back_elsewhere_once_its_old_address_is_unresponsive() {
     a.knows("b");
     a.receive(B, new Dead(5, "b", "b"));
     a.receive(ELSEWHERE, elsewhere());

@@ -15,7 +15,7 @@ import io.paceline.gossip.message.Versions;
 import io.paceline.testing.Promise;
 import org.junit.jupiter.api.Test;
 
-/** When the policy is consulted, and the effects of a rejection. */
+/** Tests when the policy is consulted, and the effects of a rejection. */
 class AdmissionPolicyTest {
   private static final PeerAddress ELSEWHERE = TestEngine.address("z");
 

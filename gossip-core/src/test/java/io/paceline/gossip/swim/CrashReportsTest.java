@@ -277,7 +277,7 @@ class CrashReportsTest {
 
   @Test
   @Promise("L3")
-  void beyond_the_budget_the_oldest_watch_of_a_stranger_is_closed() {
+  void beyond_the_budget_the_oldest_watch_of_a_non_member_is_closed() {
     a.swim.onStream(0, new StreamId(false, 0), new Ping(1, "a", "b", B, A, true));
     IntStream.rangeClosed(1, SwimLimits.WATCHES_MAX)
         .forEach(

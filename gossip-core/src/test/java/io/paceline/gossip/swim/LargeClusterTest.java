@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a member does differently in a large cluster (rules M14 and M18). */
+/** Tests what a member does differently in a large cluster (rules M14 and M18). */
 class LargeClusterTest {
   private final TestEngine engine = new TestEngine();
 

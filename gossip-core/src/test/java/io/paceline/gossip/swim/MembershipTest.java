@@ -20,7 +20,7 @@ import io.paceline.gossip.message.Versions;
 import io.paceline.testing.Promise;
 import org.junit.jupiter.api.Test;
 
-/** What alive, suspect and dead messages do (wire reference, section 6.4). */
+/** Tests what alive, suspect and dead messages do (wire reference, section 6.4). */
 class MembershipTest {
   private final TestEngine a = new TestEngine();
 

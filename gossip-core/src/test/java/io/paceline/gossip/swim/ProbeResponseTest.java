@@ -14,7 +14,7 @@ import io.paceline.gossip.message.Message.Ping;
 import io.paceline.testing.Promise;
 import org.junit.jupiter.api.Test;
 
-/** How a node responds to its peers' pings and indirect pings, with LAN timing. */
+/** Tests how a node responds to its peers' pings and indirect pings, with LAN timing. */
 class ProbeResponseTest {
   private final TestEngine a = new TestEngine();
 

@@ -20,7 +20,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Which member the failure detector probes next, with LAN timing. */
+/** Tests which member the failure detector probes next, with LAN timing. */
 class ProbeTargetTest {
   private final TestEngine a = new TestEngine();
 
@@ -71,7 +71,7 @@ class ProbeTargetTest {
   }
 
   /**
-   * How many of the next eight probes go to the member that has been silent for longest.
+   * Returns how many of the next eight probes go to the member that has been silent for longest.
    *
    * @param before runs before each probe with the candidates, the longest silent first
    */

@@ -12,7 +12,7 @@ import io.paceline.gossip.message.SwimState;
 import io.paceline.testing.Promise;
 import org.junit.jupiter.api.Test;
 
-/** How long a suspect may take to refute (wire reference, section 6.5), LAN timing. */
+/** Tests how long a suspect may take to refute (wire reference, section 6.5), LAN timing. */
 class SuspicionTimerTest {
   private final TestEngine a = new TestEngine();
 
@@ -133,7 +133,7 @@ class SuspicionTimerTest {
 
   @Test
   @Promise("M6")
-  void a_death_without_warning_counts_after_a_second_in_which_the_member_is_told_of_it() {
+  void a_death_without_warning_counts_after_a_second_in_which_the_member_is_notified_of_it() {
     a.knows("b", "c", "d", "e");
     a.receive(C, new Dead(1, "b", "c"));
     a.passAcking(900);
@@ -184,7 +184,7 @@ class SuspicionTimerTest {
   }
 
   @Test
-  void a_suspicion_that_was_raised_during_a_cut_is_repeated_once_after_it() {
+  void a_suspicion_that_was_raised_during_a_partition_is_repeated_once_after_it() {
     a.knows("b", "c");
     String suspect = a.passUntilPing().node();
     a.pass(1_000 + 3_900);

@@ -124,7 +124,7 @@ final class TestEngine {
     delegate.callbacks.clear();
   }
 
-  /** Lets time pass, running every deadline at its own time. */
+  /** Advances time, running every deadline at its own time. */
   void pass(long millis) {
     swim.afterInput(nowNanos);
     long end = nowNanos + millis * 1_000_000;
@@ -135,7 +135,7 @@ final class TestEngine {
     nowNanos = end;
   }
 
-  /** Lets time pass until the engine pings a peer; returns the ping. */
+  /** Advances time until the engine pings a peer; returns the ping. */
   Ping passUntilPing() {
     int before = out.messages(Ping.class).size();
     for (int i = 0; i < 100_000; i++) {
@@ -148,7 +148,7 @@ final class TestEngine {
     throw new AssertionError("no ping in 100 s");
   }
 
-  /** Lets time pass while every peer acks its pings at once. */
+  /** Advances time while every peer acks its pings at once. */
   void passAcking(long millis) {
     passAcking(millis, true, true);
   }

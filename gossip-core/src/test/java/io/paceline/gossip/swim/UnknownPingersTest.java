@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** How a node reacts to pings from members that it does not know. */
+/** Tests how a node reacts to pings from members that it does not know. */
 class UnknownPingersTest {
   private static final PeerAddress X = address("x");
   private static final long GRACE_MILLIS = 1_000; // five gossip intervals on a LAN

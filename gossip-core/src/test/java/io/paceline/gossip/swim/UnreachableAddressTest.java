@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** How a member learns that peers cannot reach its advertised address. */
+/** Tests how a member learns that peers cannot reach its advertised address. */
 class UnreachableAddressTest {
   private static final PeerAddress OUTSIDE = TestEngine.address("z");
 

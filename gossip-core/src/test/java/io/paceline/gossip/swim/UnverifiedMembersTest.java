@@ -51,7 +51,7 @@ class UnverifiedMembersTest {
     a.delegate.callbacks.clear();
   }
 
-  /** Lets time pass while only b acks its pings at once. */
+  /** Advances time while only b acks its pings at once. */
   private void passWithB(long millis) {
     int seen = a.out.packets.size();
     for (long i = 0; i < millis; i++) {

@@ -197,7 +197,7 @@ final class PeerStreamTest {
   }
 
   @Test
-  void a_message_is_found_however_it_is_cut_into_pieces() throws Exception {
+  void a_message_is_found_however_it_is_split_into_pieces() throws Exception {
     RunningDriver driver = driver();
     Socket socket = connect(driver);
     socket.setTcpNoDelay(true);
@@ -224,7 +224,7 @@ final class PeerStreamTest {
 
   @Test
   @Promise("L5")
-  void a_silent_stream_is_closed_soon() throws Exception {
+  void an_idle_stream_is_closed_soon() throws Exception {
     RunningDriver driver = driver();
     Socket socket = connect(driver);
 

@@ -87,7 +87,7 @@ class SealedBlockTest {
   }
 
   @Test
-  void a_block_that_is_cut_off_or_of_another_version_is_rejected() {
+  void a_block_that_is_truncated_or_of_another_version_is_rejected() {
     byte[] sealed = seal(SealedBlock.VERSION, new byte[20], key(16, 1));
     for (int length = 0; length < sealed.length; length++) {
       assertUndecryptable(Arrays.copyOf(sealed, length), LABEL, key(16, 1));

@@ -68,7 +68,7 @@ class WirePropertyTest {
   }
 
   @Test
-  void streams_carry_all_messages_unchanged_however_they_are_cut() throws Exception {
+  void streams_carry_all_messages_unchanged_however_they_are_split() throws Exception {
     for (int round = 0; round < ROUNDS / 10; round++) {
       Message message = messages.streamMessage();
       StreamCodec codec = new StreamCodec(options());

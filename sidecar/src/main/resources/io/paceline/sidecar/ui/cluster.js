@@ -19,7 +19,7 @@ export class Cluster {
   members = new Map();
   services = new Map(); // name → its instances by node and id
   history = []; // newest first
-  doubt = ''; // why the services may be incomplete or out of date
+  staleReason = ''; // why the services may be incomplete or out of date
   version = 0; // incremented on each change
 
   apply({ name, data }) {
@@ -38,7 +38,7 @@ export class Cluster {
         this.#gone(data);
         break;
       case 'freshness':
-        this.doubt = data.State === 'current' ? '' : `Catalog ${data.State}: ${data.Reason}`;
+        this.staleReason = data.State === 'current' ? '' : `Catalog ${data.State}: ${data.Reason}`;
         break;
       case 'happened':
         this.history.unshift(happened(data));

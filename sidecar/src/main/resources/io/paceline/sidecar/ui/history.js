@@ -17,7 +17,7 @@ const WORDS = {
   'service-registered': ['passing', 'was registered'],
   'service-deregistered': ['left', 'was deregistered'],
   'service-passing': ['passing', 'became passing'],
-  'service-warning': ['warning', 'got a warning'],
+  'service-warning': ['warning', 'changed to warning'],
   'service-critical': ['critical', 'became critical'],
 };
 

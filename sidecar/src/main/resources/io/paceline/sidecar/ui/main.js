@@ -39,7 +39,7 @@ function draw() {
 
 function drawNow() {
   const at = place(location.hash);
-  const problem = lost || cluster?.doubt;
+  const problem = lost || cluster?.staleReason;
   show(connection, el('span', { class: problem ? 'lost' : 'live' }, problem || 'Live'), answering);
   if (!cluster) {
     return;

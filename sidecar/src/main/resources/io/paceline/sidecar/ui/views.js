@@ -74,7 +74,7 @@ export class Seen {
       agent: [
         ...(this.overview.Problems ?? []),
         this.overview.failure && `the list of problems could not be read (${this.overview.failure})`,
-        this.cluster.doubt,
+        this.cluster.staleReason,
       ].filter(Boolean),
       members: this.members.filter(isTrouble),
       services: this.services.filter(isTrouble),
@@ -121,7 +121,7 @@ function verdict(seen) {
   return el(
     'section',
     { class: `verdict ${worst}` },
-    el('h1', {}, shape(worst), troubles.length === 0 ? 'All is well' : count(troubles.length, 'problem')),
+    el('h1', {}, shape(worst), troubles.length === 0 ? 'No problems' : count(troubles.length, 'problem')),
     el(
       'p',
       { class: 'sums' },
@@ -204,7 +204,7 @@ function serviceGrid(services) {
             serviceLink(name),
             el(
               'span',
-              { class: 'number', title: `${serving} of ${instances.length} can be used` },
+              { class: 'number', title: `${serving} of ${instances.length} available` },
               status === 'down' ? status : serving === instances.length ? serving : `${serving}/${instances.length}`,
             ),
           ),
@@ -239,7 +239,7 @@ export const history = (seen) => [
   timeline(seen.history),
 ];
 
-const gone = (what, name) => [el('h1', {}, name), el('p', { class: 'quiet' }, `No ${what} has this name now.`)];
+const gone = (what, name) => [el('h1', {}, name), el('p', { class: 'quiet' }, `There is currently no ${what} with this name.`)];
 
 export function service(seen, { name }) {
   const found = seen.services.find((one) => one.name === name);
@@ -252,13 +252,13 @@ export function service(seen, { name }) {
   const shown = found.instances.filter(({ status }) => status !== 'lost');
   const names = domain && section('DNS names', dnsNames({ ...found, instances: shown }, domain));
   if (found.status === 'down') {
-    return [title, el('p', { class: 'sums' }, 'No instance is left: ', lastSeen(found)), remote, names];
+    return [title, el('p', { class: 'sums' }, 'No instances left: ', lastSeen(found)), remote, names];
   }
   const health = seen.readNow(`/v1/health/service/${encodeURIComponent(name)}`);
   const entry = ({ node, name: id }) => health.find(({ Node: { Node: at }, Service: { ID } }) => at === node && ID === id);
   const weights = (one) => {
     const { Passing = 1, Warning = 1 } = entry(one)?.Service.Weights ?? {};
-    return Passing === 1 && Warning === 1 ? [] : [`weight ${Passing}, with a warning ${Warning}`];
+    return Passing === 1 && Warning === 1 ? [] : [`weight ${Passing} (${Warning} when warning)`];
   };
   const ownChecks = (one) =>
     (entry(one)?.Checks ?? [])
@@ -270,7 +270,7 @@ export function service(seen, { name }) {
   const past = seen.history.filter((one) => one.node && one.name === name);
   return [
     title,
-    el('p', { class: 'sums' }, `${found.serving} of ${count(found.instances.length, 'instance')} can be used`),
+    el('p', { class: 'sums' }, `${found.serving} of ${count(found.instances.length, 'instance')} available`),
     remote,
     names,
     section('Instances', serverTable(found.instances, checks, weights)),

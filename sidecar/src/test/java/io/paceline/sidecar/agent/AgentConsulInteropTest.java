@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Agents between gossip and a real Consul server that also has a service of its own. */
+/** Agents between gossip and a real Consul server that also has its own service. */
 @Interop
 class AgentConsulInteropTest {
 
@@ -300,7 +300,7 @@ class AgentConsulInteropTest {
   }
 
   @Test
-  void datacenter_that_the_servers_are_federated_with_is_answered_and_never_denied()
+  void datacenter_that_the_servers_are_federated_with_is_answered_and_never_reported_missing()
       throws Exception {
     try (ConsulProcess far = consul.startFederated("dc2");
         Agent agent = Agents.start("near", "--consul " + consul.http())) {

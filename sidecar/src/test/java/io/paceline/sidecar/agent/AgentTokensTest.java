@@ -52,7 +52,8 @@ class AgentTokensTest {
 
   @Test
   @Promise({"T3", "T9"})
-  void every_route_declares_the_right_of_its_kind_and_is_refused_without_it() throws Exception {
+  void every_route_declares_the_permission_of_its_kind_and_is_refused_without_it()
+      throws Exception {
     Path tokens = tokens(line("read") + line("register:*"));
     try (Agent agent = Agents.start("a", "--diagnostics --http-tokens " + tokens)) {
       assertThat(agent.routePermissions()).hasSizeGreaterThan(60);
@@ -115,7 +116,7 @@ class AgentTokensTest {
 
   @Test
   @Promise("T3")
-  void rights_without_a_token_are_a_setting() throws Exception {
+  void permissions_without_a_token_are_a_setting() throws Exception {
     try (Agent agent = Agents.start("a", "--http-anonymous read")) {
       assertThat(status(agent, "GET /metrics", "")).isEqualTo(200);
       assertThat(status(agent, "PUT /v1/agent/leave", "")).isEqualTo(403);
@@ -124,7 +125,7 @@ class AgentTokensTest {
 
   @Test
   @Promise({"T1", "T3", "T2"})
-  void the_default_rights_reach_neither_the_keys_nor_another_web_site() throws Exception {
+  void the_default_permissions_reach_neither_the_keys_nor_another_web_site() throws Exception {
     try (Agent agent = Agents.start("a", "--http-anonymous operate")) {
       assertThat(status(agent, "GET /v1/operator/keyring", "")).isEqualTo(403);
       assertThat(status(agent, "PUT /v1/paceline/query/_serf_list-keys", "")).isEqualTo(400);

@@ -74,14 +74,14 @@ class HttpApiReferenceTest {
   }
 
   @Test
-  void the_description_has_exactly_the_routers_own_routes_with_their_rights() {
+  void the_description_has_exactly_the_routers_own_routes_with_their_permissions() {
     Map<String, Permission> routed = new TreeMap<>(agent.routePermissions());
     routed.keySet().removeIf(route -> !route.contains(OWN));
     assertThat(describedRoutes()).containsExactlyInAnyOrderEntriesOf(routed);
   }
 
   @Test
-  void the_page_has_every_other_route_with_its_right() throws Exception {
+  void the_page_has_every_other_route_with_its_permission() throws Exception {
     String page = Files.readString(PAGE);
     Map<String, Permission> listed = new TreeMap<>();
     for (Matcher row = ROW.matcher(page); row.find(); ) {

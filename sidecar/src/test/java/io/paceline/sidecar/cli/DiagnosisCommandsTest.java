@@ -23,7 +23,7 @@ class DiagnosisCommandsTest {
   @TempDir private Path directory;
 
   @Test
-  void why_names_each_instance_that_is_out_and_status_stays_well() throws Exception {
+  void why_names_each_instance_that_is_out_and_status_stays_healthy() throws Exception {
     try (Agent a = Agents.start("a", "")) {
       String seed = "--join 127.0.0.1:" + a.gossipAddress().getPort();
       Agents.put(a, "service/register", "{'Name':'billing','ID':'b-1','Check':{'TTL':'1h'}}");

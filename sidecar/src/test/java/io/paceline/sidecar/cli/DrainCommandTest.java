@@ -67,13 +67,13 @@ class DrainCommandTest {
 
   @Test
   void the_exit_code_tells_a_missing_acknowledgement_from_an_error() throws Exception {
-    try (Agent cutOff = Agents.start("a", "--join 127.0.0.1:1")) {
-      assertThat(run(cutOff, "drain web")).isEqualTo(ExitCode.REFUSED.status());
-      assertThat(run(cutOff, "register --name web --port 80")).isZero();
-      assertThat(run(cutOff, "drain web --linger soon")).isEqualTo(ExitCode.USAGE.status());
+    try (Agent isolated = Agents.start("a", "--join 127.0.0.1:1")) {
+      assertThat(run(isolated, "drain web")).isEqualTo(ExitCode.REFUSED.status());
+      assertThat(run(isolated, "register --name web --port 80")).isZero();
+      assertThat(run(isolated, "drain web --linger soon")).isEqualTo(ExitCode.USAGE.status());
 
-      assertThat(run(cutOff, "drain web")).isEqualTo(ExitCode.UNACKNOWLEDGED.status());
-      assertThat(get(cutOff, "/v1/agent/services")).contains("DrainingUntil");
+      assertThat(run(isolated, "drain web")).isEqualTo(ExitCode.UNACKNOWLEDGED.status());
+      assertThat(get(isolated, "/v1/agent/services")).contains("DrainingUntil");
     }
   }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a new user tries with agents on one host. */
+/** Tests what a new user tries with agents on one host. */
 class FirstStepsIT {
 
   @TempDir static Path directory;

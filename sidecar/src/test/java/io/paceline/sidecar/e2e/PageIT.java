@@ -57,7 +57,7 @@ class PageIT {
   @Test
   void shows_instances_and_failed_members_live() {
     open("#/");
-    browser.awaitText("h1", "All is well"::equals);
+    browser.awaitText("h1", "No problems"::equals);
     try (RunningAgent b = RunningAgent.start(directory, "b", "--join", agent.gossip())) {
       browser.awaitText(".verdict .sums", text -> text.startsWith("2 members alive"));
       b.cli("register", "--name", "web", "--id", "web-2", "--port", "8080");
@@ -80,7 +80,7 @@ class PageIT {
     browser.awaitText("main", text -> text.contains("web (web-2) was registered on b"));
     assertThat(agent.cli("force-leave", "--prune", "b").exitCode()).isZero();
     browser.go("#/");
-    browser.awaitText("h1", "All is well"::equals);
+    browser.awaitText("h1", "No problems"::equals);
   }
 
   @Test
@@ -160,7 +160,7 @@ class PageIT {
     assertThat(browser.count(".troubles time")).isOne();
 
     agent.cli("register", "--name", "mail", "--port", "25");
-    browser.awaitText("h1", "All is well"::equals);
+    browser.awaitText("h1", "No problems"::equals);
     agent.cli("deregister", "mail");
   }
 
@@ -220,7 +220,7 @@ class PageIT {
   @Test
   void is_used_by_keyboard() {
     open("#/");
-    browser.awaitText("h1", "All is well"::equals);
+    browser.awaitText("h1", "No problems"::equals);
     browser.type("/");
     browser.type("web 8080");
     browser.awaitText("h1", "1 match"::equals);
@@ -255,7 +255,7 @@ class PageIT {
       browser.type("a wrong but long token", Keys.ENTER);
       browser.awaitText("dialog[open]", text -> text.contains("rejected this token"));
       browser.type(TOKEN, Keys.ENTER);
-      browser.awaitText("h1", "All is well"::equals);
+      browser.awaitText("h1", "No problems"::equals);
       assertThat(String.valueOf(browser.run("return location.href"))).doesNotContain(TOKEN);
       assertThat(browser.consoleErrors()).allMatch(refused -> refused.contains("403"));
       browser.open("about:blank"); // before its agent is gone

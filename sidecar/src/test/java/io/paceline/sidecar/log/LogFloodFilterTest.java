@@ -20,7 +20,7 @@ class LogFloodFilterTest {
 
   @Test
   @Promise("L10")
-  void a_flood_is_cut_off_and_reported_without_silencing_other_loggers() {
+  void a_flood_is_throttled_and_reported_without_silencing_other_loggers() {
     assertThat(passed("members", LogFloodFilter.BURST + 100)).isEqualTo(LogFloodFilter.BURST);
     assertThat(passed("dns", 1)).isOne();
 

@@ -14,7 +14,7 @@ import org.springframework.http.client.ClientHttpResponse;
 import org.springframework.http.client.support.HttpRequestWrapper;
 import org.springframework.web.client.RestClient;
 
-/** Spring's {@link RestClient} on the JDK's client. */
+/** Spring's {@link RestClient} on the JDK HTTP client. */
 public final class RestClientHost implements Host {
   static final class Beans {
     @Bean

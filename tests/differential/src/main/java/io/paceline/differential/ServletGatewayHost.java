@@ -15,7 +15,7 @@ import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.web.servlet.function.RouterFunction;
 import org.springframework.web.servlet.function.ServerResponse;
 
-/** Spring Cloud Gateway on servlets, with the JDK's client. */
+/** Spring Cloud Gateway on servlets, with the JDK HTTP client. */
 public final class ServletGatewayHost implements Host {
   static final class Beans {
     @Bean

@@ -134,7 +134,7 @@ public final class ConsulProcess implements AutoCloseable {
     }
   }
 
-  /** Whether it has a leader and has registered itself; its Raft log is idle after that. */
+  /** Returns whether it has a leader and has registered itself; its Raft log is idle after that. */
   private boolean isReady() {
     if (!host.isRunning()) {
       throw new IllegalStateException("Consul has exited");
@@ -226,7 +226,7 @@ public final class ConsulProcess implements AutoCloseable {
     return port(4);
   }
 
-  /** Whether it reports itself as the leader. */
+  /** Returns whether it reports itself as the leader. */
   public boolean isLeader() throws IOException {
     return get("/v1/agent/self?pretty").contains("\"leader\": \"true\"");
   }

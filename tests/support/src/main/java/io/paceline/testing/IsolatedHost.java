@@ -109,7 +109,7 @@ public final class IsolatedHost implements AutoCloseable {
     }
   }
 
-  /** Runs a program to its end and returns its output, whatever its exit code. */
+  /** Runs a program to completion and returns its output, whatever its exit code. */
   public String run(String... command) throws IOException {
     ChildProcess program = start(command);
     program.awaitExit();

@@ -98,7 +98,7 @@ public enum RealProgram {
     return find().orElseThrow(() -> new AssertionError(problem));
   }
 
-  /** Whether it is installed, for tests that have a fallback. */
+  /** Returns whether it is installed, for tests that have a fallback. */
   public boolean isHere() {
     return find().isPresent();
   }

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  */
 public final class RoutedNetwork implements AutoCloseable {
   /**
-   * A host with a /24 subnet of its own.
+   * A host with its own /24 subnet.
    *
    * @param link the name of its interface
    * @param subnet the first three bytes of its addresses; the router has the address 1

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Runs commands as a user types them in the root of the repository, and kills them when closed. */
+/** Runs commands as a user types them in the repository root, and kills them when closed. */
 public final class Shell implements AutoCloseable {
   /** The JDK that runs this test, regardless of the PATH. */
   private static final Path JAVA_BIN = Path.of(System.getProperty("java.home"), "bin");

@@ -16,7 +16,7 @@ public enum Suite {
 
   private static final String RUNNING = System.getProperty("paceline.suite", "all");
 
-  /** Whether this run includes the suite. */
+  /** Returns whether this run includes the suite. */
   public boolean isRunning() {
     return RUNNING.equals("all") || RUNNING.equalsIgnoreCase(name());
   }

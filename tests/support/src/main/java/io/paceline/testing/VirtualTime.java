@@ -44,12 +44,12 @@ public final class VirtualTime {
     events.add(new Event(nowNanos + delay.toNanos(), order++, action));
   }
 
-  /** Lets time pass. */
+  /** Advances time. */
   public void runFor(Duration time) {
     runUntil(() -> false, time);
   }
 
-  /** Lets time pass until a condition holds, and returns false if the timeout comes first. */
+  /** Advances time until a condition holds, and returns false if the timeout comes first. */
   public boolean runUntil(BooleanSupplier condition, Duration timeout) {
     long endNanos = nowNanos + timeout.toNanos();
     while (!condition.getAsBoolean()) {

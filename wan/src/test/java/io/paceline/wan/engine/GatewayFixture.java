@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 
-/** The only gateway of the datacenter "east", which imports "web". The test plays its peers. */
+/** The only gateway of the "east" datacenter, which imports "web". The test plays its peers. */
 final class GatewayFixture implements WanOutbox {
   static final TopicName WEB = topic("west", "web", "east");
 
@@ -118,7 +118,7 @@ final class GatewayFixture implements WanOutbox {
     return peer;
   }
 
-  /** Links to the datacenter "west", which exports "web". */
+  /** Links to the "west" datacenter, which exports "web". */
   Peer linkToWest() {
     Peer west = linkTo("west");
     west.update(DIRECTORY, false, listed("web"));

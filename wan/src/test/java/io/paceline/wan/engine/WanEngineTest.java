@@ -298,7 +298,7 @@ final class WanEngineTest {
   }
 
   @Test
-  void a_limit_on_the_route_is_passed_on_and_the_request_is_repeated() {
+  void a_limit_on_the_route_is_passed_on_and_the_request_is_retried() {
     Peer member = subscriber(false);
     long serial = west.received(Subscribe.class).get(1).serial();
 
@@ -564,7 +564,7 @@ final class WanEngineTest {
     }
   }
 
-  /** Lets time pass while bytes arrive from the west, but no message. */
+  /** Advances time while bytes arrive from the west, but no message. */
   private void trickle(int seconds) {
     for (int second = 0; second < seconds; second++) {
       gateway.engine.onProgress(gateway.nowNanos, west);

@@ -11,7 +11,7 @@ class WanMemoryTest {
 
   /** The heap's share bounds the file, which is read up to that size. */
   @Test
-  void stores_all_names_in_less_room_than_they_are_charged_in_the_heap() {
+  void stores_all_names_in_less_space_than_they_are_charged_in_the_heap() {
     Copy directory = Copy.EMPTY;
     for (int i = 0; i < 12_000; i++) {
       directory = directory.with(EntryCodec.service(i + "€".repeat(80), List.of("€".repeat(80))));

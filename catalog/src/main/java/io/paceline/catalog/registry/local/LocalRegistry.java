@@ -334,15 +334,15 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
 
   /** Handles a batch that does not fit or could not be stored. */
   private void reject(Batch batch, Throwable cause) {
-    boolean noRoom = cause instanceof IllegalArgumentException;
+    boolean overLimit = cause instanceof IllegalArgumentException;
     int size = batch.calls.size();
-    if (noRoom && size > 1) {
+    if (overLimit && size > 1) {
       batchChangesMax = size / 2; // to find the change that breaks a limit
       for (int i = size - 1; i >= 0; i--) {
         waiting.addFirst(batch.calls.get(i));
       }
     } else {
-      if (noRoom && size == 1) {
+      if (overLimit && size == 1) {
         LOG.warn(
             "rejected a change of this node's services: {}",
             DisplayText.excerpt(String.valueOf(cause.getMessage())));
@@ -350,7 +350,7 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
       batch.calls.forEach(call -> call.fail(cause));
     }
     if (batch.withResults) {
-      if (!noRoom && !storeFailureLogged) {
+      if (!overLimit && !storeFailureLogged) {
         storeFailureLogged = true;
         LOG.warn("could not store the check results; retrying: {}", cause.getMessage());
       }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
 
-/** Instances of the service "web", one on each node. */
+/** Instances of the "web" service, one on each node. */
 public final class Instances {
   private Instances() {}
 

@@ -173,7 +173,7 @@ class ServiceChooserTest {
   /** Calls arrive in bursts, as they do after a pause of the caller, and never time out. */
   @ParameterizedTest
   @CsvSource({"1, 1", "1, 200", "20, 1", "20, 500", "500, 1"})
-  void a_frozen_instance_of_four_gets_at_most_one_percent_of_1000_calls_a_second(
+  void a_hung_instance_of_four_gets_at_most_one_percent_of_1000_calls_a_second(
       int latencyMillis, int burst) {
     record Due(int millis, CallAttempt attempt) {}
     ServiceChooser chooser = chooserOf("a", "b", "c", "frozen");
@@ -605,7 +605,7 @@ class ServiceChooserTest {
   }
 
   @Test
-  void a_listener_hears_of_ejections_retries_and_a_used_up_budget_although_another_throws() {
+  void a_listener_is_notified_of_ejections_retries_and_a_used_up_budget_although_another_throws() {
     List<String> events = new ArrayList<>();
     ChooserListener throwing =
         new ChooserListener() {
@@ -763,7 +763,7 @@ class ServiceChooserTest {
 
   @ParameterizedTest
   @MethodSource("failuresAfterSending")
-  void a_call_that_may_have_arrived_ejects_the_instance_and_is_not_repeated(IOException failure) {
+  void a_call_that_may_have_arrived_ejects_the_instance_and_is_not_retried(IOException failure) {
     ServiceChooser chooser = chooserOf("a", "b");
     assertThat(attemptsOf(chooser, failure)).hasSize(1).allMatch(Balancer.of(chooser)::isEjected);
   }
@@ -775,7 +775,7 @@ class ServiceChooserTest {
   }
 
   @Test
-  void an_interrupted_call_ejects_nothing_and_is_not_repeated() {
+  void an_interrupted_call_ejects_nothing_and_is_not_retried() {
     ServiceChooser chooser = chooserOf("a", "b");
     Thread.currentThread().interrupt();
     try {

@@ -65,7 +65,7 @@ class StrategyTest {
 
   @Test
   @Promise("B2")
-  void instances_with_the_same_load_take_turns() {
+  void instances_with_the_same_load_are_picked_round_robin() {
     Loads busy = (index, now) -> 7;
     assertThat(choices(Picker.leastLoaded(), select(many(4)), IDLE)).containsOnly(5_000);
     assertThat(choices(Picker.leastLoaded(), select(many(4)), busy)).containsOnly(5_000);

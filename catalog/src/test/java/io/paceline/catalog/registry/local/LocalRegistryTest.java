@@ -445,7 +445,7 @@ class LocalRegistryTest {
   }
 
   @Test
-  void a_change_whose_room_is_granted_after_a_close_is_not_on_the_disk() {
+  void a_change_whose_memory_is_granted_after_a_close_is_not_on_the_disk() {
     owner.granted = new CompletableFuture<>();
     CompletableFuture<Void> reserving =
         registry.register(ServiceInstance.builder("web").port(0).build());
@@ -485,7 +485,7 @@ class LocalRegistryTest {
   }
 
   @Test
-  void a_change_without_room_fails_alone_among_those_that_are_stored_together() {
+  void a_change_over_the_memory_limit_fails_alone_among_those_that_are_stored_together() {
     List<CompletableFuture<Void>> changes = new ArrayList<>();
     for (int i = 0; i < ROOM; i++) {
       changes.add(registry.register(ServiceInstance.builder("s" + i).port(0).build()));

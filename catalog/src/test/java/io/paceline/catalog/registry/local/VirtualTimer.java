@@ -52,7 +52,7 @@ final class VirtualTimer implements CheckTimer {
     now += time.toNanos();
   }
 
-  /** The number of scheduled tasks that are not cancelled. */
+  /** The number of scheduled tasks that are not canceled. */
   long waiting() {
     return tasks.stream().filter(task -> !task.cancelled).count();
   }

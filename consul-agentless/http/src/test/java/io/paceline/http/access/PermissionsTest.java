@@ -29,7 +29,7 @@ class PermissionsTest {
 
   @Test
   @Promise("T3")
-  void operate_includes_the_other_rights_but_keys_need_a_token() {
+  void operate_includes_the_other_permissions_but_keys_need_a_token() {
     assertThat(held(Identity.ofToken("t", Permissions.OPERATE)))
         .containsExactly(Permission.values());
     assertThat(held(Identity.anonymous(Permissions.OPERATE)))

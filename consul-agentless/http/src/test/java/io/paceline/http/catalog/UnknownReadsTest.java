@@ -74,7 +74,7 @@ class UnknownReadsTest {
         "paceline/services?service=web&service=db"
       })
   @Promise("F1")
-  void only_a_current_catalog_denies_something(String path) {
+  void only_a_current_catalog_gives_negative_answers(String path) {
     for (Freshness freshness : new Freshness[] {UNKNOWN, STALE}) {
       catalog.freshness(Freshness.CURRENT);
       assertThat(get(path).status()).isEqualTo(200);
@@ -107,8 +107,8 @@ class UnknownReadsTest {
     MemorySource source = new MemorySource();
     source.publish(builder.snapshot());
     try (CatalogFront front = CatalogFront.open(source);
-        TestAgent doubting = new TestAgent("self", node -> front)) {
-      assertThat(doubting.get("/v1/paceline/health").body().utf8())
+        TestAgent partlyStale = new TestAgent("self", node -> front)) {
+      assertThat(partlyStale.get("/v1/paceline/health").body().utf8())
           .contains("{\"Service\":{\"Service\":\"db\"}}");
     }
   }

@@ -99,7 +99,7 @@ class ConsulAclsTest {
   }
 
   @Test
-  void an_application_waits_for_acknowledgements_without_the_right_to_operate_the_agent() {
+  void an_application_waits_for_acknowledgements_without_the_permission_to_operate_the_agent() {
     String route = "/v1/paceline/acknowledged";
     var needed = new RoutePermissions(agent.registry()).toOperate(route, Permission.REGISTER, "a");
 

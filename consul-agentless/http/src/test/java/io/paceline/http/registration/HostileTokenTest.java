@@ -103,7 +103,7 @@ class HostileTokenTest {
 
   @Test
   @Promise("T4")
-  void no_request_of_a_token_changes_an_answer_about_another_service_or_uses_up_its_room() {
+  void no_request_of_a_token_changes_an_answer_about_another_service_or_uses_up_its_quota() {
     System.out.println("HostileTokenTest: -Dpaceline.seed=" + seed);
     ok(db, registration("db-1"));
     ok(operator, "catalog/register {" + RDS + ", 'Service': {'Service': 'cache'}}");

@@ -125,7 +125,7 @@ class RouterTest {
   }
 
   @Test
-  void handler_does_not_run_for_a_client_without_the_right_of_its_route() {
+  void handler_does_not_run_for_a_client_without_the_permission_of_its_route() {
     HttpCaller reader =
         new HttpCaller(
             name -> null,

@@ -224,7 +224,7 @@ class HttpServerTest {
   }
 
   @Test
-  void rights_without_a_token_need_the_host_of_the_agent_and_allow_no_body_to_a_reader()
+  void permissions_without_a_token_need_the_host_of_the_agent_and_allow_no_body_to_a_reader()
       throws IOException {
     server.close();
     server =
@@ -238,7 +238,7 @@ class HttpServerTest {
 
   @Test
   @Promise("C3")
-  void only_a_token_of_consul_is_forwarded_and_it_may_have_rights_too() throws IOException {
+  void only_a_token_of_consul_is_forwarded_and_it_may_have_permissions_too() throws IOException {
     server.close();
     server =
         HttpServer.start(LOOPBACK, routes(), withToken(Permissions.NONE), faults, new HeapBudget());
@@ -330,7 +330,7 @@ class HttpServerTest {
 
   @Test
   @Promise("L7")
-  void slow_request_is_cut_off() throws IOException {
+  void slow_request_is_aborted() throws IOException {
     server.close();
     // The server must read the first bytes within this time, even on a busy host.
     server = start(Duration.ofSeconds(3), LONG);

@@ -22,7 +22,7 @@ class HttpTokensTest {
   }
 
   @Test
-  void a_token_may_have_a_second_secret_with_the_same_rights() {
+  void a_token_may_have_a_second_secret_with_the_same_permissions() {
     Permissions permissions = Permissions.parse("register:web");
 
     HttpTokens tokens =

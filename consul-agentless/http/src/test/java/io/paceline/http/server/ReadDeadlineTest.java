@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class ReadDeadlineTest {
   @Test
   @Promise("L7")
-  void connection_gives_up_its_slot_between_requests_but_not_during_one() {
+  void connection_releases_its_slot_between_requests_but_not_during_one() {
     var channel = new EmbeddedChannel();
     Duration patience = Duration.ofMinutes(1);
     var deadline = new ReadDeadline(channel, patience, patience, new Faults(HttpServer.class));

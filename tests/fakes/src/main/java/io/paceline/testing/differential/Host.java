@@ -22,8 +22,8 @@ public interface Host {
   }
 
   /**
-   * Whether the host's own retry avoids the instance that has just failed. If not, the cost of a
-   * rejecting instance is a matter of chance, and is not compared.
+   * Returns whether the host's own retry avoids the instance that has just failed. If not, the cost
+   * of a rejecting instance is a matter of chance, and is not compared.
    */
   default boolean retriesElsewhere() {
     return false;

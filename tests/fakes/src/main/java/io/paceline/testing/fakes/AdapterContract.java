@@ -60,7 +60,7 @@ import org.junit.jupiter.api.Timeout;
  * and {@link #trust}. If a client cannot follow a rule, its subclass overrides and disables that
  * test, with the reason.
  *
- * <p>Each test has a service of its own, so all tests can share one application.
+ * <p>Each test has its own service, so all tests can share one application.
  */
 @Timeout(120)
 public abstract class AdapterContract {
@@ -347,7 +347,7 @@ public abstract class AdapterContract {
   }
 
   @Test
-  protected void a_call_that_was_sent_is_not_repeated_if_its_instance_is_killed() throws Exception {
+  protected void a_call_that_was_sent_is_not_retried_if_its_instance_is_killed() throws Exception {
     needsPost = true;
     InstanceServer a = connected("a"); // the clients retry by themselves on a pooled connection
     InstanceServer b = far("b");
@@ -361,7 +361,7 @@ public abstract class AdapterContract {
   }
 
   @Test
-  protected void a_post_is_not_repeated_if_the_target_of_its_redirect_is_down() throws Exception {
+  protected void a_post_is_not_retried_if_the_target_of_its_redirect_is_down() throws Exception {
     needsPost = true;
     String dead = "http://127.0.0.1:" + Ports.free();
     ScriptedHttpServer a = nearHttp("a");
@@ -374,7 +374,7 @@ public abstract class AdapterContract {
   }
 
   @Test
-  protected void a_timeout_ejects_and_the_call_is_not_repeated() throws Exception {
+  protected void a_timeout_ejects_and_the_call_is_not_retried() throws Exception {
     needsPost = true;
     InstanceServer a = connected("a"); // so that loading classes does not use up the timeout
     InstanceServer b = far("b");
@@ -386,7 +386,7 @@ public abstract class AdapterContract {
   }
 
   @Test
-  protected void a_frozen_instance_gets_one_call_before_any_timeout() throws Exception {
+  protected void a_hung_instance_gets_one_call_before_any_timeout() throws Exception {
     InstanceServer frozen = connected("a");
     instance("b", NEAR);
     instance("c", NEAR);
@@ -680,7 +680,7 @@ public abstract class AdapterContract {
     return name + "-" + serial;
   }
 
-  /** Skips the test if the subclass registers in a catalog of its own. */
+  /** Skips the test if the subclass registers in its own catalog. */
   private void assumeTheTestOwnsTheCatalog() {
     ServiceInstance marker = ServiceInstance.builder("marker").id("marker").port(1).build();
     register(marker);

@@ -21,7 +21,7 @@ import javax.net.ssl.SSLSocket;
 
 /**
  * An HTTP/1.1 server on a real socket that can hang or crash. It records the requests, and by
- * default responds with its name. Safe for use by many threads.
+ * default responds with its name. Thread-safe.
  */
 public final class ScriptedHttpServer implements InstanceServer {
   /** A request: its first line without the version, its Host header and its body. */

@@ -90,7 +90,7 @@ class LinkedDatacentersTest {
   }
 
   @Test
-  void a_cut_datacenter_affects_only_the_names_that_it_may_have() {
+  void a_partitioned_datacenter_affects_only_the_names_that_it_may_have() {
     world.put("dc2", web(CRITICAL)).cut("dc2");
 
     assertThat(catalog.lookup("web").isUnknown()).isTrue();

@@ -42,7 +42,7 @@ public final class PacelineJar {
 
   private PacelineJar() {}
 
-  /** Runs a command to its end. */
+  /** Runs a command to completion. */
   public static Result run(String... words) {
     return run(List.of(words));
   }

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Unmodified applications of Spring Cloud Consul 4 and 5, Quarkus Stork and Micronaut, each in a
- * process of its own and with an agent of its own in place of Consul's.
+ * process of its own and with its own agent in place of Consul's.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(300)

@@ -40,7 +40,7 @@ final class SampleLauncher implements AutoCloseable {
         "eureka.server.use-read-only-response-cache=false");
   }
 
-  /** Starts the Quarkus application on a port of its own choice, without waiting for it. */
+  /** Starts the Quarkus application on its own port choice, without waiting for it. */
   ChildProcess quarkus(String service, String... properties) throws IOException {
     return start(
         SampleApp.QUARKUS,

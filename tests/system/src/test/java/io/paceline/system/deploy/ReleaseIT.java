@@ -178,7 +178,7 @@ class ReleaseIT {
     assertThat(run(paceline + " members --http-addr " + http)).containsPattern("alive +1.2.3 ");
   }
 
-  /** Returns the folder of the group {@code io.paceline}. */
+  /** Returns the folder of the {@code io.paceline} group. */
   private static Path unpackBundle(String folder) throws IOException {
     run("mkdir -p $WORK/%1$s; cd $WORK/%1$s; jar xf $OUT/*-bundle.zip".formatted(folder));
     return work.resolve(folder).resolve("io/paceline");

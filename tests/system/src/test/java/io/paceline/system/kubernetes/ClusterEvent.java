@@ -82,7 +82,7 @@ enum ClusterEvent {
     return this == SHUTDOWN || this == CRASH;
   }
 
-  /** Whether nothing is left for this event to do on the node of an earlier one. */
+  /** Returns whether nothing is left for this event to do on the node of an earlier one. */
   boolean needsAnotherNodeThan(ClusterEvent earlier) {
     return earlier.endsNode() || (earlier == NO_AGENT && this == KILLED_AGENT);
   }

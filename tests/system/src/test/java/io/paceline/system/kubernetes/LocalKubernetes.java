@@ -18,7 +18,7 @@ import java.util.Map;
 import org.awaitility.core.ConditionFactory;
 
 /**
- * The cluster of the script {@code cluster}: the nodes n1 to n3, and a machine outside. Commands
+ * The cluster of the {@code cluster} script: the nodes n1 to n3, and a machine outside. Commands
  * run on that machine, in a folder that has the project's {@code deploy}. Thread-safe.
  */
 final class LocalKubernetes implements AutoCloseable {
