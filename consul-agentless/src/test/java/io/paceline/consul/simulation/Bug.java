@@ -19,7 +19,7 @@ enum Bug {
   NONE(Guarantee.MEMBERS_SURVIVE, Kind.values()),
 
   /** Treats an error, such as one for a deleted token, as an empty list. */
-  ERROR_IS_EMPTY(Guarantee.NO_FALSE_DENIAL, Kind.TOKEN_DELETED),
+  ERROR_IS_EMPTY(Guarantee.NO_FALSE_NEGATIVE, Kind.TOKEN_DELETED),
 
   /** Trusts a server that has lost the leader. */
   IGNORES_LAST_CONTACT(Guarantee.NO_DEAD_INSTANCE, Kind.SERVER_ISOLATED),

@@ -55,7 +55,7 @@ final class ConsulSimulationTest {
     assertThat(failures).isEmpty();
     assertThat(examined)
         .contains(
-            Guarantee.NO_FALSE_DENIAL, Guarantee.NO_DEAD_INSTANCE, Guarantee.ALWAYS_AN_ANSWER);
+            Guarantee.NO_FALSE_NEGATIVE, Guarantee.NO_DEAD_INSTANCE, Guarantee.ALWAYS_AN_ANSWER);
   }
 
   @Test

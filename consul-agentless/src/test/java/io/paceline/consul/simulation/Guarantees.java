@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  */
 final class Guarantees {
   enum Guarantee {
-    NO_FALSE_DENIAL,
+    NO_FALSE_NEGATIVE,
     NO_DEAD_INSTANCE,
     VIEWS_BECOME_EQUAL,
     NOTHING_GROWS,
@@ -44,7 +44,7 @@ final class Guarantees {
     }
   }
 
-  private static final Duration DENIAL_BOUND = Duration.ofSeconds(30);
+  private static final Duration NEGATIVE_BOUND = Duration.ofSeconds(30);
   private static final Duration DEAD_BOUND = Duration.ofSeconds(20);
   private static final Duration ANSWER_BOUND = Duration.ofSeconds(30);
 
@@ -90,7 +90,8 @@ final class Guarantees {
     boolean current = view.freshness().isCurrent();
     for (Endpoint endpoint : truth) {
       if (mustBeKnown(viewer, endpoint)) {
-        require(Guarantee.NO_FALSE_DENIAL, !(current && offered.isEmpty()), viewer, view, endpoint);
+        require(
+            Guarantee.NO_FALSE_NEGATIVE, !(current && offered.isEmpty()), viewer, view, endpoint);
       }
       if (mustBeGone(viewer, endpoint)) {
         boolean shown = current && offered.contains(endpoint.toString());
@@ -111,7 +112,7 @@ final class Guarantees {
     boolean gossiped = isGossiped(endpoint) && !viewer.lacksItsCluster();
     if (gossiped
         && viewer.wasPartitionedFromItsOnlyPeer()
-        && !viewer.partitionedFromPeers.isOverFor(DENIAL_BOUND)) {
+        && !viewer.partitionedFromPeers.isOverFor(NEGATIVE_BOUND)) {
       return false;
     }
     Stream<ConsulOutage> ofOwner =
@@ -127,7 +128,7 @@ final class Guarantees {
     return (gossiped || world.dataLoss.isOverFor(REPAIR_BOUND))
         && Stream.of(Stream.of(endpoint.dead, viewer.paused), ofOwner, ofPath)
             .flatMap(outages -> outages)
-            .allMatch(outage -> outage.isOverFor(DENIAL_BOUND));
+            .allMatch(outage -> outage.isOverFor(NEGATIVE_BOUND));
   }
 
   private boolean mustBeGone(Host viewer, Endpoint endpoint) {
