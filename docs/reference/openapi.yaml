@@ -9,7 +9,7 @@ info:
 
     Each operation names the permission it requires: `read`, `register` or `operate`. The
     `operate` permission includes the other two. A request without a token has the permissions of the agent's
-    option `--http-anonymous`.
+    `--http-anonymous` option.
 
     The `pretty` parameter indents any JSON response. Clients should ignore unknown fields.
   license:
@@ -195,8 +195,8 @@ paths:
       tags: [Services]
       summary: Drain all instances of this agent
       description: |
-        Works like draining a single instance. It drains either all instances or none, so the permission
-        `register` must cover all their services.
+        Works like draining a single instance. It drains either all instances or none, so the `register`
+        permission must cover all their services.
       security: [{bearer: [register]}, {header: [register]}, {query: [register]}]
       parameters:
         - $ref: '#/components/parameters/Enable'

@@ -140,7 +140,7 @@ final class Claims {
 
   /**
    * Handles a conflict. An established name is probed again, and a name that is being probed is
-   * given up.
+   * abandoned.
    */
   void onConflict(long now, Claim claim) {
     conflicts.add(now);
