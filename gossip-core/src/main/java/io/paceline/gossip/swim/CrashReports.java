@@ -38,6 +38,12 @@ final class CrashReports {
   private static final int FANOUT = 16;
 
   /**
+   * How many peers a watcher sends its own report to. In clusters up to this size, no member waits
+   * for a forwarded report, which is delayed by the forwarder's check.
+   */
+  private static final int WATCHER_FANOUT = 128;
+
+  /**
    * How many steps fit into the probe timeout. A check pings once per step: every 10 ms on a LAN.
    */
   private static final int STEPS_PER_PROBE_TIMEOUT = 50;
@@ -134,21 +140,12 @@ final class CrashReports {
     return check;
   }
 
-  /**
-   * Returns the length of a step: enough for an ack from this member, and longer while the local
-   * member is slow itself (Lifeguard).
-   */
-  private long stepNanos(String member) {
-    long shortest = core.config.probe().timeout().toNanos() / STEPS_PER_PROBE_TIMEOUT;
-    return core.health.scale(Math.max(shortest, pings.roundTrips().timeoutNanos(member)));
-  }
-
   /** The evidence about one member: the local pings, and the watchers that have reported it. */
   private final class Check {
     private final SwimMember member;
     private final PendingPing ping;
     private final List<String> watchers = new ArrayList<>();
-    private int steps;
+    private long waitedNanos;
     private boolean refused;
     private boolean failed;
 
@@ -177,12 +174,20 @@ final class CrashReports {
 
     /**
      * Runs a step. Each step starts when the previous one ends, so a pause of this process uses up
-     * only one.
+     * only one. Steps are longer while the local member is slow (Lifeguard). A distant member gets
+     * at least the two round trips that a ping over TCP needs.
      */
     private void step(long nowNanos) {
-      if (steps++ < (refused ? STEPS_IF_REFUSED : STEPS_IF_SILENT)) {
+      long localStepNanos =
+          core.health.scale(core.config.probe().timeout().toNanos() / STEPS_PER_PROBE_TIMEOUT);
+      long overTcpNanos = 2 * pings.roundTrips().timeoutNanos(member.name());
+      int steps = refused ? STEPS_IF_REFUSED : STEPS_IF_SILENT;
+      if (waitedNanos < Math.max(steps * localStepNanos, overTcpNanos)) {
+        long stepNanos =
+            Math.max(localStepNanos, (overTcpNanos + STEPS_IF_SILENT - 1) / STEPS_IF_SILENT);
+        waitedNanos += stepNanos;
         ping.sendUdp();
-        ping.timeoutAt(nowNanos + stepNanos(member.name()), this::step);
+        ping.timeoutAt(nowNanos + stepNanos, this::step);
       } else {
         failed = true; // the ping stays open: a late ack still disproves the crash
         String detail = refused ? "crash check: no ack, connection refused" : "crash check: no ack";
@@ -224,11 +229,14 @@ final class CrashReports {
         return;
       }
       List<String> expected = ring.get().predecessors(member.name());
-      if (watchers.size() >= Math.min(2, expected.size())) {
+      boolean confirmed = watchers.size() >= Math.min(2, expected.size());
+      if (confirmed) {
         membership.onCrashed(nowNanos, suspect, watchers);
-        send(expected);
-      } else if (newWatchers.contains(core.localName)) {
-        send(expected);
+      }
+      if (newWatchers.contains(core.localName)) {
+        send(expected, WATCHER_FANOUT);
+      } else if (confirmed) {
+        send(expected, FANOUT);
       }
     }
 
@@ -236,9 +244,9 @@ final class CrashReports {
      * Forwards the reports. The other watchers always get them, so that two reports meet in one
      * place. The member gets them too, so that it can refute.
      */
-    private void send(List<String> otherWatchers) {
+    private void send(List<String> otherWatchers, int fanout) {
       Set<String> receivers = new LinkedHashSet<>(otherWatchers);
-      receivers.addAll(ring.get().random(core.random, FANOUT));
+      receivers.addAll(ring.get().random(core.random, fanout));
       receivers.add(member.name());
       receivers.remove(core.localName);
       for (String name : receivers) {

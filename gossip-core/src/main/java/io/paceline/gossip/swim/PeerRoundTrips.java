@@ -1,18 +1,24 @@
 package io.paceline.gossip.swim;
 
 import io.paceline.gossip.swim.PendingPings.PendingPing;
+import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The latest round trip to each peer, from a probe or from the handshake of a watch. All timeouts
- * for that peer scale with it (rule S2). Network coordinates are unsuitable, because they take
- * minutes to converge.
+ * Estimates the round trip to each peer as the minimum of its latest samples, like NTP's clock
+ * filter (RFC 5905, section 10). A pause of either process can only lengthen a sample: a starting
+ * JVM can take 100 ms for its first ack. All timeouts for a peer scale with the estimate (rule S2).
+ * Network coordinates are unsuitable, because they take minutes to converge.
  */
 final class PeerRoundTrips {
-  /** Round trips this short do not extend any timeout. */
+  private static final int WINDOW = 3;
+
+  /** An estimate this short is not worth refining, because it extends no timeout. */
   private static final long NEGLIGIBLE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   /** The round trip that is assumed before the first measurement. */
@@ -23,7 +29,7 @@ final class PeerRoundTrips {
 
   private final SwimCore core;
   private final PendingPings pings;
-  private final Map<String, Long> nanosByPeer = new HashMap<>();
+  private final Map<String, Queue<Long>> samplesByPeer = new HashMap<>();
 
   PeerRoundTrips(SwimCore core, PendingPings pings) {
     this.core = core;
@@ -31,28 +37,33 @@ final class PeerRoundTrips {
   }
 
   /**
-   * Records a measurement. An unexpectedly long one is repeated once, because it may include a
-   * pause of either process: a starting JVM can take 100 ms for its first ack.
+   * Records a sample from a probe or a watch handshake. Those can be minutes apart, so extra pings
+   * fill a new peer's window (NTP: iburst).
    */
   void record(long nowNanos, String peer, long nanos) {
     if (!core.table.isUp(peer)) {
       return;
     }
-    Long before = nanosByPeer.put(peer, Math.min(nanos, longestNanos()));
-    if (nanos > NEGLIGIBLE_NANOS && (before == null || nanos > 2 * before)) {
+    Queue<Long> samples = samplesByPeer.computeIfAbsent(peer, name -> new ArrayDeque<>(WINDOW));
+    if (samples.size() == WINDOW) {
+      samples.remove();
+    }
+    samples.add(Math.min(nanos, longestNanos()));
+    if (samples.size() < WINDOW && nanos(peer) > NEGLIGIBLE_NANOS) {
       core.timers.at(
-          nowNanos + core.config.gossip().interval().toNanos(), now -> measureAgain(now, peer));
+          nowNanos + core.config.gossip().interval().toNanos(), now -> measure(now, peer));
     }
   }
 
-  private void measureAgain(long sentNanos, String peer) {
+  private void measure(long sentNanos, String peer) {
     SwimMember member = core.table.get(peer);
     if (member != null && member.state().isUp()) {
       PendingPing ping = pings.addForAddress(peer, member.address());
       ping.whenAcked(
-          (now, from, ack) ->
-              nanosByPeer.computeIfPresent(
-                  peer, (name, first) -> Math.min(first, now - sentNanos)));
+          (now, from, ack) -> {
+            ping.end();
+            record(now, peer, now - sentNanos);
+          });
       ping.timeoutAt(sentNanos + longestNanos(), now -> ping.end());
       ping.sendUdp();
     }
@@ -68,16 +79,17 @@ final class PeerRoundTrips {
 
   void onMember(SwimMember member) {
     if (member.state().isDown()) {
-      nanosByPeer.remove(member.name());
+      samplesByPeer.remove(member.name());
     }
   }
 
   long nanos(String peer) {
-    Long measured = nanosByPeer.get(peer);
-    if (measured != null) {
-      return measured;
+    Queue<Long> samples = samplesByPeer.get(peer);
+    if (samples != null) {
+      return Collections.min(samples);
     }
-    List<Long> others = nanosByPeer.values().stream().limit(MEDIAN_OF).sorted().toList();
+    List<Long> others =
+        samplesByPeer.keySet().stream().limit(MEDIAN_OF).map(this::nanos).sorted().toList();
     return others.isEmpty() ? INITIAL_NANOS : others.get((others.size() - 1) / 2);
   }
 

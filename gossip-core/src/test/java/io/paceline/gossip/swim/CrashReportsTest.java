@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Watches and crash reports at one of four members, which watches all others; LAN timing. */
 class CrashReportsTest {
@@ -185,6 +187,37 @@ class CrashReportsTest {
 
   @Test
   @Promise("S2")
+  void the_check_of_a_distant_member_takes_three_round_trips_even_without_a_refusal() {
+    measureB(150);
+    report(2, "c", "d");
+    a.pass(449);
+    assertThat(a.member("b").crashed()).isFalse();
+    a.pass(1);
+    assertThat(a.member("b").crashed()).isTrue();
+  }
+
+  /** Reopens b's watch, which yields one sample of the round trip. */
+  private void sampleB(long incarnation, long millis) {
+    a.receive(B, TestEngine.alive(incarnation, "b"));
+    a.pass(2 * millis);
+    ack(lastToB(true));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, true", "2, true", "3, false"})
+  @Promise("S2")
+  void only_three_slow_samples_in_a_row_lengthen_a_check(int slowSamples, boolean crashed) {
+    sampleB(2, 1);
+    for (int i = 1; i <= slowSamples; i++) {
+      sampleB(2 + i, 100);
+    }
+    report(2 + slowSamples, "c", "d");
+    a.pass(50);
+    assertThat(a.member("b").crashed()).isEqualTo(crashed);
+  }
+
+  @Test
+  @Promise("S2")
   void a_distant_member_does_not_lengthen_the_check_of_a_near_one() {
     a.passAcking(3_000, true, false);
     measureB(150);
@@ -196,7 +229,7 @@ class CrashReportsTest {
   @Test
   void a_member_that_has_measured_no_round_trip_assumes_a_slow_network() {
     TestEngine fresh = reportedToANewMember();
-    fresh.pass(449);
+    fresh.pass(179);
     assertThat(fresh.member("b").crashed()).isFalse();
     fresh.pass(1);
     assertThat(fresh.member("b").crashed()).isTrue();

@@ -58,6 +58,9 @@ final class SimulatedHistory {
   /** Up to this size, each query covers all services, and no group can be a minority. */
   private static final int SMALL = 3;
 
+  /** The round trip of {@link NetworkOptions#calm}, to which the distances are added. */
+  private static final int BASE_ROUND_TRIP_MILLIS = 2;
+
   /** What each member may add to its round trips, in milliseconds. */
   enum Distances {
     NONE(0),
@@ -119,7 +122,7 @@ final class SimulatedHistory {
     recorder = new Recorder(() -> simulation.now().toMillis());
     List<Integer> millis = Stream.generate(() -> sample(distances.millis)).limit(members).toList();
     int longestRoundTrip = millis.stream().sorted().skip(members - 2L).reduce(0, Integer::sum);
-    recorder.add(new Delayed(0, longestRoundTrip));
+    recorder.add(new Delayed(0, longestRoundTrip + BASE_ROUND_TRIP_MILLIS));
     for (int i = 1; i <= members; i++) {
       VirtualNode node = simulation.addNode("n" + i);
       node.distance(Duration.ofMillis(millis.get(i - 1)));

@@ -15,10 +15,11 @@ public final class Bounds {
   static final long CRASH_MILLIS = 1_000;
 
   /**
-   * The same between distant members. The news takes up to four hops, and each costs half a round
-   * trip on the way and three for the receiver's own check.
+   * The crash bound on simulated links that are too slow for {@link #CRASH_MILLIS}. The closed
+   * connection and the watcher's report each travel for half a round trip, and the watcher and the
+   * receiver each check for three.
    */
-  static final long CRASH_ROUND_TRIPS = 14;
+  static final long CRASH_ROUND_TRIPS = 7;
 
   /** Until a member and its peers see each other as alive again after an outage. */
   static final long REJOIN_MILLIS = 10_000;

@@ -96,7 +96,7 @@ public final class GroundTruth {
         .orElse(NEVER);
   }
 
-  /** The longest round trip within a cluster, or 0 on a local network. */
+  /** Returns the longest round trip of a simulated cluster, or 0 for a real run. */
   long roundTripMillis() {
     return roundTripMillis;
   }

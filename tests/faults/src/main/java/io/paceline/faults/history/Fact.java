@@ -37,7 +37,7 @@ public sealed interface Fact {
     }
   }
 
-  /** The network delays packets throughout the run, by up to this round trip within a cluster. */
+  /** The longest round trip of a simulated cluster. Real runs never record this fact. */
   record Delayed(long atMillis, long roundTripMillis) implements Fact {
     @Override
     public String describe() {

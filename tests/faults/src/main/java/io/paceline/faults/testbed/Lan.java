@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * between the datacenters. Thread-safe.
  */
 final class Lan {
-  static final int DELAYED_ROUND_TRIP_MILLIS = 100;
+  private static final int DELAYED_ROUND_TRIP_MILLIS = 100;
 
   private final IsolatedHost router; // shared by all datacenters
   private final String datacenter;

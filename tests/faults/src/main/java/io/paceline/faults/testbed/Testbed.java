@@ -3,7 +3,6 @@ package io.paceline.faults.testbed;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.faults.history.Fact.Configured;
-import io.paceline.faults.history.Fact.Delayed;
 import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Observer;
 import io.paceline.faults.history.Recorder;
@@ -136,7 +135,6 @@ public final class Testbed implements AutoCloseable {
     machines.add(machine);
     if (modes.contains(Mode.DELAY) && name.equals(lan.datacenter() + "-2")) {
       lan.delay(name);
-      recorder.add(new Delayed(recorder.nowMillis(), Lan.DELAYED_ROUND_TRIP_MILLIS));
     }
     return machine;
   }

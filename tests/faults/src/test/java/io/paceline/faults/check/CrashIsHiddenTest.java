@@ -35,10 +35,10 @@ class CrashIsHiddenTest {
   }
 
   @Test
-  void the_bound_is_14_round_trips_if_that_is_longer() {
-    assertThat(killed(Observer.Api.JAVA).add(new Delayed(0, 70)).violations(GUARANTEE))
-        .containsExactly(61, 62);
+  void the_bound_is_7_round_trips_if_that_is_longer() {
     assertThat(killed(Observer.Api.JAVA).add(new Delayed(0, 140)).violations(GUARANTEE))
+        .containsExactly(61, 62);
+    assertThat(killed(Observer.Api.JAVA).add(new Delayed(0, 280)).violations(GUARANTEE))
         .containsExactly(62);
   }
 

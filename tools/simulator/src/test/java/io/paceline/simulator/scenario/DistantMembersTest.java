@@ -5,14 +5,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.engine.EngineEvent;
 import io.paceline.simulator.Checker;
+import io.paceline.simulator.ConvergedStart;
 import io.paceline.simulator.NetworkOptions;
+import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** The default settings with round trips of 270 to 540 ms, and 2 % loss. */
+/** The default settings on a network with long round trips. */
 final class DistantMembersTest {
+  @Test
+  void a_crash_is_hidden_within_a_second_among_100_members_that_are_130_ms_apart() {
+    Simulation simulation = ConvergedStart.cluster(1, SimulationOptions.lan(), 100);
+    simulation.nodes().forEach(node -> node.distance(Duration.ofMillis(65)));
+    simulation.run(Duration.ofSeconds(3));
+    simulation.node("n0").crashWithAddress();
+    simulation.run(Duration.ofSeconds(1));
+    assertThat(simulation.nodes())
+        .filteredOn(VirtualNode::isUp)
+        .allMatch(node -> node.member("n0").orElseThrow().crashed());
+  }
+
+  /** Round trips take 270 to 540 ms, and 2 % of the packets are lost. */
   @Test
   void lost_packets_and_reset_connections_cause_no_suspicion_and_no_warning() {
     NetworkOptions far =
