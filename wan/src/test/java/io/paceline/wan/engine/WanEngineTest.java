@@ -555,7 +555,7 @@ final class WanEngineTest {
   void a_subscription_has_the_documented_bytes() {
     assertThat(
             HexFormat.of().formatHex(WanCodec.encode(new Subscribe(WEB, 7, true, 0)).toByteArray()))
-        .isEqualTo(WireDocument.example("Example of a subscription"));
+        .isEqualTo(WireDocument.example("Example subscription"));
   }
 
   private void sendEndlessUpdate() {

@@ -147,7 +147,7 @@ final class ProductionHostsIT {
   }
 
   private static void replaceConsulAgent(ConsulInstallation consul, InitSystem host) {
-    String heading = "Run a separate cluster beside Consul";
+    String heading = "Run a separate cluster alongside Consul";
     host.sh("install -o paceline -m 600 /dev/null /etc/paceline/consul.token");
     host.write("/etc/paceline/consul.token", consul.createToken(host.name()));
     settings("replace-consul-agents", heading).forEach(lines -> configure(host, lines));
@@ -201,7 +201,7 @@ final class ProductionHostsIT {
 
   /** Adds HTTPS, the forwarder and monitoring, with one restart of each agent. */
   private LookupLoad finishSetup() throws IOException {
-    String monitor = "Let Prometheus collect the metrics";
+    String monitor = "Scrape the metrics with Prometheus";
     String secondAgent = "Keep resolving names while an agent restarts";
     for (InitSystem host : hosts.subList(0, 2)) {
       configure(host, settings("forward-dns", secondAgent).get(0));
@@ -264,7 +264,7 @@ final class ProductionHostsIT {
     rotateGossipKey(load);
     renewCertificates(load);
     replaceVersion(load, next, commands("upgrade", "Upgrade each agent"));
-    replaceVersion(load, current, commands("upgrade", "Go back to the previous version"));
+    replaceVersion(load, current, commands("upgrade", "Roll back to the previous version"));
     for (InitSystem host : hosts) {
       host.reboot();
       String others = addresses(hosts.stream().filter(other -> !other.equals(host)));

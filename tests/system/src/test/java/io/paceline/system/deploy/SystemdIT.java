@@ -109,7 +109,7 @@ class SystemdIT {
                   .equals("127.0.0.1\n");
       eventually(resolves);
 
-      guide.blocks("Replace the agent of one host", "sh").forEach(system::sh);
+      guide.blocks("Replace the agent on one host", "sh").forEach(system::sh);
       eventually(resolves);
       system.sh("systemctl reload consul");
       eventually(() -> system.sh("journalctl -u consul").contains("reload: read"));

@@ -170,7 +170,7 @@ class KubernetesIT {
         "{.status.podIP}|{.status.conditions[?(@.type==\"Ready\")].status}|{.metadata.deletionTimestamp}";
     try (TimedOutput changes = cluster.watch("pods -l app=web", fields)) {
       patiently().until(() -> changes.lines().size() >= old.size());
-      run("Update an application without a failed call");
+      run("Update an application without failed requests");
       patiently().until(() -> addresses("pods -l app=web").stream().noneMatch(old::contains));
       for (Line line : changes.lines()) {
         String[] pod = line.text().split("\\|", -1);
