@@ -77,10 +77,13 @@ class PromisesTest {
   @Test
   void the_specification_names_the_tests_of_each_rule() throws IOException {
     String page =
-        Pattern.compile("(?ms)(^### ([A-Z]\\d+)\\..*?^\\*Tests:\\*).*?$")
+        Pattern.compile("(?ms)(^### ([A-Z]\\d+)\\.[^\\n]*(?:\\n(?!#)[^\\n]*)*?\\n\\*Tests:\\*).*?$")
             .matcher(Files.readString(SPECIFICATION))
             .replaceAll(rule -> "$1 " + testsOf(rule.group(2)));
 
+    assertThat(find("(?m)^(\\*Tests:\\*)", page))
+        .as("one list of tests for each rule")
+        .hasSameSizeAs(find("(?m)^### ([A-Z]\\d+)\\.", page));
     GeneratedPage.assertFileIsCurrent(SPECIFICATION, page);
   }
 
