@@ -9,7 +9,11 @@ import java.time.Duration;
  *
  * <p>Reading that index is cheap, but a server scans its whole catalog for the only query that
  * blocks on it. So the index is polled, and that query is used only while the catalog is quiet. A
- * failure counts as a change. This class belongs to the driver's thread.
+ * failure counts as a change.
+ *
+ * <p>A server counts an aborted query against its connection limit until the wait is over. An
+ * obsolete query is therefore left to end by itself, and the index is polled until then. This class
+ * is confined to the driver thread.
  */
 public final class CatalogActivity {
   private static final long QUIET_NANOS = Duration.ofSeconds(30).toNanos();
@@ -17,7 +21,9 @@ public final class CatalogActivity {
   private final ServerGroup servers;
   private final Runnable onChange;
 
-  private Pending<Long> request = Pending.of(0L);
+  private Pending<Long> request = Pending.none();
+  private Pending<Long> blocking = Pending.none();
+  private boolean quiet; // whether the blocking query replaces the polls
   private long index; // 0 if it is unknown
   private long changedAt;
 
@@ -34,11 +40,11 @@ public final class CatalogActivity {
     return ConsulRequest.get(timeout, "health", "checks", "_probe").indexOnly();
   }
 
-  /** Reads the index, unless a request is in progress. An agent has no such index. */
+  /** Reads the index or waits for it to change, unless that is in progress. */
   void poll(ConsulAddress server) {
-    if (servers.kind() == ServerKind.AGENT) {
-      onChange.run();
-    } else if (!request.isOpen()) {
+    if (quiet && !blocking.isOpen()) {
+      block(server);
+    } else if (!quiet && !request.isOpen()) {
       request = send(server, indexRequest(servers.requestDeadline()));
       request.onResult(found -> onPolled(server, found), e -> changeTo(0));
     }
@@ -47,30 +53,26 @@ public final class CatalogActivity {
   private void onPolled(ConsulAddress server, long found) {
     if (found != index || found == 0) {
       changeTo(found);
-    } else if (servers.nanoTime() - changedAt >= QUIET_NANOS) {
+    } else if (servers.nanoTime() - changedAt >= QUIET_NANOS && !blocking.isOpen()) {
+      quiet = true;
       onChange.run(); // a load balancer may have sent the last reads to a server that lagged
       block(server);
     }
   }
 
   private void block(ConsulAddress server) {
-    Duration wait = servers.blockingWait();
-    long waitEndsAt = servers.nanoTime() + wait.toNanos();
     ConsulRequest noNodes =
         ConsulRequest.get(servers.requestDeadline(), "internal", "ui", "nodes")
             .with("filter", "Node == \"\"")
             .with(ReadConsistency.STALE);
-    request = send(server, noNodes.blocking(index, wait));
-    request.onResult(
-        found -> {
-          // Restoring a backup ends the wait early, with the old index.
-          if (found == index && servers.nanoTime() - waitEndsAt >= 0) {
-            block(server);
-          } else {
-            changeTo(found);
-          }
-        },
-        e -> changeTo(0));
+    blocking = send(server, noNodes.blocking(index, servers.blockingWait()));
+    blocking.onResult(this::onWoken, e -> onWoken(0));
+  }
+
+  private void onWoken(long found) {
+    if (quiet && found != index) {
+      changeTo(found);
+    }
   }
 
   private Pending<Long> send(ConsulAddress server, ConsulRequest read) {
@@ -85,15 +87,21 @@ public final class CatalogActivity {
   }
 
   private void changeTo(long found) {
-    request.cancel();
+    reset();
     index = found;
     changedAt = servers.nanoTime();
     onChange.run();
   }
 
-  /** Aborts the request, and forgets the index. */
+  /** Forgets the index, and goes back to polling. */
   void reset() {
     request.cancel();
+    quiet = false;
     index = 0;
+  }
+
+  void abort() {
+    reset();
+    blocking.cancel();
   }
 }

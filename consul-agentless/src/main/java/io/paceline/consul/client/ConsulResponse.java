@@ -58,23 +58,14 @@ public final class ConsulResponse {
    * @param lastContactMillis how long ago the server heard from the leader
    * @param filteredByAcls whether ACLs filtered the results
    * @param defaultDeny whether the default ACL policy is deny
-   * @param retryAfterSeconds when to retry
    */
   public record Headers(
       OptionalLong index,
       Optional<Boolean> knownLeader,
       OptionalLong lastContactMillis,
       boolean filteredByAcls,
-      boolean defaultDeny,
-      OptionalLong retryAfterSeconds) {
-    public static final Headers NONE =
-        new Headers(
-            OptionalLong.empty(),
-            Optional.empty(),
-            OptionalLong.empty(),
-            false,
-            false,
-            OptionalLong.empty());
+      boolean defaultDeny) {
+    public static final Headers NONE = parse(name -> null);
 
     public static Headers parse(Function<String, @Nullable String> header) {
       return new Headers(
@@ -82,8 +73,7 @@ public final class ConsulResponse {
           Optional.ofNullable(header.apply("X-Consul-KnownLeader")).map("true"::equals),
           number(header.apply("X-Consul-LastContact")),
           "true".equals(header.apply("X-Consul-Results-Filtered-By-ACLs")),
-          "deny".equals(header.apply("X-Consul-Default-Acl-Policy")),
-          number(header.apply("Retry-After")));
+          "deny".equals(header.apply("X-Consul-Default-Acl-Policy")));
     }
 
     private static OptionalLong number(@Nullable String text) {
@@ -94,6 +84,18 @@ public final class ConsulResponse {
         return OptionalLong.empty();
       }
     }
+  }
+
+  /** Returns a copy whose index is 0. */
+  ConsulResponse withIndexReset() {
+    Headers reset =
+        new Headers(
+            OptionalLong.of(0),
+            headers.knownLeader,
+            headers.lastContactMillis,
+            headers.filteredByAcls,
+            headers.defaultDeny);
+    return new ConsulResponse(status, reset, content, gzipped, bytesMax);
   }
 
   public boolean isSuccess() {

@@ -1,13 +1,21 @@
 package io.paceline.consul.client;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonPrimitive;
 import io.paceline.common.validation.Names;
 import io.paceline.consul.client.Pending.Done;
+import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +28,10 @@ import org.slf4j.LoggerFactory;
 public final class DatacenterCheck {
   private static final Logger log = LoggerFactory.getLogger(DatacenterCheck.class);
 
+  /** Requests share a check only if they have the same deadline, so that none waits longer. */
+  private record Key(ConsulAddress server, Duration deadline) {}
+
+  private final Map<Key, List<Pending<Done>>> waiting = new HashMap<>();
   private final String expected;
   private final Consumer<String> onMismatch;
   private boolean done;
@@ -57,13 +69,15 @@ public final class DatacenterCheck {
   }
 
   /**
-   * Verifies the response to {@link #request}, and then sends the next request. If only the check
-   * is refused, a proxy is blocking its path, so it is skipped from then on.
+   * Verifies the server's datacenter, and then sends the next request. If only the check is
+   * refused, a proxy is blocking its path, so it is skipped from then on.
    */
   Pending<ConsulResponse> verifyThen(
-      Pending<ConsulResponse> datacenters, Supplier<Pending<ConsulResponse>> next) {
-    return datacenters
-        .map(this::verify)
+      ConsulAddress server,
+      Duration deadline,
+      Function<ConsulRequest, Pending<ConsulResponse>> send,
+      Supplier<Pending<ConsulResponse>> next) {
+    return check(new Key(server, deadline), send)
         .recover(
             e ->
                 ServerGroup.isRefusal(e) || e.kind() == Kind.NOT_FOUND
@@ -80,6 +94,20 @@ public final class DatacenterCheck {
               }
               return response;
             });
+  }
+
+  private Pending<Done> check(Key key, Function<ConsulRequest, Pending<ConsulResponse>> send) {
+    Pending<Done> checked = new Pending<>();
+    List<Pending<Done>> sharing = waiting.computeIfAbsent(key, absent -> new ArrayList<>());
+    sharing.add(checked);
+    if (sharing.size() == 1) {
+      send.apply(request(key.deadline()))
+          .map(this::verify)
+          .onResult(
+              passed -> requireNonNull(waiting.remove(key)).forEach(one -> one.complete(passed)),
+              e -> requireNonNull(waiting.remove(key)).forEach(one -> one.fail(e)));
+    }
+    return checked;
   }
 
   private Done verify(ConsulResponse response) throws ConsulException {

@@ -63,6 +63,13 @@ public final class Pending<T> {
     return of(Done.DONE);
   }
 
+  /** Returns a canceled result, which stands for a request that has not been sent. */
+  public static <T> Pending<T> none() {
+    Pending<T> result = new Pending<>();
+    result.cancel();
+    return result;
+  }
+
   /** Returns a result that has already failed. */
   public static <T> Pending<T> failed(ConsulException failure) {
     Pending<T> result = new Pending<>();

@@ -19,7 +19,6 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.paceline.consul.client.WireRequest.Pool;
-import io.paceline.consul.client.WireRequest.Reuse;
 import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.PoolAgent;
 import io.paceline.consul.status.ConsulException;
@@ -99,8 +98,8 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
     Exchange last = exchanges.peekLast();
     return (channel == null || channel.isActive())
         && (last == null
-            || (last.request.reuse() == Reuse.PIPELINED
-                && next.request.reuse() == Reuse.PIPELINED));
+            || (last.request.reuse().isPipelined()
+                && last.request.reuse() == next.request.reuse()));
   }
 
   void send(Exchange next) {

@@ -292,7 +292,9 @@ public final class ServerGroup implements AutoCloseable {
     }
     Duration deadline = request.index() > 0 ? requestDeadline() : request.deadline();
     return check.verifyThen(
-        sendUnchecked(server, DatacenterCheck.request(deadline)),
+        server,
+        deadline,
+        read -> sendUnchecked(server, read),
         () -> sendWithToken(server, request));
   }
 
@@ -318,7 +320,9 @@ public final class ServerGroup implements AutoCloseable {
             response -> {
               ConsulResponse accepted = accept(server, request, response);
               blockingWait.onResponse(sentAt, driver.nanoTime());
-              return accepted;
+              return isInterrupted(request, sentAt, accepted)
+                  ? accepted.withIndexReset()
+                  : accepted;
             })
         .recover(
             e -> {
@@ -328,6 +332,18 @@ public final class ServerGroup implements AutoCloseable {
               }
               throw recordFailure(server, request, e);
             });
+  }
+
+  /**
+   * Returns whether a wait has ended early without a new index. A server does that when it restores
+   * a backup, and still sends the old result. Callers see an index that has gone backwards instead,
+   * so they start over.
+   */
+  private boolean isInterrupted(ConsulRequest request, long sentAt, ConsulResponse response) {
+    return kind == ServerKind.CONSUL
+        && request.index() > 0
+        && response.headers().index().orElse(0) == request.index()
+        && driver.nanoTime() - sentAt < request.blockingWait().toNanos();
   }
 
   /**

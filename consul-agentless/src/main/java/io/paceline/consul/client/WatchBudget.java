@@ -24,27 +24,30 @@ import org.slf4j.LoggerFactory;
  * address. Other sharing, such as NAT, shows only when a server refuses a connection. The process
  * then holds none either, so that registrations and other clients get through.
  *
- * <p>This class belongs to the driver's thread.
+ * <p>This class is confined to the driver thread.
  */
 final class WatchBudget {
   private static final Logger log = LoggerFactory.getLogger(WatchBudget.class);
 
-  /** How long a decision lasts. Trying again after a refusal may exhaust the limit for everyone. */
+  /** How long a decision lasts. A retry may exhaust the limit for other clients again. */
   private static final long VALID_NANOS = Duration.ofHours(1).toNanos();
 
   /** Long enough for several probes, each of which finds out whether the limit is exhausted. */
   private static final long TRIAL_NANOS = Duration.ofSeconds(40).toNanos();
 
   private final ServerGroup servers;
+  private final boolean limited;
   private final Runnable onChange;
 
-  private Pending<JsonElement> request = Pending.of(new JsonArray());
+  private Pending<JsonElement> request = Pending.none();
   private int watches;
   private long grantedAt;
   private long expiresAt;
 
-  WatchBudget(ServerGroup servers, Runnable onChange) {
+  /** Creates a budget, which is fixed unless the servers' connections are {@code limited}. */
+  WatchBudget(ServerGroup servers, boolean limited, Runnable onChange) {
     this.servers = servers;
+    this.limited = limited;
     this.onChange = onChange;
     this.expiresAt = servers.nanoTime();
   }
@@ -55,7 +58,7 @@ final class WatchBudget {
 
   /** Returns whether the budget is so new that it may still turn out to exhaust the limit. */
   boolean isOnTrial() {
-    return servers.kind() == ServerKind.CONSUL && servers.nanoTime() - grantedAt < TRIAL_NANOS;
+    return limited && servers.nanoTime() - grantedAt < TRIAL_NANOS;
   }
 
   /** Decides on the budget, unless the last decision is still valid. */
@@ -63,7 +66,7 @@ final class WatchBudget {
     if (servers.nanoTime() - expiresAt < 0 || request.isOpen()) {
       return;
     }
-    if (servers.config().maxWatches().isPresent() || servers.kind() == ServerKind.AGENT) {
+    if (servers.config().maxWatches().isPresent() || !limited) {
       set(servers.config().maxWatches().orElse(ClientConfig.WATCHES_MAX));
       return;
     }
@@ -100,9 +103,9 @@ final class WatchBudget {
             || (ip.isLoopbackAddress() && ips.stream().noneMatch(InetAddress::isLoopbackAddress)));
   }
 
-  /** Gives up the budget if a request has failed because of the connection limit. */
+  /** Releases the budget if a request has failed because of the connection limit. */
   void onFailure(ConsulException e) {
-    if (servers.kind() == ServerKind.CONSUL && isOverLimit(e)) {
+    if (limited && isOverLimit(e)) {
       if (watches > 0) {
         log.warn(
             "Consul accepts no more connections from this address; polling instead of watching for about an hour. To avoid that, raise limits.http_max_conns_per_client on the servers: {}",

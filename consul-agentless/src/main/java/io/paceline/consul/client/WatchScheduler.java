@@ -5,8 +5,10 @@ import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A server counts the connection of an aborted query until that query's wait is over. So queries
  * that may soon be aborted get a short wait, and held queries are rarely displaced.
  *
- * <p>This class belongs to the driver's thread.
+ * <p>This class is confined to the driver thread.
  */
 public final class WatchScheduler {
   /** The limit on concurrent pipelined reads, which share a connection. */
@@ -43,6 +45,10 @@ public final class WatchScheduler {
   private static final Duration TRIAL_WAIT = Duration.ofSeconds(15);
 
   private final ServerGroup servers;
+
+  /** Whether the servers are agents, which have no catalog index and no low connection limit. */
+  private final boolean agents;
+
   private final WatchBudget budget;
   private final CatalogActivity activity;
   private final Alarm tick;
@@ -52,9 +58,8 @@ public final class WatchScheduler {
   private final Set<Read> held = new LinkedHashSet<>();
   private final Set<Read> parked = new LinkedHashSet<>();
 
-  // The reads that do not block, including polls.
-  private final Set<Read> queued = new LinkedHashSet<>();
-  private final Set<Read> running = new LinkedHashSet<>();
+  /** The reads that do not block. Those that wait for the leader must not hold up stale reads. */
+  private final Map<Reuse, Lane> lanes = new EnumMap<>(Reuse.class);
 
   private long displacedAt;
   private @Nullable ConsulAddress probed;
@@ -67,7 +72,8 @@ public final class WatchScheduler {
     final Pending<ConsulResponse> result = new Pending<>();
     final long waitEndsAt;
     Pending<ConsulResponse> exchange = new Pending<>();
-    long sentAt;
+    @Nullable Lane lane; // null unless a non-blocking request is queued or running
+    long queuedAt;
     boolean due; // whether the catalog may have changed since the last poll
 
     Read(ConsulAddress server, ConsulRequest request) {
@@ -85,12 +91,56 @@ public final class WatchScheduler {
     }
   }
 
+  /** Limits the concurrent reads that use connections in the same way, and queues the rest. */
+  private final class Lane {
+    private final int runningMax;
+    private final Set<Read> queued = new LinkedHashSet<>();
+    private int running;
+
+    Lane(Reuse reuse) {
+      this.runningMax = reuse.isPipelined() ? PIPELINED_MAX : UNPIPELINED_MAX;
+    }
+
+    void add(Read read) {
+      read.lane = this;
+      read.queuedAt = now();
+      queued.add(read);
+      sendQueued();
+    }
+
+    void remove(Read read) {
+      read.lane = null;
+      if (!queued.remove(read)) {
+        running--;
+        servers.driver().execute(this::sendQueued);
+      }
+    }
+
+    private void sendQueued() {
+      while (!queued.isEmpty() && running < runningMax) {
+        Read read = first(queued);
+        queued.remove(read);
+        running++;
+        ConsulRequest request = withoutWait(read);
+        if (now() - read.queuedAt > request.deadline().toNanos()) {
+          // The read fails, so that its last result does not stay current.
+          ConsulException late = new ConsulException(Kind.OVERLOADED, "too many reads are queued");
+          servers.driver().execute(() -> fail(read, late));
+        } else {
+          read.exchange = servers.sendTo(read.server, request);
+          read.exchange.onResult(response -> onResponse(read, response), e -> fail(read, e));
+        }
+      }
+    }
+  }
+
   WatchScheduler(ServerGroup servers) {
     this.servers = servers;
     this.displacedAt = servers.nanoTime();
     this.tick = new Alarm(servers.driver(), this::onTick);
     this.polls = new Alarm(servers.driver(), this::pollDue);
-    this.budget = new WatchBudget(servers, this::applyBudget);
+    this.agents = servers.kind() == ServerKind.AGENT;
+    this.budget = new WatchBudget(servers, /* limited= */ !agents, this::applyBudget);
     this.activity = new CatalogActivity(servers, this::onActivity);
   }
 
@@ -129,16 +179,21 @@ public final class WatchScheduler {
 
   /** Returns whether this process could free several connections for other clients. */
   public boolean holdsMany() {
-    return servers.kind() == ServerKind.CONSUL && held.size() > 3;
+    return !agents && held.size() > 3;
   }
 
-  /** Has the query for this path held if possible, because its result is about to change. */
+  /** Holds the query for this path if possible, because its result is about to change. */
   public void expectChange(List<String> path) {
     for (Read read : List.copyOf(parked)) {
       if (read.request.segments().equals(path) && makeRoom()) {
         hold(read);
       }
     }
+  }
+
+  /** Aborts the requests for the catalog's index. They resume if a query is still parked. */
+  public void onCatalogClosed() {
+    activity.abort();
   }
 
   /** Records that any request of this process has failed. */
@@ -169,7 +224,6 @@ public final class WatchScheduler {
   private void hold(Read read) {
     withdraw(read);
     held.add(read);
-    read.sentAt = now();
     if (budget.isOnTrial() && read.request.blockingWait().compareTo(TRIAL_WAIT) > 0) {
       ConsulRequest once = read.request.nonBlocking(servers.requestDeadline());
       read.exchange = servers.sendTo(read.server, once.blocking(read.request.index(), TRIAL_WAIT));
@@ -181,8 +235,7 @@ public final class WatchScheduler {
   }
 
   private void onTrialResponse(Read read, ConsulResponse response) {
-    boolean timedOut = !read.hasChanged(response) && now() - read.sentAt >= TRIAL_WAIT.toNanos();
-    if (timedOut && !read.isWaitOver()) {
+    if (!read.hasChanged(response) && !read.isWaitOver()) {
       hold(read);
     } else {
       complete(read, response);
@@ -198,12 +251,15 @@ public final class WatchScheduler {
 
   private void onTick() {
     if (parked.isEmpty()) {
-      activity.reset();
       return;
     }
     tick.set(TICK_NANOS);
     polls.setNoLaterThan(REPLICATION_NANOS);
-    activity.poll(probed == null ? first(parked).server : probed);
+    if (agents) {
+      onActivity();
+    } else {
+      activity.poll(probed == null ? first(parked).server : probed);
+    }
   }
 
   private void onActivity() {
@@ -215,7 +271,7 @@ public final class WatchScheduler {
     List<Read> due =
         parked.stream()
             .filter(read -> read.due || read.isWaitOver())
-            .filter(read -> !queued.contains(read) && !running.contains(read))
+            .filter(read -> read.lane == null)
             .limit(Math.max(POLLS_PER_TICK_MIN, parked.size() * TICK_NANOS / round.toNanos() + 1))
             .toList();
     for (Read read : due) {
@@ -229,34 +285,12 @@ public final class WatchScheduler {
   }
 
   private void enqueue(Read read) {
-    read.sentAt = now();
-    queued.add(read);
-    sendQueued();
-  }
-
-  private void sendQueued() {
-    while (!queued.isEmpty()) {
-      Read read = first(queued);
-      ConsulRequest request = withoutWait(read);
-      if (running.size()
-          >= (request.reuse() == Reuse.PIPELINED ? PIPELINED_MAX : UNPIPELINED_MAX)) {
-        return;
-      }
-      queued.remove(read);
-      if (now() - read.sentAt > request.deadline().toNanos()) { // its result must not stay current
-        ConsulException late = new ConsulException(Kind.OVERLOADED, "too many reads are queued");
-        servers.driver().execute(() -> fail(read, late));
-      } else {
-        running.add(read);
-        read.exchange = servers.sendTo(read.server, request);
-        read.exchange.onResult(response -> onResponse(read, response), e -> fail(read, e));
-      }
-    }
+    lanes.computeIfAbsent(withoutWait(read).reuse(), Lane::new).add(read);
   }
 
   private ConsulRequest withoutWait(Read read) {
     ConsulRequest once = read.request.nonBlocking(servers.requestDeadline());
-    if (servers.kind() == ServerKind.AGENT) {
+    if (agents) {
       // An agent may have to load the service first. Index 0 selects the pool for slow requests.
       return once.with("index", "0");
     }
@@ -274,8 +308,7 @@ public final class WatchScheduler {
       withdraw(read);
       enqueue(read);
     } else {
-      running.remove(read);
-      sendQueued();
+      leaveLane(read);
     }
   }
 
@@ -293,9 +326,12 @@ public final class WatchScheduler {
     read.exchange.cancel();
     held.remove(read);
     parked.remove(read);
-    queued.remove(read);
-    if (running.remove(read) && !queued.isEmpty()) {
-      servers.driver().execute(this::sendQueued);
+    leaveLane(read);
+  }
+
+  private static void leaveLane(Read read) {
+    if (read.lane != null) {
+      read.lane.remove(read);
     }
   }
 

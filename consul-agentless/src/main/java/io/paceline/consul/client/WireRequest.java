@@ -34,8 +34,14 @@ public record WireRequest(
      * answers from memory.
      */
     PIPELINED,
+    /** Like {@link #PIPELINED}, but in a separate pipeline, because the leader may not respond. */
+    PIPELINED_TO_LEADER,
     /** Always opens a new connection, to test whether the server still accepts connections. */
-    NEVER
+    NEVER;
+
+    boolean isPipelined() {
+      return this == PIPELINED || this == PIPELINED_TO_LEADER;
+    }
   }
 
   /**
@@ -57,10 +63,5 @@ public record WireRequest(
     public int connections() {
       return connections;
     }
-  }
-
-  public WireRequest withToken(ConsulToken other) {
-    return new WireRequest(
-        method, target, headers, Optional.of(other), body, deadline, pool, reuse);
   }
 }

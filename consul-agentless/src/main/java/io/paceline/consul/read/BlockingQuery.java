@@ -11,6 +11,7 @@ import io.paceline.common.ratelimit.TokenBucket;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.ServerKind;
+import io.paceline.consul.client.WireRequest.Reuse;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulAddress;
@@ -40,10 +41,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>The last result is kept when a request fails. A list that suddenly becomes empty is
  *       accepted only if the next request, a consistent read, confirms it. A list that ACLs have
  *       emptied is an error.
- *   <li>Different content with a lower index than the known one is confirmed in the same way: the
- *       server may be behind. The first result from a server with a leader is also confirmed if any
- *       request has failed before it: a server that has just restarted knows a leader before it has
- *       applied its log. Its instances are shown meanwhile, as stale.
+ *   <li>A result with a lower index than the known one is confirmed in the same way: the server may
+ *       be behind.
+ *   <li>No result is current before one has come from the leader, because a restarted server knows
+ *       a leader before it has replayed its log. The first request is therefore a consistent read.
+ *       If the leader does not respond, a stale read supplies the instances until it confirms them.
  *   <li>Data may be lost if the leader confirms a lower index, or that a service has vanished
  *       during a failure. The result is then stale until the owners have had time to register
  *       again.
@@ -53,8 +55,6 @@ import org.jspecify.annotations.Nullable;
  *       forwards any other read, which then hangs for up to 40 s if the leader is partitioned,
  *       while the probes report the new leader. In the other consistency modes, each change is
  *       therefore read again from the leader before it counts.
- *   <li>A server ends a wait early and without a new index when it restores a backup. It still
- *       sends the old result, so the query starts over at 0.
  * </ol>
  *
  * <p>An agent has no replication lag, so none of its results needs a confirmation. It can still
@@ -97,15 +97,13 @@ final class BlockingQuery {
   private ConsulIndex index = ConsulIndex.START;
   private long sentAt;
   private boolean blocking;
-  private long waitEndsAt;
+  private boolean firstFromLeader; // until the first response or failure
   private boolean needsConfirmation;
 
   private @Nullable List<ServiceEntry> entries;
   private long entriesIndex;
   private @Nullable LeaderContact contact; // null while there are no entries
-  private boolean unconfirmed; // whether the server may still be applying its log
-  private boolean trusted; // whether any result came from a server that followed a leader
-  private boolean sawFailure;
+  private boolean unconfirmed; // until a result has come from the leader
   private @Nullable LeaderContact lastProbe;
   private @Nullable Kind failure;
   private String lastError = "";
@@ -131,6 +129,8 @@ final class BlockingQuery {
     this.rateLimit = kind == ServerKind.AGENT ? new TokenBucket(20, 20) : new TokenBucket(1, 2);
     this.idleRateLimit = new TokenBucket(1 / 15.0, 1);
     this.idleSince = nowNanos;
+    this.unconfirmed = kind == ServerKind.CONSUL;
+    this.firstFromLeader = unconfirmed;
   }
 
   /** Reserves a request under the rate limit, and returns how long to wait before sending it. */
@@ -155,23 +155,35 @@ final class BlockingQuery {
     }
     sentAt = nowNanos;
     blocking = !needsConfirmation && !index.isStart();
-    waitEndsAt = nowNanos + wait.get().toNanos();
-    ConsulRequest request =
-        ConsulRequest.get(config.requestTimeout(), path.toArray(String[]::new)).with(mode());
+    ConsulRequest request = read(mode());
+    if (hasFallback()) {
+      // The fallback aborts a read that hangs, so it cannot stall the pipeline for long.
+      return request.with(Reuse.PIPELINED_TO_LEADER);
+    }
     return blocking ? request.blocking(index.value(), wait.get()) : request;
+  }
+
+  /** Returns a non-blocking request in the given mode. */
+  ConsulRequest read(ReadConsistency mode) {
+    return ConsulRequest.get(config.requestTimeout(), path.toArray(String[]::new)).with(mode);
   }
 
   /** Returns the consistency mode of the current request. */
   private ReadConsistency mode() {
-    if (needsConfirmation) {
+    if (firstFromLeader || needsConfirmation) {
       return ReadConsistency.CONSISTENT;
     }
     return blocking && kind == ServerKind.CONSUL ? ReadConsistency.STALE : consistency;
   }
 
-  /** Records that other requests have failed recently, so a server may have just restarted. */
-  void onServersFailed() {
-    sawFailure = true;
+  /** Returns whether a stale read may replace the current request, which needs the leader. */
+  boolean hasFallback() {
+    return firstFromLeader && consistency == ReadConsistency.STALE;
+  }
+
+  /** Stops expecting the first result from the leader, which then has to confirm it later. */
+  void fallBack() {
+    firstFromLeader = false;
   }
 
   /** Returns whether the next request has to confirm the last response with the leader. */
@@ -192,34 +204,32 @@ final class BlockingQuery {
       throw new ConsulException(
           Kind.DENIED, "the token cannot read the services or nodes of " + this);
     }
-    boolean confirmed = needsConfirmation;
     ReadConsistency mode = mode();
+    boolean confirmed = mode == ReadConsistency.CONSISTENT;
     boolean changed = !found.equals(entries);
     long foundIndex = headers.index().orElse(entriesIndex);
-    boolean knowsLeader = headers.knownLeader().orElse(false);
-    boolean mayBeReplaying =
-        knowsLeader && !trusted && sawFailure && consistency != ReadConsistency.CONSISTENT;
-    boolean mayBeBehind =
-        entries != null
-            && changed
-            && (found.isEmpty() || foundIndex < entriesIndex || mode != consistency);
-    needsConfirmation = kind == ServerKind.CONSUL && !confirmed && (mayBeReplaying || mayBeBehind);
-    if (!confirmed) { // this server may lag behind the leader's index
-      index = isInterrupted(nowNanos, foundIndex) ? ConsulIndex.START : index.next(headers.index());
+    if (!needsConfirmation) { // this server may lag behind the index of a confirmation
+      index = index.next(headers.index());
     } else if (foundIndex < index.value()) { // the index is from before a loss of data
       index = ConsulIndex.START;
     }
+    // A server fills in the headers before it blocks, and again only after a change.
+    long sampledAt = blocking && foundIndex == entriesIndex ? sentAt : nowNanos;
+    LeaderContact sample = LeaderContact.of(requireNonNull(server), sampledAt, headers, mode);
+    boolean mayBeReplaying = unconfirmed && sample.leaderKnown();
+    boolean mayBeBehind =
+        foundIndex < entriesIndex
+            || (entries != null && changed && (found.isEmpty() || mode != consistency));
+    firstFromLeader = false;
+    needsConfirmation = kind == ServerKind.CONSUL && !confirmed && (mayBeReplaying || mayBeBehind);
     if (needsConfirmation && (mayBeBehind || found.isEmpty())) {
       return false;
     }
     if ((confirmed && foundIndex < entriesIndex) || hasVanishedUnseen(found)) {
       dataLostAt = OptionalLong.of(nowNanos);
     }
-    // A server fills in the headers before it blocks, and again only after a change.
-    long sampledAt = blocking && foundIndex == entriesIndex ? sentAt : nowNanos;
-    observe(LeaderContact.of(requireNonNull(server), sampledAt, headers, mode));
-    trusted |= knowsLeader && !needsConfirmation;
-    unconfirmed = needsConfirmation;
+    observe(sample);
+    unconfirmed &= !confirmed;
     failure = null;
     unknownToAgent = false;
     if (!needsConfirmation) {
@@ -247,13 +257,6 @@ final class BlockingQuery {
     return entries.stream().map(entry -> entry.instance().service()).collect(toSet());
   }
 
-  private boolean isInterrupted(long nowNanos, long foundIndex) {
-    return kind == ServerKind.CONSUL
-        && blocking
-        && foundIndex == index.value()
-        && nowNanos - waitEndsAt < 0;
-  }
-
   /**
    * Records a failure and keeps the last result.
    *
@@ -262,7 +265,7 @@ final class BlockingQuery {
   long onFailure(ConsulException e) {
     failure = e.kind();
     lastError = ServerMonitor.detail(e);
-    sawFailure = true;
+    fallBack();
     unknownToAgent |= isUnknownToAgent(failure);
     if (e.kind() != Kind.OVERLOADED || needsConfirmation) {
       index = ConsulIndex.START; // the index is useless at another server, or at a restored one
@@ -302,7 +305,8 @@ final class BlockingQuery {
       return true;
     }
     observe(probed);
-    return false;
+    needsConfirmation = unconfirmed && probed.leaderKnown();
+    return needsConfirmation;
   }
 
   private void observe(LeaderContact sample) {
@@ -330,7 +334,7 @@ final class BlockingQuery {
     if (unknownToAgent) {
       freshness = freshness.and(Cause.UNAVAILABLE.stale(contact.atNanos(), reason));
     }
-    if (unconfirmed) {
+    if (unconfirmed && contact.leaderKnown()) {
       freshness = freshness.and(Cause.INCOMPLETE.stale(contact.atNanos(), UNCONFIRMED));
     }
     long refillNanos = kind == ServerKind.AGENT ? AGENT_REFILL_NANOS : REFILL_NANOS;

@@ -6,9 +6,11 @@ import io.paceline.consul.client.ConsulDriver;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.ServerKind;
+import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
+import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,6 +24,13 @@ import org.slf4j.event.Level;
 final class QueryFollower {
   private static final Logger log = LoggerFactory.getLogger(QueryFollower.class);
 
+  /**
+   * How long a first read waits for the leader before a stale read races it (a hedged request).
+   * Without a leader, a server would hold it for 7 s. The read is not aborted, because the server
+   * may only be far away.
+   */
+  private static final Duration HEDGE_DELAY = Duration.ofMillis(500);
+
   /** The collaborators that all followers of a catalog share. */
   record Context(
       ServerKind kind, ConsulDriver driver, ServerMonitor monitor, ReconnectJitter jitter) {}
@@ -31,8 +40,10 @@ final class QueryFollower {
   private final BlockingQuery query;
   private final Consumer<QueryFollower> onChange;
   private final Alarm pause;
+  private final Alarm hedge;
   private CatalogPart.@Nullable Result result;
-  private @Nullable Pending<CatalogPart.Result> request;
+  private Pending<CatalogPart.Result> request = Pending.none();
+  private Pending<CatalogPart.Result> fallback = Pending.none();
   private long failedAt;
   private int failures; // since the last result
   private boolean failsEverywhere;
@@ -47,6 +58,7 @@ final class QueryFollower {
     this.query = query;
     this.onChange = onChange;
     this.pause = new Alarm(context.driver(), this::send);
+    this.hedge = new Alarm(context.driver(), this::sendFallback);
   }
 
   void start() {
@@ -86,8 +98,7 @@ final class QueryFollower {
   /** Aborts the request, or ends the pause, and prepares a new request. */
   private void startOver() {
     backingOff = false;
-    close();
-    pause.set(query.reserve(now()));
+    endRequest(query.reserve(now()));
   }
 
   /**
@@ -123,14 +134,30 @@ final class QueryFollower {
   private void send() {
     backingOff = false;
     ConsulAddress server = context.monitor().server();
+    if (context.monitor().isOutage()) {
+      query.fallBack();
+    }
+    if (query.hasFallback()) {
+      hedge.set(HEDGE_DELAY.toNanos());
+    }
     request = part.read(server, query.next(server, now()));
     request.onResult(found -> onResult(server, found), e -> onFailure(server, e));
   }
 
+  private void sendFallback() {
+    ConsulAddress server = context.monitor().server();
+    fallback = part.read(server, query.read(ReadConsistency.STALE));
+    fallback.onResult(
+        found -> {
+          query.fallBack();
+          onResult(server, found);
+        },
+        e ->
+            log.debug(
+                "could not read {}; still waiting for the leader: {}", query, e.getMessage()));
+  }
+
   private void onResult(ConsulAddress server, CatalogPart.Result found) {
-    if (context.monitor().hasFailedRecently()) {
-      query.onServersFailed();
-    }
     try {
       if (query.onResponse(now(), found.headers(), found.entries())) {
         result = found;
@@ -172,7 +199,7 @@ final class QueryFollower {
   }
 
   private void endRequest(long pauseNanos) {
-    request = null;
+    close();
     pause.set(pauseNanos);
   }
 
@@ -183,9 +210,8 @@ final class QueryFollower {
   /** Aborts the request in progress, or the pause before the next one. */
   void close() {
     pause.cancel();
-    if (request != null) {
-      request.cancel();
-      request = null;
-    }
+    hedge.cancel();
+    request.cancel();
+    fallback.cancel();
   }
 }

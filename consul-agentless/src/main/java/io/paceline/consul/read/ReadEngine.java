@@ -345,6 +345,7 @@ final class ReadEngine {
   /** Cancels all requests and timers. The last snapshot stays readable. */
   void close() {
     running.values().forEach(QueryFollower::close);
+    servers.watches().onCatalogClosed();
     sessions.close();
     monitor.close();
     tick.cancel();

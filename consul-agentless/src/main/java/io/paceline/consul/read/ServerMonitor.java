@@ -57,7 +57,6 @@ public final class ServerMonitor {
   private boolean inContact;
   private boolean outage;
   private boolean denied; // in the latest round
-  private long recentFailureUntilNanos;
   private int failures;
   private String failureReason;
   private String lastError = "";
@@ -67,7 +66,6 @@ public final class ServerMonitor {
     this.servers = servers;
     this.onProbed = onProbed;
     this.interval = interval(maxStale);
-    this.recentFailureUntilNanos = servers.nanoTime();
     this.grace = new OutageGrace(servers.kind(), maxStale);
     this.backoff = Backoff.withFullJitter(BACKOFF_FIRST, interval, servers.random());
     this.nextRound = new Alarm(servers.driver(), this::probe);
@@ -131,19 +129,9 @@ public final class ServerMonitor {
         : ": " + DisplayText.excerpt(String.valueOf(e.getMessage()));
   }
 
-  /** Returns whether a selected server failed or restarted within the last three intervals. */
-  boolean hasFailedRecently() {
-    return servers.nanoTime() - recentFailureUntilNanos < 0;
-  }
-
   /** Returns how many times a selected server has failed or restarted. */
   int failures() {
     return failures;
-  }
-
-  private void noteFailure() {
-    failures++;
-    recentFailureUntilNanos = servers.nanoTime() + 3 * interval.toNanos();
   }
 
   /**
@@ -155,7 +143,7 @@ public final class ServerMonitor {
 
   /** Records a query failure that might not occur on another server. */
   public void onFailure(ConsulAddress failed) {
-    noteFailure();
+    failures++;
     ConsulAddress other = servers.pick(failed);
     if (selected.equals(failed) && !other.equals(failed)) {
       selected = other;
@@ -216,14 +204,14 @@ public final class ServerMonitor {
             response -> {
               if (response.isPresent()) {
                 if (contact != null && response.get().hasGoneBack(contact)) {
-                  noteFailure();
+                  failures++;
                 }
                 contact = response.get();
                 if (contact.isWithin(interval)) {
                   return Pending.of(true);
                 }
               }
-              noteFailure();
+              failures++;
               List<ConsulAddress> others = new ArrayList<>(servers.order(current));
               others.remove(current);
               return replace(current, others.iterator());

@@ -92,8 +92,8 @@ final class SessionWatch {
   private final Map<String, Set<Owner>> byQuery = new HashMap<>();
   private final Set<Owner> toRead = new LinkedHashSet<>();
   private Predicate<NodeEntry> hasLiveMember;
-  private Pending<ConsulResponse> listRead = closed();
-  private Pending<Boolean> nodeRead = closed();
+  private Pending<ConsulResponse> listRead = Pending.none();
+  private Pending<Boolean> nodeRead = Pending.none();
 
   /** The sessions in the last list. It is null until the first request has ended. */
   private @Nullable Set<Key> listed;
@@ -113,12 +113,6 @@ final class SessionWatch {
     // An agent has already checked the sessions, using its own token and gossip.
     this.hasLiveMember = node -> servers.kind() == ServerKind.AGENT;
     this.nextList = new Alarm(servers.driver(), this::readList);
-  }
-
-  private static <T> Pending<T> closed() {
-    Pending<T> none = new Pending<>();
-    none.cancel();
-    return none;
   }
 
   /** Sets the predicate for nodes whose member is known to be running. */
@@ -235,7 +229,7 @@ final class SessionWatch {
 
   private void readList() {
     ConsulRequest request =
-        get(servers.requestDeadline(), "session", "list")
+        get("session", "list")
             .with(Reuse.PIPELINED)
             .blocking(index.value(), servers.blockingWait());
     listRead = servers.sendTo(monitor.server(), request.with(ReadConsistency.STALE));
@@ -279,18 +273,26 @@ final class SessionWatch {
       return;
     }
     Owner owner = toRead.iterator().next();
-    // A server that has just restarted may not have applied its log yet.
-    boolean mayLag = monitor.hasFailedRecently() && monitor.isInContact();
     nodeRead =
-        OneService.canRead(owner.node.name())
-            ? servers
-                .sendTo(
-                    monitor.server(),
-                    get(servers.requestDeadline(), "session", "node", owner.node.name())
-                        .with(mayLag ? ReadConsistency.CONSISTENT : ReadConsistency.STALE))
-                .map(response -> servers.mayHide(response.headers()) || hasSession(response, owner))
-            : Pending.of(true);
+        mayHaveSession(owner, ReadConsistency.STALE)
+            .then(alive -> alive ? Pending.of(true) : recheckAtLeader(owner));
     nodeRead.onResult(alive -> onNode(owner, alive), this::onNodeFailure);
+  }
+
+  /** Reads a missing session again, because the node may be newer than this server's state. */
+  private Pending<Boolean> recheckAtLeader(Owner owner) {
+    return owner.verdict != Verdict.ENDED && monitor.isInContact()
+        ? mayHaveSession(owner, ReadConsistency.CONSISTENT)
+        : Pending.of(false);
+  }
+
+  private Pending<Boolean> mayHaveSession(Owner owner, ReadConsistency mode) {
+    if (!OneService.canRead(owner.node.name())) {
+      return Pending.of(true);
+    }
+    return servers
+        .sendTo(monitor.server(), get("session", "node", owner.node.name()).with(mode))
+        .map(response -> servers.mayHide(response.headers()) || hasSession(response, owner));
   }
 
   private static boolean hasSession(ConsulResponse response, Owner owner) throws ConsulException {
@@ -316,13 +318,9 @@ final class SessionWatch {
    * Returns a GET request, with the anonymous token if this process has none. Consul reports
    * filtering by ACLs only if the request has a token.
    */
-  private ConsulRequest get(Duration deadline, String... path) {
-    ConsulRequest request = ConsulRequest.get(deadline, path);
-    return hasToken() ? request : request.with(ConsulToken.ANONYMOUS);
-  }
-
-  private boolean hasToken() {
-    return servers.config().token().isPresent();
+  private ConsulRequest get(String... path) {
+    ConsulRequest request = ConsulRequest.get(servers.requestDeadline(), path);
+    return servers.config().token().isPresent() ? request : request.with(ConsulToken.ANONYMOUS);
   }
 
   /** Cancels all requests. They start again if another node needs them. */

@@ -337,14 +337,12 @@ final class HttpTransportTest {
             "X-Consul-Index: 42",
             "X-Consul-KnownLeader: false",
             "X-Consul-LastContact: 17",
-            "X-Consul-Results-Filtered-By-ACLs: true",
-            "Retry-After: 3"));
+            "X-Consul-Results-Filtered-By-ACLs: true"));
     ConsulResponse.Headers headers = execute(READ).headers();
     assertThat(headers.index()).hasValue(42);
     assertThat(headers.knownLeader()).contains(false);
     assertThat(headers.lastContactMillis()).hasValue(17);
     assertThat(headers.filteredByAcls()).isTrue();
-    assertThat(headers.retryAfterSeconds()).hasValue(3);
 
     for (String index : List.of("abc", "-5", "", "99999999999999999999999")) {
       server.script(ScriptedServer.always(200, "[]", "X-Consul-Index: " + index));

@@ -82,6 +82,18 @@ final class ServerGroupTest {
   }
 
   @Test
+  void concurrent_requests_share_a_datacenter_check_even_if_the_first_is_canceled()
+      throws ConsulException {
+    VirtualDriver driver = new VirtualDriver(consul, 1);
+    ServerGroup client = driver.servers();
+    client.require(new DatacenterCheck("dc1", mismatch -> {}));
+    client.send(READ).cancel();
+    call(client);
+    assertThat(driver.requests)
+        .containsExactly("GET /v1/catalog/datacenters", "GET /v1/status/leader");
+  }
+
+  @Test
   void first_server_is_a_random_one() throws ConsulException {
     Set<String> first = new HashSet<>();
     for (int seed = 0; seed < 50; seed++) {

@@ -74,8 +74,7 @@ final class BlockingQueryTest {
         Optional.of(leader),
         OptionalLong.of(lastContact),
         filtered,
-        false,
-        OptionalLong.empty());
+        false);
   }
 
   private ConsulRequest ask(ConsulAddress server) {
@@ -126,9 +125,8 @@ final class BlockingQueryTest {
   }
 
   @Test
-  void first_result_with_a_leader_is_confirmed_after_the_failure_of_another_request()
-      throws ConsulException {
-    web.onServersFailed();
+  void first_result_with_a_leader_is_confirmed_after_a_fallback() throws ConsulException {
+    web.fallBack();
     answer(headers(5, false, 0, false), List.of(entry("in the snapshot")));
     assertThat(freshness().isStale()).isTrue();
 
@@ -170,7 +168,7 @@ final class BlockingQueryTest {
 
   @Test
   void first_query_does_not_block_and_later_ones_go_on_at_the_index() throws ConsulException {
-    assertThat(ask(A).target()).isEqualTo("/v1/health/service/web?stale");
+    assertThat(ask(A).target()).isEqualTo("/v1/health/service/web?consistent");
     answer(index(42), ONE);
     assertThat(ask(A).target()).isEqualTo("/v1/health/service/web?stale&index=42&wait=55000ms");
     assertThat(ask(A).deadline()).isGreaterThan(Duration.ofMillis(55_000 * 17 / 16));
@@ -183,6 +181,10 @@ final class BlockingQueryTest {
     answer(index(42), ONE);
     answer(index(7), ONE);
     assertThat(ask(A).isBlocking()).isFalse();
+    answer(index(7), ONE); // the confirmation
+    answer(index(0), ONE);
+    answer(index(0), ONE);
+    ask(A);
     answer(index(0), ONE);
     assertThat(ask(A).target()).contains("index=1&");
     answer(headers(-1, true, 0, false), ONE);
@@ -313,6 +315,16 @@ final class BlockingQueryTest {
   }
 
   @Test
+  void replay_that_passes_through_the_known_result_does_not_revive_an_instance()
+      throws ConsulException {
+    answer(index(42), List.of());
+    ask(B);
+    assertThat(answer(index(5), List.of())).as("before the registration").isFalse();
+    answer(index(42), List.of());
+    assertThat(answer(index(7), ONE)).as("before the deregistration").isFalse();
+  }
+
+  @Test
   void new_indexes_without_new_content_do_not_slow_the_query_down() throws ConsulException {
     for (int index = 1; index < 100; index++) {
       Duration wait = Duration.ofNanos(web.reserve(clock.getAsLong()));
@@ -368,6 +380,8 @@ final class BlockingQueryTest {
   void known_leader_means_nothing_on_a_default_read() throws ConsulException {
     BlockingQuery fresh = followed(ReadConsistency.DEFAULT);
     fresh.next(A, clock.getAsLong());
+    fresh.onResponse(clock.getAsLong(), index(1), ONE);
+    fresh.next(B, clock.getAsLong());
     fresh.onResponse(clock.getAsLong(), headers(1, false, 0, false), ONE);
     assertThat(fresh.freshness(clock.getAsLong()).isCurrent()).isTrue();
   }

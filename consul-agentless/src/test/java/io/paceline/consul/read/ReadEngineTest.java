@@ -7,6 +7,7 @@ import io.paceline.catalog.Subscription;
 import io.paceline.catalog.front.Scope;
 import io.paceline.catalog.source.CatalogSource;
 import io.paceline.catalog.source.ForwardedLookups;
+import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.WireRequest.Reuse;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.model.ConsulModel;
@@ -20,6 +21,7 @@ import io.paceline.testing.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -460,15 +462,87 @@ final class ReadEngineTest {
     assertThat(source.request("db")).isFalse();
   }
 
-  @Test
-  void leader_confirms_a_first_lookup_that_follows_the_failure_of_another() {
-    reader.driver.setLink(Link.REFUSED);
-    reader.catalog.lookup("web");
-    reader.pass(1);
-    reader.driver.setLink(Link.UP);
+  /** Starts a reader whose only server knows the leader, but takes a minute to apply a write. */
+  private ModelServer startAtLaggingFollower() {
+    ModelServer leader = consul.leader().orElseThrow();
+    ModelServer follower =
+        consul.servers().stream().filter(one -> !one.equals(leader)).findFirst().orElseThrow();
+    follower.setLag(Duration.ofMinutes(1));
+    reader =
+        new ReadingProcess(
+            consul, ClientConfig.of(follower.address()), ConsulCatalogConfig.DEFAULT);
+    return follower;
+  }
 
-    reader.current("other");
-    assertThat(reader.requests("/service/other?consistent")).isNotEmpty();
+  @Test
+  @Promise("A5")
+  void first_lookup_gets_the_state_of_the_leader_with_one_request() {
+    startAtLaggingFollower();
+    put(consul, "web", 81);
+    put(consul, "new", 80);
+
+    reader.current("web");
+    assertThat(port("web")).isEqualTo(81);
+    assertThat(reader.requests("/service/web")).hasSize(1);
+    assertThat(reader.current("new").entries()).hasSize(1);
+
+    reader.pass(61); // the follower catches up
+reader.driver.requests.clear(); reader.pass(120);
+    assertThat(reader.driver.requests).allMatch(request -> request.contains("stale"));
+  }
+
+  @Test
+  @Promise("A5")
+  void result_that_was_read_without_a_leader_stays_stale_until_the_leader_confirms_it() {
+    ModelServer follower = startAtLaggingFollower();
+    follower.setIsolated(true);
+    put(consul, "web", 81);
+    reader.pass(15);
+    reader.within(1, () -> reader.catalog.lookup("web").freshness().isStale());
+    assertThat(reader.requests("consistent")).isEmpty();
+
+    follower.setIsolated(false);
+
+    reader.within(40, () -> reader.shown("web").freshness().isCurrent());
+    assertThat(port("web")).isEqualTo(81);
+  }
+
+  @Test
+  void first_lookups_do_not_wait_for_a_leader_whose_loss_no_probe_has_seen() {
+    List<String> names = IntStream.range(0, 100).mapToObj(i -> "s" + i).toList();
+    names.forEach(name -> put(consul, name, 80));
+    consul.servers().forEach(server -> server.setIsolated(true));
+
+    names.forEach(reader.catalog::lookup);
+
+    reader.within(1, () -> names.stream().noneMatch(name -> reader.shown(name).isEmpty()));
+    assertThat(names).allMatch(name -> reader.shown(name).freshness().isStale());
+  }
+
+  @Test
+  void first_result_from_a_distant_leader_is_current() {
+    reader.driver.latency = Duration.ofMillis(400);
+
+    reader.within(1, () -> !reader.catalog.lookup("web").isEmpty());
+
+    assertThat(reader.shown("web").freshness().isCurrent()).isTrue();
+  }
+
+  @Test
+  void query_for_the_catalog_index_is_not_replaced_while_a_server_still_holds_it() {
+    startBehindBalancer();
+    ConsulResponse lagging =
+        new ConsulResponse(
+            200, "[]", ConsulResponse.Headers.parse(Map.of("X-Consul-Index", "1")::get));
+    reader.driver.refusal =
+        request -> Optional.of(lagging).filter(response -> request.target().contains("_probe"));
+    reader.pass(11);
+    reader.driver.refusal = request -> Optional.empty();
+    reader.pass(60);
+
+    assertThat(reader.requests(EVERYTHING)).isEmpty();
+    put(consul, "s0", 81);
+    reader.within(2, () -> port("s0") == 81);
   }
 
   @ParameterizedTest

@@ -110,7 +110,6 @@ enum Bug {
         Optional.of(true),
         OptionalLong.of(0),
         real.filteredByAcls(),
-        real.defaultDeny(),
-        real.retryAfterSeconds());
+        real.defaultDeny());
   }
 }
