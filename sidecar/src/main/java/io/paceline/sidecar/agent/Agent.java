@@ -316,6 +316,11 @@ public final class Agent implements AutoCloseable {
     AgentlessConfig config = checked.member().consul().orElseThrow();
     Optional<String> node =
         consul.ownNode().filter(own -> config.register()).map(RegistrationConfig::node);
+    if (paceline.dns().isPresent() && config.showsConsul()) {
+      options
+          .dnsTokenWarning(config.servers().token(), checked.defaultToken())
+          .ifPresent(log::warn);
+    }
     boolean enabled = options.get(AgentSettings.ACL_ENABLED).isPresent();
     return parts.add(
         new ConsulAcls(

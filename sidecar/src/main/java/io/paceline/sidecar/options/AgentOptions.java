@@ -420,6 +420,20 @@ public final class AgentOptions {
     return warnings;
   }
 
+  /** Returns a warning if DNS may show more than the Consul agent that this one replaces. */
+  public Optional<String> dnsTokenWarning(ConsulToken agentToken, ConsulToken defaultToken) {
+    ConsulToken inConsul = get(AgentSettings.DNS_TOKEN).orElse(defaultToken);
+    if (!values.has(AgentSettings.CONSUL_CONFIG_DIR)
+        || !agentToken.isPresent()
+        || agentToken.secret().equals(inConsul.secret())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "DNS may show services that Consul's DNS hides: it uses the agent token if that can read"
+            + " other nodes, instead of the DNS or default token; to prevent this, limit the agent"
+            + " token to this node (a node identity)");
+  }
+
   private Optional<PemTls> httpCertificate(String address) throws KeyFileException {
     if (values.list(AgentSettings.HTTPS).contains(address)) {
       return Optional.of(consulsCertificate());

@@ -236,6 +236,16 @@ class ConsulSettingsTest {
     }
   }
 
+  @Test
+  void warns_if_dns_may_use_another_token_than_in_consul() throws IOException {
+    ConsulToken agent = ConsulToken.of("agent");
+    assertThat(options().dnsTokenWarning(agent, ConsulToken.NONE)).isPresent();
+    assertThat(options().dnsTokenWarning(agent, agent)).isEmpty();
+    assertThat(options().dnsTokenWarning(ConsulToken.NONE, ConsulToken.NONE)).isEmpty();
+    write("b.hcl", "acl { tokens { dns = 'dns' } }");
+    assertThat(options().dnsTokenWarning(agent, agent)).isPresent();
+  }
+
   private AgentOptions options() {
     return Agents.options("--consul-config-dir " + directory);
   }
