@@ -36,6 +36,9 @@ public final class ConsulDatacenter {
   /** The maximum startup delay. It leaves time to fail over past two hung servers. */
   private static final Duration WAIT_MAX = Duration.ofSeconds(5);
 
+  /** A member's configuration, and whether the Consul servers have confirmed its datacenter. */
+  public record Resolved(MemberConfig config, boolean confirmed) {}
+
   private ConsulDatacenter() {}
 
   /**
@@ -43,8 +46,7 @@ public final class ConsulDatacenter {
    *
    * @throws IllegalArgumentException if the settings name another datacenter than the servers do
    */
-  public static MemberConfig resolve(SettingValues values, Customizations custom)
-      throws IOException {
+  public static Resolved resolve(SettingValues values, Customizations custom) throws IOException {
     MemberConfig given = Resolver.resolve(values, custom);
     Optional<String> ofServers =
         given.consul().filter(AgentlessConfig::needsDatacenter).flatMap(ConsulDatacenter::ask);
@@ -57,7 +59,7 @@ public final class ConsulDatacenter {
               + "; correct or remove "
               + values.name(Settings.DC));
     }
-    return config;
+    return new Resolved(config, ofServers.isPresent());
   }
 
   private static Optional<String> ask(AgentlessConfig consul) {

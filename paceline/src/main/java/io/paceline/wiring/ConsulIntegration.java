@@ -77,6 +77,7 @@ public final class ConsulIntegration {
   ConsulIntegration(
       AgentlessConfig config,
       MemberConfig settings,
+      boolean datacenterConfirmed,
       Cluster members,
       Optional<DefaultGossipNode> node,
       Parts parts) {
@@ -94,7 +95,9 @@ public final class ConsulIntegration {
 
     servers = parts.add(ConsulConnection.of(config.servers()));
     if (config.needsDatacenter()) {
-      servers.group().require(new DatacenterCheck(datacenter, this::onWrongDatacenter));
+      if (!datacenterConfirmed) {
+        servers.group().require(new DatacenterCheck(datacenter, this::onWrongDatacenter));
+      }
       ConsulDatacenter.remember(settings);
     }
     ownNode = describeNode(node);

@@ -64,8 +64,9 @@ public final class PacelineRuntime implements AutoCloseable {
   private boolean canActivate = true; // guarded by this
 
   /** Binds the ports. After a failure, no port is bound and no thread runs. */
-  public PacelineRuntime(MemberConfig settings, int dnsPorts, boolean leavesAtExit)
+  public PacelineRuntime(ConsulDatacenter.Resolved resolved, int dnsPorts, boolean leavesAtExit)
       throws IOException {
+    MemberConfig settings = resolved.config();
     datacenter = settings.datacenter();
     addressWithoutGossip = settings.address();
     mdnsConfig = settings.mdns();
@@ -82,7 +83,12 @@ public final class PacelineRuntime implements AutoCloseable {
           .filter(services -> !services.isEmpty())
           .ifPresent(services -> gossipNode().setIncompleteServices("mdns", services).join());
       consul =
-          settings.consul().map(own -> new ConsulIntegration(own, settings, cluster, node, parts));
+          settings
+              .consul()
+              .map(
+                  own ->
+                      new ConsulIntegration(
+                          own, settings, resolved.confirmed(), cluster, node, parts));
       agents = settings.agents().map(this::connect);
       catalog = shownCatalog();
       if (node.isEmpty()) {
