@@ -78,6 +78,6 @@ public final class ConsulServers implements AutoCloseable {
 
   @Override
   public String toString() {
-    return "ConsulServers" + connection.addresses();
+    return "ConsulServers" + connection.group().addresses();
   }
 }

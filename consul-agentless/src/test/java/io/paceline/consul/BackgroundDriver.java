@@ -7,6 +7,7 @@ import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.client.ServerKind;
 import io.paceline.consul.model.ConsulModel;
 import io.paceline.consul.model.VirtualDriver;
 import io.paceline.consul.settings.ConsulAddress;
@@ -23,7 +24,8 @@ public final class BackgroundDriver implements ConsulDriver {
   public final ConsulModel consul = new ConsulModel(ConsulModel.newClock(), 3, 1);
   public final VirtualDriver process = new VirtualDriver(consul, 1);
 
-  private final ServerGroup servers = new ServerGroup(process.servers().config(), this);
+  private final ServerGroup servers =
+      new ServerGroup(ServerKind.CONSUL, process.servers().config(), this);
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private volatile boolean closed;
 

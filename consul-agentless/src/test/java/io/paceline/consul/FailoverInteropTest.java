@@ -127,13 +127,13 @@ final class FailoverInteropTest {
       kill(cluster.get(first.equals(cluster.get(0)) ? 1 : 0), catalog, 2);
       CompletableFuture<Void> waiting = registration.register(service(0, 3));
       long until = System.nanoTime() + Duration.ofSeconds(5).toNanos();
-      long before = servers.requests();
+      long before = servers.group().requests();
       awaitTrue(
           () -> {
             assertThat(shown(catalog, 2)).as("no gap without a quorum").isEqualTo(WATCHES);
             return System.nanoTime() - until > 0;
           });
-      long asked = servers.requests() - before;
+      long asked = servers.group().requests() - before;
       log.info(String.format(Locale.ROOT, "without quorum: %.1f requests/s", asked / 5.0));
       assertThat(asked).as("at most two a second and watch").isLessThan(2 * 5 * WATCHES);
       assertThat(waiting).isNotDone();
@@ -145,7 +145,7 @@ final class FailoverInteropTest {
    * Kills a server, and verifies that no service is missing at any time in the next few seconds.
    */
   private void kill(ConsulProcess server, CatalogFront catalog, int port) {
-    long before = servers.requests();
+    long before = servers.group().requests();
     server.kill();
     long until = System.nanoTime() + Duration.ofSeconds(4).toNanos();
     awaitTrue(
@@ -153,7 +153,7 @@ final class FailoverInteropTest {
           assertThat(shown(catalog, port)).as("no gap").isEqualTo(WATCHES);
           return System.nanoTime() - until > 0;
         });
-    long asked = servers.requests() - before;
+    long asked = servers.group().requests() - before;
     log.info(String.format(Locale.ROOT, "%s killed: %.1f requests/s", server.node(), asked / 4.0));
   }
 }

@@ -108,7 +108,7 @@ final class LargeCatalogInteropTest {
       change(catalog, "removed service", "s5095", SERVICE.formatted("delete", 95, 5095, 80));
 
       assertThat(catalog.lookup("s0")).isSameAs(untouched);
-      assertThat(servers.requests()).as("about one for each change").isLessThan(20);
+      assertThat(servers.group().requests()).as("about one for each change").isLessThan(20);
     }
   }
 

@@ -42,7 +42,7 @@ final class ConsulMetrics {
 
   static List<Metric> of(ConsulIntegration consul) {
     List<Metric> metrics = new ArrayList<>();
-    metrics.add(REQUESTS.of(consul.servers().requests()));
+    metrics.add(REQUESTS.of(consul.servers().group().requests()));
     consul
         .registration()
         .ifPresent(own -> metrics.add(REGISTERED.of(own.state().registered() ? 1 : 0)));

@@ -41,7 +41,7 @@ public final class ChangeWatch implements AutoCloseable {
   private final List<Subscription> subscriptions;
 
   private long index; // valid for the current server only
-  private Pending<?> running = Pending.done();
+  private Pending<Long> running = Pending.none();
   private boolean closed;
 
   /**
@@ -53,7 +53,7 @@ public final class ChangeWatch implements AutoCloseable {
     this.listener = listener;
     this.backoff = Backoff.withFullJitter(GAP, Duration.ofSeconds(30), servers.random());
     this.waitMax = waitMax;
-    this.next = new Alarm(servers.driver(), this::ask);
+    this.next = new Alarm(servers.driver(), this::send);
     this.subscriptions =
         List.of(
             servers.onSwitch(this::startOver),
@@ -73,16 +73,16 @@ public final class ChangeWatch implements AutoCloseable {
     index = 0;
     if (running.isOpen()) { // a backoff continues, in case every server is failing
       running.cancel();
-      askAgain(0);
+      scheduleNext(0);
     }
   }
 
   private void onRecovery() {
     startOver();
-    askAgain(0);
+    scheduleNext(0);
   }
 
-  private void ask() {
+  private void send() {
     ConsulAddress server = servers.current();
 
     Duration wait = Collections.min(List.of(servers.blockingWait(), waitMax));
@@ -91,24 +91,23 @@ public final class ChangeWatch implements AutoCloseable {
             .with(ReadConsistency.STALE)
             .blocking(index, wait);
     boolean inCatalog = !path.get(0).equals("session");
-    Pending<Long> answered =
+    running =
         (inCatalog ? servers.watches().send(server, query) : servers.sendTo(server, query))
             .map(
                 response -> {
                   listener.onResponse(response);
                   return response.headers().index().orElse(0);
                 });
-    running = answered;
-    answered.onResult(this::onIndex, e -> onFailure(server, e));
+    running.onResult(this::onIndex, e -> onFailure(server, e));
   }
 
   /** Resets an index that has gone backwards, as Consul's documentation requires. */
-  private void onIndex(long answered) {
-    index = answered < index ? 0 : answered;
+  private void onIndex(long received) {
+    index = received < index ? 0 : received;
     if (index > 0) {
       backoff.reset();
     }
-    askAgain(index > 0 ? 0 : backoff.nextNanos());
+    scheduleNext(index > 0 ? 0 : backoff.nextNanos());
   }
 
   private void onFailure(ConsulAddress server, ConsulException e) {
@@ -118,10 +117,10 @@ public final class ChangeWatch implements AutoCloseable {
     }
 
     index = 0;
-    askAgain(backoff.nextNanos());
+    scheduleNext(backoff.nextNanos());
   }
 
-  private void askAgain(long extraNanos) {
+  private void scheduleNext(long extraNanos) {
     if (!closed) {
       next.set(GAP.toNanos() + extraNanos);
     }

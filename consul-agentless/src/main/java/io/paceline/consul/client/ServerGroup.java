@@ -86,11 +86,6 @@ public final class ServerGroup implements AutoCloseable {
   }
 
   /** Creates a client for engines that run on this driver. Closing the client closes the driver. */
-  public ServerGroup(ClientConfig config, ConsulDriver driver) {
-    this(ServerKind.CONSUL, config, driver);
-  }
-
-  /** Like {@link #ServerGroup(ClientConfig, ConsulDriver)}, for servers of any kind. */
   public ServerGroup(ServerKind kind, ClientConfig config, ConsulDriver driver) {
     this(kind, config, null, driver);
   }

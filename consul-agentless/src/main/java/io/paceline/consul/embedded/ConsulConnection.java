@@ -6,7 +6,6 @@ import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.read.ConsulFront;
 import io.paceline.consul.read.ConsulSource;
 import io.paceline.consul.settings.ClientConfig;
-import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.consul.status.ConsulException;
 import java.util.ArrayList;
@@ -44,16 +43,6 @@ public final class ConsulConnection implements AutoCloseable {
     ConsulFront catalog = new ConsulFront(new ConsulSource(group, config));
     catalogs.add(catalog);
     return catalog;
-  }
-
-  /** Returns the configured servers and those that are currently discovered. */
-  public List<ConsulAddress> addresses() {
-    return group.addresses();
-  }
-
-  /** Returns the number of requests sent to all servers, including failed ones. */
-  public long requests() {
-    return group.requests();
   }
 
   public ServerGroup group() {

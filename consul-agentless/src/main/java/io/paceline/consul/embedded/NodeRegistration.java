@@ -2,7 +2,6 @@ package io.paceline.consul.embedded;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.auto.value.AutoValue;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.SharedThreads;
@@ -53,26 +52,16 @@ public final class NodeRegistration implements AutoCloseable {
   private final List<Waiter> waiters = new ArrayList<>();
   private boolean changed; // since the last call of tellEngine
   private boolean closed;
-  private State state = State.of(false, Optional.empty(), 0);
+  private State state = new State(false, Optional.empty(), 0);
 
-  /** The state of the registration. */
-  @AutoValue
-  public abstract static class State {
-    State() {}
-
-    static State of(boolean registered, Optional<String> problem, long incarnation) {
-      return new AutoValue_NodeRegistration_State(registered, problem, incarnation);
-    }
-
-    /** Returns whether all instances are in the catalog, as far as this process knows. */
-    public abstract boolean registered();
-
-    /** Returns the server or network error that prevents the registration, if there is one. */
-    public abstract Optional<String> problem();
-
-    /** Returns how many times this process has claimed or reclaimed its node. */
-    public abstract long incarnation();
-  }
+  /**
+   * The state of the registration.
+   *
+   * @param registered whether all instances are in the catalog, as far as this process knows
+   * @param problem the server or network error that prevents the registration
+   * @param incarnation how many times this process has claimed or reclaimed its node
+   */
+  public record State(boolean registered, Optional<String> problem, long incarnation) {}
 
   /** A caller waiting for a registration, or for a deregistration if the instance is empty. */
   private record Waiter(
@@ -241,7 +230,7 @@ public final class NodeRegistration implements AutoCloseable {
 
   /** Runs on the driver thread, after each round of the engine. */
   private synchronized void report() {
-    state = State.of(!changed && engine.isComplete(), engine.problem(), engine.incarnation());
+    state = new State(!changed && engine.isComplete(), engine.problem(), engine.incarnation());
     waiters.removeIf(this::settles);
     if (engine.hasNode()) {
       nodeRegistered.complete(null);

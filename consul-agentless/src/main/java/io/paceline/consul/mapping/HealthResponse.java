@@ -66,28 +66,23 @@ public final class HealthResponse {
 
   private static List<ServiceEntry> parse(
       String body, BiConsumer<HealthEntryJson, List<ServiceEntry>> add) throws ConsulException {
-    try {
-      return read(new JsonReader(new StringReader(body)), add);
+    try (JsonReader in = new JsonReader(new StringReader(body))) {
+      List<ServiceEntry> entries = new ArrayList<>();
+      in.beginArray();
+      for (int count = 0; in.hasNext(); count++) {
+        if (count == INSTANCES_MAX) {
+          throw new IOException("more than " + INSTANCES_MAX + " instances");
+        }
+        add.accept(ConsulJson.readResponse(in, HealthEntryJson.class), entries);
+      }
+      in.endArray();
+      if (in.peek() != JsonToken.END_DOCUMENT) {
+        throw new IOException("data after the list of instances");
+      }
+      return entries;
     } catch (IOException | IllegalStateException | JsonParseException e) {
       throw new ConsulException(Kind.BAD_RESPONSE, "not a list of service entries", e);
     }
-  }
-
-  private static List<ServiceEntry> read(
-      JsonReader in, BiConsumer<HealthEntryJson, List<ServiceEntry>> add) throws IOException {
-    List<ServiceEntry> entries = new ArrayList<>();
-    in.beginArray();
-    for (int count = 0; in.hasNext(); count++) {
-      if (count == INSTANCES_MAX) {
-        throw new IOException("more than " + INSTANCES_MAX + " instances");
-      }
-      add.accept(ConsulJson.readResponse(in, HealthEntryJson.class), entries);
-    }
-    in.endArray();
-    if (in.peek() != JsonToken.END_DOCUMENT) {
-      throw new IOException("data after the list of instances");
-    }
-    return entries;
   }
 
   /**

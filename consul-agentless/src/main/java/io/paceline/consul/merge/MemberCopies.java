@@ -145,12 +145,12 @@ final class MemberCopies {
       return Set.of();
     }
     Map<String, ServiceEntry> written = byIdentity(copies);
-    boolean noneTakesCalls = hasNoUsableInstance(copies);
+    boolean noneIsUsable = hasNoUsableInstance(copies);
     Set<String> unwritten = new HashSet<>();
     for (ServiceEntry original : originals) {
       String key = InstanceIdentity.ofGossip(original).key();
       ServiceEntry copy = written.get(key);
-      if (copy == null ? noneTakesCalls : !isSelectedAlike(original.instance(), copy.instance())) {
+      if (copy == null ? noneIsUsable : !isSelectedAlike(original.instance(), copy.instance())) {
         unwritten.add(key);
       }
     }

@@ -67,12 +67,12 @@ public final class AclAuthorizer implements AutoCloseable {
     }
   }
 
-  private record Question(String tokenHash, AclPermission permission) {}
+  private record Key(String tokenHash, AclPermission permission) {}
 
   private record Decision(boolean allowed, long atNanos) {}
 
   private final ServerGroup servers;
-  private final Cache<Question, Decision> decisions =
+  private final Cache<Key, Decision> decisions =
       Caffeine.newBuilder().maximumSize(DECISIONS_MAX).executor(Runnable::run).build();
 
   /**
@@ -116,8 +116,7 @@ public final class AclAuthorizer implements AutoCloseable {
     ConsulToken fixed = secret.isEmpty() ? ConsulToken.ANONYMOUS : ConsulToken.of(secret);
     String hash = sha256(secret);
     Set<AclPermission> denied = new HashSet<>();
-    List<Question> open =
-        undecided(wanted.stream().map(one -> new Question(hash, one)).toList(), denied);
+    List<Key> open = undecided(wanted.stream().map(one -> new Key(hash, one)).toList(), denied);
     if (open.isEmpty()) {
       return CompletableFuture.completedFuture(denied);
     }
@@ -147,31 +146,31 @@ public final class AclAuthorizer implements AutoCloseable {
    * Returns the permission checks that have no fresh decision in the cache. Adds the cached denials
    * to {@code denied}.
    */
-  private List<Question> undecided(List<Question> questions, Set<AclPermission> denied) {
+  private List<Key> undecided(List<Key> keys, Set<AclPermission> denied) {
     long now = servers.nanoTime();
-    List<Question> open = new ArrayList<>();
-    for (Question question : questions) {
-      Decision decision = cached(question);
+    List<Key> open = new ArrayList<>();
+    for (Key key : keys) {
+      Decision decision = cached(key);
       if (decision == null || now - decision.atNanos() >= TTL_NANOS) {
-        open.add(question);
+        open.add(key);
       } else if (!decision.allowed()) {
-        denied.add(question.permission());
+        denied.add(key.permission());
       }
     }
     return open;
   }
 
-  private @Nullable Decision cached(Question question) {
-    Long since = acceptedAtNanos.getIfPresent(question.tokenHash());
-    Decision decision = decisions.getIfPresent(question);
+  private @Nullable Decision cached(Key key) {
+    Long since = acceptedAtNanos.getIfPresent(key.tokenHash());
+    Decision decision = decisions.getIfPresent(key);
     return since != null && decision != null && decision.atNanos() - since >= 0 ? decision : null;
   }
 
-  private void decide(ConsulToken token, List<Question> questions, Set<AclPermission> denied)
+  private void decide(ConsulToken token, List<Key> keys, Set<AclPermission> denied)
       throws ConsulException {
-    List<Question> open = undecided(questions, denied); // an earlier caller may have asked
+    List<Key> open = undecided(keys, denied); // an earlier caller may have asked
     for (int from = 0; from < open.size(); from += BATCH_MAX) {
-      List<Question> batch = open.subList(from, Math.min(from + BATCH_MAX, open.size()));
+      List<Key> batch = open.subList(from, Math.min(from + BATCH_MAX, open.size()));
       try {
         List<Boolean> allowed = ask(token, batch);
         acceptedAtNanos.asMap().putIfAbsent(batch.get(0).tokenHash(), servers.nanoTime());
@@ -185,11 +184,11 @@ public final class AclAuthorizer implements AutoCloseable {
     }
   }
 
-  private List<Boolean> ask(ConsulToken token, List<Question> batch) throws ConsulException {
+  private List<Boolean> ask(ConsulToken token, List<Key> batch) throws ConsulException {
     String body =
         ConsulJson.write(
             batch.stream()
-                .map(Question::permission)
+                .map(Key::permission)
                 .map(
                     one ->
                         new AclAuthorizationJson(one.resource(), one.segment(), one.access(), null))
@@ -211,25 +210,25 @@ public final class AclAuthorizer implements AutoCloseable {
   }
 
   /** Extends the cached decisions while the servers fail, unless the token has been deleted. */
-  private void extend(List<Question> questions, ConsulException failure, Set<AclPermission> denied)
+  private void extend(List<Key> keys, ConsulException failure, Set<AclPermission> denied)
       throws ConsulException {
     if (failure.kind() == Kind.DENIED) {
-      acceptedAtNanos.invalidate(questions.get(0).tokenHash());
+      acceptedAtNanos.invalidate(keys.get(0).tokenHash());
       throw failure;
     }
-    for (Question question : questions) {
-      Decision earlier = cached(question);
+    for (Key key : keys) {
+      Decision earlier = cached(key);
       if (earlier == null) {
         throw failure;
       }
-      remember(question, earlier.allowed(), denied);
+      remember(key, earlier.allowed(), denied);
     }
   }
 
-  private void remember(Question question, boolean allowed, Set<AclPermission> denied) {
-    decisions.put(question, new Decision(allowed, servers.nanoTime()));
+  private void remember(Key key, boolean allowed, Set<AclPermission> denied) {
+    decisions.put(key, new Decision(allowed, servers.nanoTime()));
     if (!allowed) {
-      denied.add(question.permission());
+      denied.add(key.permission());
     }
   }
 

@@ -5,7 +5,6 @@ import io.paceline.consul.client.HttpTransport;
 import io.paceline.consul.client.ResponseReader;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.WireRequest;
-import io.paceline.consul.embedded.ConsulConnection;
 import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
@@ -42,7 +41,8 @@ public final class ConsulProxy implements AutoCloseable {
   private final ThreadPoolExecutor blocking;
   private final ThreadPoolExecutor others;
 
-  ConsulProxy(ServerGroup servers) {
+  /** Creates a proxy to the given servers. Close it before closing the Consul client. */
+  public ConsulProxy(ServerGroup servers) {
     this.servers = servers;
     ThreadFactory threads = new OwnedThreads("paceline-consul-proxy");
     blocking =
@@ -57,11 +57,6 @@ public final class ConsulProxy implements AutoCloseable {
             new LinkedBlockingQueue<>(QUEUED_MAX),
             threads);
     others.allowCoreThreadTimeOut(true);
-  }
-
-  /** Creates a proxy to the given servers. Close it before closing the Consul client. */
-  public static ConsulProxy to(ConsulConnection servers) {
-    return new ConsulProxy(servers.group());
   }
 
   /**

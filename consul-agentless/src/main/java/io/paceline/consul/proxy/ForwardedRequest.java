@@ -1,6 +1,7 @@
 package io.paceline.consul.proxy;
 
-import com.google.auto.value.AutoValue;
+import static io.paceline.consul.client.ConsulRequest.escape;
+
 import io.paceline.catalog.Bytes;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.WireRequest;
@@ -11,33 +12,53 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** A client's request to Consul's HTTP API, for {@link ConsulProxy}. Immutable. */
-@AutoValue
-public abstract class ForwardedRequest {
+/**
+ * A client's request to Consul's HTTP API, for {@link ConsulProxy}.
+ *
+ * @param target the escaped path and query
+ * @param token the client's token. Without one the request is anonymous: {@link
+ *     ClientConfig#token()} is never used
+ * @param blockingFor how long the server may hold the request, or zero if it does not block
+ */
+public record ForwardedRequest(
+    String method,
+    String target,
+    Map<String, String> headers,
+    ConsulToken token,
+    Bytes body,
+    Duration blockingFor) {
+  /** The client's headers that affect the result. */
   private static final List<String> HEADERS =
       List.of("Cache-Control", "X-Consul-Namespace", "X-Consul-Partition");
 
-  ForwardedRequest() {}
-
   /**
-   * Returns a builder for an anonymous request without parameters and body.
+   * Creates a request without a body, from an unescaped path and query. The {@code token} parameter
+   * is dropped, because URLs are logged.
    *
-   * @param method in upper case
-   * @param path not escaped, such as {@code /v1/kv/my key}
    * @throws IllegalArgumentException if the path is not below {@code /v1/} or has a dot segment
    */
-  public static Builder builder(String method, String path) {
-    return new AutoValue_ForwardedRequest.Builder()
-        .method(method)
-        .path(escapePath(path))
-        .query("")
-        .headers(Map.of())
-        .token(ConsulToken.NONE)
-        .body(Bytes.EMPTY)
-        .blockingFor(Duration.ZERO);
+  public static ForwardedRequest of(
+      String method,
+      String path,
+      Map<String, List<String>> query,
+      Function<String, Optional<String>> header,
+      ConsulToken token,
+      Duration blockingFor) {
+    StringJoiner parameters = new StringJoiner("&", "?", "").setEmptyValue("");
+    query.forEach(
+        (name, values) -> {
+          if (!name.equals("token")) {
+            values.forEach(value -> parameters.add(escape(name) + "=" + escape(value)));
+          }
+        });
+    Map<String, String> headers = new HashMap<>();
+    HEADERS.forEach(name -> header.apply(name).ifPresent(value -> headers.put(name, value)));
+    return new ForwardedRequest(
+        method, escapePath(path) + parameters, headers, token, Bytes.EMPTY, blockingFor);
   }
 
   private static String escapePath(String path) {
@@ -50,40 +71,29 @@ public abstract class ForwardedRequest {
     return segments.stream().map(ConsulRequest::escape).collect(Collectors.joining("/"));
   }
 
-  abstract String method();
-
-  /** Returns the escaped path. */
-  abstract String path();
-
-  /** Returns the escaped query including its question mark, or an empty string. */
-  abstract String query();
-
-  abstract Map<String, String> headers();
-
-  abstract ConsulToken token();
-
-  abstract Bytes body();
-
-  abstract Duration blockingFor();
+  /** Returns a copy with the given body, which is sent unchanged. */
+  public ForwardedRequest withBody(Bytes value) {
+    return new ForwardedRequest(method, target, headers, token, value, blockingFor);
+  }
 
   boolean isBlocking() {
-    return blockingFor().compareTo(Duration.ZERO) > 0;
+    return blockingFor.compareTo(Duration.ZERO) > 0;
   }
 
   /** Returns whether the request is safe to retry, even if a server has already executed it. */
   boolean isRetryable() {
-    return method().equals("GET") || path().startsWith("/v1/session/renew/");
+    return method.equals("GET") || target.startsWith("/v1/session/renew/");
   }
 
   WireRequest toWire(ClientConfig config) {
     return new WireRequest(
-        method(),
-        path() + query(),
-        headers(),
-        Optional.of(token().isPresent() ? token() : ConsulToken.ANONYMOUS),
-        body(),
+        method,
+        target,
+        headers,
+        Optional.of(token.isPresent() ? token : ConsulToken.ANONYMOUS),
+        body,
         isBlocking()
-            ? ConsulRequest.blockingDeadline(config.requestTimeout(), blockingFor())
+            ? ConsulRequest.blockingDeadline(config.requestTimeout(), blockingFor)
             : config.requestTimeout(),
         WireRequest.Pool.FORWARDED,
         WireRequest.Reuse.IDLE);
@@ -91,58 +101,7 @@ public abstract class ForwardedRequest {
 
   /** Returns the method and the target. The body is omitted, because it may hold secrets. */
   @Override
-  public final String toString() {
-    return method() + " " + path() + query();
-  }
-
-  /** A builder for {@link ForwardedRequest}. Not thread-safe. */
-  @AutoValue.Builder
-  public abstract static class Builder {
-    Builder() {}
-
-    abstract Builder method(String value);
-
-    abstract Builder path(String value);
-
-    abstract String query();
-
-    abstract Builder query(String value);
-
-    abstract Builder headers(Map<String, String> value);
-
-    /**
-     * Adds a query parameter, given unescaped. {@code token} is dropped, because URLs are logged.
-     */
-    public Builder parameter(String name, String value) {
-      String parameter = ConsulRequest.escape(name) + "=" + ConsulRequest.escape(value);
-      return name.equals("token")
-          ? this
-          : query(query() + (query().isEmpty() ? "?" : "&") + parameter);
-    }
-
-    /** Copies the client's headers that affect the result: caching, namespace and partition. */
-    public Builder headers(Function<String, Optional<String>> header) {
-      Map<String, String> taken = new HashMap<>();
-      HEADERS.forEach(name -> header.apply(name).ifPresent(value -> taken.put(name, value)));
-      return headers(Map.copyOf(taken));
-    }
-
-    /**
-     * Sets the ACL token. Without one the request is anonymous: {@link ClientConfig#token()} is
-     * never used.
-     */
-    public abstract Builder token(ConsulToken value);
-
-    /** Sets the body, which is sent unchanged. */
-    public abstract Builder body(Bytes value);
-
-    /**
-     * Sets how long the server may hold this request, if it is a blocking query. This extends the
-     * timeout.
-     */
-    public abstract Builder blockingFor(Duration value);
-
-    /** Builds the request. */
-    public abstract ForwardedRequest build();
+  public String toString() {
+    return method + " " + target;
   }
 }

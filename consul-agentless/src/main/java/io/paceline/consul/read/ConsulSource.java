@@ -12,13 +12,12 @@ import io.paceline.catalog.source.SourceListener;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.common.validation.Names;
+import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.settings.ConsulCatalogConfig;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -38,7 +37,6 @@ public final class ConsulSource implements CatalogSource {
   private final Interest interest;
   private final ServerLookups lookups;
   private final Consumer<String> onWanted = this::follow; // lookups must not allocate
-  private final Set<CompletableFuture<Void>> awaitedTasks = ConcurrentHashMap.newKeySet();
   private volatile Supplier<CompletableFuture<Void>> overlayCaughtUp = () -> Futures.DONE;
   private volatile boolean closed;
 
@@ -91,28 +89,14 @@ public final class ConsulSource implements CatalogSource {
 
   /**
    * Runs a task on the driver thread. The result completes on another thread after the task, or
-   * when this source is closed. It never fails.
+   * when the client is closed. It never fails.
    */
-  @SuppressWarnings("CollectionUndefinedEquality") // each call has its own future
   public CompletableFuture<Void> run(Runnable task) {
-    CompletableFuture<Void> done = new CompletableFuture<>();
-    awaitedTasks.add(done); // before the check, so that a concurrent close finds it
-    if (closed) {
-      awaitedTasks.remove(done);
-      return Futures.DONE;
-    }
-    servers
-        .driver()
-        .execute(
-            () -> {
-              try {
-                task.run();
-              } finally {
-                awaitedTasks.remove(done);
-                SharedThreads.complete(done, null);
-              }
-            });
-    return done;
+    return closed
+        ? Futures.DONE
+        : servers
+            .submit(() -> Pending.done().thenRun(task::run))
+            .handleAsync((done, failure) -> null, SharedThreads.EXECUTOR);
   }
 
   private @Nullable ConsulAddress probedServer() {
@@ -212,6 +196,5 @@ public final class ConsulSource implements CatalogSource {
           engine = null;
         });
     lookups.close();
-    awaitedTasks.forEach(task -> SharedThreads.complete(task, null));
   }
 }

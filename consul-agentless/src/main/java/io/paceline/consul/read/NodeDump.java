@@ -113,7 +113,7 @@ final class NodeDump {
     private final JsonObject fields = new JsonObject();
     private final Map<String, ServiceInstance.Builder> instances = new LinkedHashMap<>();
 
-    /** The checks by service ID. The node's own checks have the empty ID. */
+    /** The checks by lower-case service ID. The node's own checks have the empty ID. */
     private final Map<String, List<CheckReport>> checks = new HashMap<>();
 
     private final Set<String> withInvalidCheck = new HashSet<>();
@@ -139,21 +139,17 @@ final class NodeDump {
     }
 
     private void onService(ServiceJson service) {
-      skipIfInvalid(() -> instances.put(key(service.id()), ServiceMeta.toInstance(service)));
+      skipIfInvalid(
+          () -> instances.put(Names.lowerCase(service.id()), ServiceMeta.toInstance(service)));
     }
 
     private void onCheck(CheckJson check) {
-      String id = key(check.serviceId());
+      String id = Names.lowerCase(check.serviceId());
       try {
         checks.computeIfAbsent(id, absent -> new ArrayList<>()).add(check.toReport());
       } catch (IllegalArgumentException e) {
         withInvalidCheck.add(id); // without the check the instance might look healthy
       }
-    }
-
-    /** Normalizes a name or an ID, which Consul compares case-insensitively. */
-    private static String key(String text) {
-      return Names.lowerCase(text);
     }
 
     void addEntries() {

@@ -308,10 +308,10 @@ final class ReadEngine {
 
   /** Releases the lookups waiting for a name, once its result has arrived or is unlikely to. */
   private boolean settle(String name) {
-    return (hasResult(name) || isCovered(name) || isHopeless(name)) && interest.settle(name);
+    return (hasResult(name) || isCovered(name) || isUnavailable(name)) && interest.settle(name);
   }
 
-  private boolean isHopeless(String name) {
+  private boolean isUnavailable(String name) {
     QueryFollower query = running.getOrDefault(name, running.get(ALL));
     // Keep waiting after one failure: the query is retried, on another server if possible.
     int retries = monitor.isOutage() ? 0 : servers.addresses().size();

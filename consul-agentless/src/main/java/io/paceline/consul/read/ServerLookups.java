@@ -231,7 +231,7 @@ final class ServerLookups implements ForwardedLookups {
     private final Alarm timeout =
         new Alarm(servers.driver(), () -> fail(new TimeoutException("no response in time")));
 
-    private @Nullable Pending<T> request;
+    private Pending<T> request = Pending.none();
 
     Lookup(Supplier<Pending<T>> read) {
       this.read = read;
@@ -276,9 +276,7 @@ final class ServerLookups implements ForwardedLookups {
 
     private void end() {
       timeout.cancel();
-      if (request != null) {
-        request.cancel();
-      }
+      request.cancel();
       open.remove(this);
       queued.remove(this);
       running.remove(this);

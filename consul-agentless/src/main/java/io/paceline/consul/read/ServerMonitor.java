@@ -50,7 +50,7 @@ public final class ServerMonitor {
   private final OutageGrace grace;
   private final Backoff backoff;
   private final Alarm nextRound;
-  private Pending<Boolean> round = Pending.of(false);
+  private Pending<Boolean> round = Pending.none();
   private Pending<?> trial = Pending.done();
   private ConsulAddress selected;
   private @Nullable LeaderContact contact;

@@ -65,7 +65,7 @@ public final class DeadPeerReaper implements AutoCloseable {
   private static final long REMOVE_AFTER = 10 * MINUTE;
 
   /** How long the reaper stops looking for ended sessions if its token may not read sessions. */
-  private static final long BLIND_PAUSE = 5 * MINUTE;
+  private static final long HIDDEN_SESSIONS_PAUSE = 5 * MINUTE;
 
   /** Caps the rank. This rank's interval is about a year, and higher ranks would overflow. */
   private static final int SWEEP_RANK_MAX = 1_000;
@@ -414,7 +414,7 @@ public final class DeadPeerReaper implements AutoCloseable {
         .map(
             state -> {
               if (state == SessionState.HIDDEN) {
-                pause(BLIND_PAUSE);
+                pause(HIDDEN_SESSIONS_PAUSE);
                 queue.close();
                 throw new ConsulException(Kind.DENIED, "ACLs hide the sessions of its node");
               }

@@ -37,7 +37,7 @@ final class Session {
   private @Nullable String id;
   private long renewedAt;
   private boolean failing;
-  private Pending<?> renewal = Pending.done();
+  private Pending<Boolean> renewal = Pending.none();
 
   /**
    * Creates a session that is not open yet. {@code onEnded} runs when a renewal shows that Consul
@@ -141,9 +141,8 @@ final class Session {
 
   private void renewHeld() {
     if (id != null) {
-      Pending<Boolean> valid = renew(id);
-      renewal = valid;
-      valid.onResult(this::onRenewal, this::onFailure);
+      renewal = renew(id);
+      renewal.onResult(this::onRenewal, this::onFailure);
     }
   }
 

@@ -13,6 +13,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +27,11 @@ final class ConfigBuildersTest {
     rejects("sessionTtl (0 s)", registration.toBuilder().sessionTtl(Duration.ZERO)::build);
     rejects("server", ClientConfig::of);
     rejects("keyFile", ConsulConfig.builder("a").certFile(Path.of("client.pem"))::build);
-    rejects("/v1/", () -> ForwardedRequest.builder("GET", "/ui"));
+    rejects(
+        "/v1/",
+        () ->
+            ForwardedRequest.of(
+                "GET", "/ui", Map.of(), name -> Optional.empty(), ConsulToken.NONE, Duration.ZERO));
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.client.ServerKind;
 import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.settings.ConsulToken;
@@ -95,7 +96,7 @@ public final class VirtualDriver implements ConsulDriver {
     this.consul = consul;
     this.config = config;
     this.random = new SplittableRandom(seed);
-    this.servers = new ServerGroup(config, this);
+    this.servers = new ServerGroup(ServerKind.CONSUL, config, this);
   }
 
   /** Returns a configuration with the addresses of all servers. */

@@ -15,6 +15,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
@@ -51,18 +53,24 @@ final class ConsulProxyTest {
     second.close();
   }
 
-  private static ForwardedRequest.Builder key(String method) {
-    return ForwardedRequest.builder(method, "/v1/kv/a b+c/");
+  private static ForwardedRequest key(String method) {
+    return key(method, Map.of(), Duration.ZERO);
   }
 
-  private CompletableFuture<Integer> send(ForwardedRequest.Builder request) {
-    return proxy.send(request.build(), (status, headers, body) -> status);
+  private static ForwardedRequest key(
+      String method, Map<String, List<String>> query, Duration wait) {
+    return ForwardedRequest.of(
+        method, "/v1/kv/a b+c/", query, name -> Optional.empty(), ConsulToken.NONE, wait);
+  }
+
+  private CompletableFuture<Integer> send(ForwardedRequest request) {
+    return proxy.send(request, (status, headers, body) -> status);
   }
 
   @Test
   @Promise("C3")
   void sends_neither_its_own_token_nor_a_token_in_the_url() {
-    send(key("GET").parameter("token", "secret").parameter("keys", "")).join();
+    send(key("GET", Map.of("token", List.of("secret"), "keys", List.of("")), Duration.ZERO)).join();
     assertThat(first.received().get(0).path()).isEqualTo("/v1/kv/a%20b%2Bc/?keys=");
     assertThat(first.received().get(0).headers()).containsEntry("x-consul-token", "anonymous");
   }
@@ -98,7 +106,7 @@ final class ConsulProxyTest {
   void blocking_queries_are_limited_delay_no_write_and_end_when_cancelled() {
     first.script(
         (request, out) -> request.line().startsWith("GET") || ScriptedServer.write(out, 200, ""));
-    ForwardedRequest.Builder watch = key("GET").blockingFor(Duration.ofMinutes(5));
+    ForwardedRequest watch = key("GET", Map.of(), Duration.ofMinutes(5));
     List<CompletableFuture<Integer>> held = new ArrayList<>();
     while (held.size() < ConsulProxy.BLOCKING_MAX) {
       held.add(send(watch));
@@ -118,7 +126,7 @@ final class ConsulProxyTest {
   void cancelled_requests_leave_the_queue() {
     CompletableFuture<Integer> released = new CompletableFuture<>();
     for (int i = 0; i < ConsulProxy.RUNNING_MAX; i++) {
-      proxy.send(key("GET").build(), (status, headers, body) -> released.join());
+      proxy.send(key("GET"), (status, headers, body) -> released.join());
     }
     for (int i = 0; i < ConsulProxy.QUEUED_MAX; i++) {
       send(key("PUT")).cancel(false);

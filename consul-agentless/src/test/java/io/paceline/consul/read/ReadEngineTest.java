@@ -487,7 +487,8 @@ final class ReadEngineTest {
     assertThat(reader.current("new").entries()).hasSize(1);
 
     reader.pass(61); // the follower catches up
-reader.driver.requests.clear(); reader.pass(120);
+    reader.driver.requests.clear();
+    reader.pass(120);
     assertThat(reader.driver.requests).allMatch(request -> request.contains("stale"));
   }
 

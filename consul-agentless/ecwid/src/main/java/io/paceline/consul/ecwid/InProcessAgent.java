@@ -15,8 +15,6 @@ import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
 import io.paceline.probes.NettyProber;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -85,9 +83,7 @@ final class InProcessAgent implements AutoCloseable {
     if (!discovery || !call.method().equals("GET") || call.has("consistent")) {
       return call;
     }
-    Map<String, List<String>> query = new LinkedHashMap<>(call.query());
-    query.put("stale", List.of(""));
-    return HttpCall.of(call.method(), call.path(), "", query, call.body());
+    return call.withParameter("stale", "");
   }
 
   /** Combines a server's datacenter and version with the local node's name and address. */

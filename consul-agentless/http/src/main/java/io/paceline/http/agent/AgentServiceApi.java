@@ -97,9 +97,8 @@ public final class AgentServiceApi {
   }
 
   HttpReply byId(HttpCall call) {
-    String id = named(call, "serviceID");
-    List<ServiceInstance> found =
-        agent.registrations().stream().filter(s -> s.id().equals(id)).toList();
+    String id = call.requireRest("serviceID");
+    List<ServiceInstance> found = registered(id).stream().toList();
     return reply(
         call,
         found,
@@ -108,7 +107,7 @@ public final class AgentServiceApi {
   }
 
   HttpReply byName(HttpCall call) {
-    String name = named(call, "service Name");
+    String name = call.requireRest("service Name");
     List<ServiceInstance> found =
         agent.registrations().stream().filter(s -> Names.equal(s.service(), name)).toList();
     return reply(
@@ -116,13 +115,6 @@ public final class AgentServiceApi {
         found,
         "ServiceName " + name + " Not Found",
         found.stream().map(this::health).toList());
-  }
-
-  private static String named(HttpCall call, String what) {
-    if (call.rest().isEmpty()) {
-      throw new HttpProblem(400, "Missing " + what);
-    }
-    return call.rest();
   }
 
   private static HttpReply reply(

@@ -131,10 +131,7 @@ final class ChecksApi {
   }
 
   CompletionStage<HttpReply> serviceMaintenance(HttpCall call) {
-    if (call.rest().isEmpty()) {
-      throw new HttpProblem(400, "Missing service ID");
-    }
-    return maintenance(call, call.rest());
+    return maintenance(call, call.requireRest("service ID"));
   }
 
   CompletionStage<HttpReply> nodeMaintenance(HttpCall call) {
@@ -159,11 +156,8 @@ final class ChecksApi {
   }
 
   static boolean enable(HttpCall call) {
-    return switch (call.parameter("enable").orElse("")) {
-      case "" -> throw new HttpProblem(400, "Missing value for enable");
-      case "1", "t", "T", "true", "TRUE", "True" -> true;
-      case "0", "f", "F", "false", "FALSE", "False" -> false;
-      default -> throw new HttpProblem(400, "Invalid value for enable");
-    };
+    String text = call.parameter("enable").orElse("");
+    String problem = text.isEmpty() ? "Missing value for enable" : "Invalid value for enable";
+    return HttpCall.parseBoolean(text).orElseThrow(() -> new HttpProblem(400, problem));
   }
 }

@@ -35,8 +35,6 @@ final class DrainApi {
   /** Returned when a drain has taken effect but some members have not acknowledged it. */
   private static final int GATEWAY_TIMEOUT = 504;
 
-  private static final Acknowledgements NOTHING_TO_DRAIN = Acknowledgements.of(0, List.of());
-
   private final ManagedRegistry registry;
 
   DrainApi(ManagedRegistry registry) {
@@ -50,10 +48,7 @@ final class DrainApi {
 
   /** Drains one instance. An empty ID is rejected, since it may be an unset shell variable. */
   private CompletionStage<HttpReply> drainOne(HttpCall call) {
-    String id = call.rest();
-    if (id.isEmpty()) {
-      throw new HttpProblem(400, "Missing service ID");
-    }
+    String id = call.requireRest("service ID");
     return drain(call, draft -> List.of(id));
   }
 
@@ -81,7 +76,9 @@ final class DrainApi {
             })
         .thenCompose(
             ids ->
-                ids.isEmpty() ? CompletableFuture.completedStage(NOTHING_TO_DRAIN) : await(linger))
+                ids.isEmpty()
+                    ? CompletableFuture.completedStage(Acknowledgements.NONE)
+                    : await(linger))
         .thenApply(outcome -> reply(call, outcome));
   }
 
@@ -104,7 +101,7 @@ final class DrainApi {
 
   private static HttpReply reply(HttpCall call, Acknowledgements outcome) {
     HttpReply json = HttpReply.json(call, AcknowledgementsJson.of(outcome));
-    return outcome.isComplete() ? json : HttpReply.of(GATEWAY_TIMEOUT, json.headers(), json.body());
+    return outcome.isComplete() ? json : json.withStatus(GATEWAY_TIMEOUT);
   }
 
   private static Duration duration(HttpCall call, String name, Duration byDefault, Duration max) {

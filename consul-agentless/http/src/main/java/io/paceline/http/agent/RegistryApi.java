@@ -11,7 +11,6 @@ import io.paceline.http.local.LocalAgent;
 import io.paceline.http.registration.Registration;
 import io.paceline.http.registration.ScopedRegistry;
 import io.paceline.http.routing.HttpCall;
-import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
 import java.util.LinkedHashMap;
@@ -87,10 +86,7 @@ public final class RegistryApi {
   }
 
   private CompletionStage<HttpReply> deregister(HttpCall call) {
-    String id = call.rest();
-    if (id.isEmpty()) {
-      throw new HttpProblem(400, "Missing service ID");
-    }
+    String id = call.requireRest("service ID");
     return new ScopedRegistry(registry, call)
         .change(draft -> draft.deregister(id))
         .thenApply(found -> found ? HttpReply.empty() : HttpReply.text(404, unknownId(id)));

@@ -52,12 +52,7 @@ public final class CatalogApi {
         "/v1/catalog/datacenters",
         Permission.READ,
         call -> federated().thenApply(federated -> datacenters(call, federated)));
-    routes.get(
-        "/v1/catalog/service/",
-        Permission.READ,
-        imports.ofService(
-            call ->
-                blocking.answer(call, this::service, now -> CatalogRead.inputs(now, call.rest()))));
+    getService(routes, "/v1/catalog/service/", this::service);
     routes.get(
         "/v1/catalog/nodes",
         Permission.READ,
@@ -75,14 +70,15 @@ public final class CatalogApi {
     get(routes, "/v1/catalog/node/", this::node);
     get(routes, "/v1/catalog/node-services/", this::nodeServices);
     for (String mesh : List.of("catalog/connect/", "health/connect/", "health/ingress/")) {
-      routes.get(
-          "/v1/" + mesh,
-          Permission.READ,
-          imports.ofService(
-              call ->
-                  blocking.answer(
-                      call, this::meshInstances, now -> CatalogRead.inputs(now, call.rest()))));
+      getService(routes, "/v1/" + mesh, this::meshInstances);
     }
+  }
+
+  /** Adds a GET route whose response depends only on the service in its path. */
+  private void getService(Router.Builder routes, String path, Function<HttpCall, HttpReply> read) {
+    HttpHandler handler =
+        call -> blocking.answer(call, read, now -> CatalogRead.inputs(now, call.rest()));
+    routes.get(path, Permission.READ, imports.ofService(handler));
   }
 
   /** Adds a GET route whose response may depend on any part of the catalog. */
@@ -164,15 +160,13 @@ public final class CatalogApi {
   }
 
   HttpReply service(HttpCall call) {
-    if (call.rest().isEmpty()) {
-      throw new HttpProblem(400, "Missing service name");
-    }
+    String name = call.requireRest("service name");
     CatalogRead read = new CatalogRead(call, agent);
     List<ServiceEntry> entries =
-        read.service(call.rest()).stream()
+        read.service(name).stream()
             .filter(ConsulFilters.of(call, ConsulFilters.CATALOG_SERVICE))
             .toList();
-    return read.replyOfService(call.rest(), entries.stream().map(ServiceNodeJson::of).toList());
+    return read.replyOfService(name, entries.stream().map(ServiceNodeJson::of).toList());
   }
 
   /** Returns one node with its services by id; {@code null} if there is no such node. */
@@ -200,10 +194,8 @@ public final class CatalogApi {
   }
 
   private static Optional<NodeEntry> nodeOf(HttpCall call, CatalogRead read) {
-    if (call.rest().isEmpty()) {
-      throw new HttpProblem(400, "Missing node name");
-    }
-    Optional<NodeEntry> node = read.node(call.rest());
+    String name = call.requireRest("node name");
+    Optional<NodeEntry> node = read.node(name);
     if (node.isEmpty()) {
       CatalogRead.requireCurrent(read.catalog().freshness());
     }

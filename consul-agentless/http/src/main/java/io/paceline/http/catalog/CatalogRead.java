@@ -376,13 +376,9 @@ public final class CatalogRead {
 
   /** Parses {@code ?passing} as a Go boolean. A parameter without a value means true. */
   public static boolean passing(HttpCall call) {
-    if (!call.has("passing")) {
-      return false;
-    }
-    return switch (call.parameter("passing").orElse("")) {
-      case "", "1", "t", "T", "true", "TRUE", "True" -> true;
-      case "0", "f", "F", "false", "FALSE", "False" -> false;
-      default -> throw new HttpProblem(400, "Invalid value for ?passing");
-    };
+    String text = call.parameter("passing").orElse("false");
+    return text.isEmpty()
+        || HttpCall.parseBoolean(text)
+            .orElseThrow(() -> new HttpProblem(400, "Invalid value for ?passing"));
   }
 }

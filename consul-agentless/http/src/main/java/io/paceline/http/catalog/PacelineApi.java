@@ -63,17 +63,15 @@ public final class PacelineApi {
    * supported.
    */
   private HttpReply choose(HttpCall call) {
-    if (call.rest().isEmpty()) {
-      throw new HttpProblem(400, "Missing service name");
-    }
+    String name = call.requireRest("service name");
     SelectionPolicy policy = policy(call);
     CatalogRead read =
         new CatalogRead(call, agent)
-            .withFailover(call.rest(), ServiceFilter.atLeast(policy.worstHealth()));
+            .withFailover(name, ServiceFilter.atLeast(policy.worstHealth()));
     List<ServiceEntry> chosen =
-        Selector.select(read.service(call.rest()), policy, context(call, read))
+        Selector.select(read.service(name), policy, context(call, read))
             .shuffled(max(call), ThreadLocalRandom.current());
-    return read.replyOfService(call.rest(), json(read, chosen));
+    return read.replyOfService(name, json(read, chosen));
   }
 
   /** Builds the selection policy. Locality applies only with {@code ?near} or {@code ?zone}. */

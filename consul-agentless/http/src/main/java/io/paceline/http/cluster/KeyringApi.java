@@ -83,10 +83,10 @@ public final class KeyringApi {
       return report;
     }
     throw new HttpProblem(
-        400, failure == null ? "the key operation returned no result" : sentence(failure));
+        400, failure == null ? "the key operation returned no result" : message(failure));
   }
 
-  private static String sentence(Throwable failure) {
+  private static String message(Throwable failure) {
     return String.valueOf(Futures.unwrap(failure).getMessage());
   }
 

@@ -64,9 +64,7 @@ public final class MembersApi {
 
   /** Joins via the given address. As in Consul, joining the agent's own address succeeds. */
   private CompletionStage<HttpReply> join(HttpCall call) {
-    if (call.rest().isEmpty()) {
-      throw new HttpProblem(400, "Missing address");
-    }
+    String address = call.requireRest("address");
     if (call.has("wan")) {
       throw new HttpProblem(
           501,
@@ -74,14 +72,13 @@ public final class MembersApi {
               + " --wan-join");
     }
     // If no port is given, try both the agent's own (like Consul) and the default (like --join).
-    String ownPort =
-        HostAndPort.parse(call.rest(), node.localMember().address().getPort()).toString();
-    return node.join(List.of(call.rest(), ownPort))
+    String ownPort = HostAndPort.parse(address, node.localMember().address().getPort()).toString();
+    return node.join(List.of(address, ownPort))
         .handle(
             (reached, failure) ->
                 failure == null
                     ? HttpReply.empty()
-                    : HttpReply.text(500, "Failed to join " + call.rest()));
+                    : HttpReply.text(500, "Failed to join " + address));
   }
 
   /**

@@ -25,12 +25,9 @@ record EventTopic(String name, String node, String service, String tag) {
 
   /** Parses the topic from a {@code PUT /v1/event/fire/NAME} request. */
   static EventTopic of(HttpCall call) {
-    if (call.rest().isEmpty()) {
-      throw new HttpProblem(400, "Missing name");
-    }
+    String name = call.requireRest("name");
     EventTopic topic =
-        new EventTopic(
-            call.rest(), filter(call, "node"), filter(call, "service"), filter(call, "tag"));
+        new EventTopic(name, filter(call, "node"), filter(call, "service"), filter(call, "tag"));
     if (topic.service.isEmpty() && !topic.tag.isEmpty()) {
       throw new HttpProblem(400, "Cannot provide tag filter without service filter");
     }

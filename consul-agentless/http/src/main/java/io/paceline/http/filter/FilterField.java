@@ -1,6 +1,7 @@
 package io.paceline.http.filter;
 
 import io.paceline.gossip.regex.BoundedPattern;
+import io.paceline.http.routing.HttpCall;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -61,9 +62,7 @@ interface FilterField<T> {
       }
       String key = String.join(".", below.selector());
       Predicate<String> test = ofText(whole);
-      boolean ifAbsent =
-          whole.operator() == Operator.EMPTY
-              || (whole.operator().isNegative() && whole.operator() != Operator.NOT_EMPTY);
+      boolean ifAbsent = (whole.operator() == Operator.EMPTY) != whole.negated();
       return record -> {
         String text = value.apply(record).get(key);
         return text == null ? ifAbsent : test.test(text);
@@ -78,7 +77,7 @@ interface FilterField<T> {
         Predicate<E> test = elements.predicate(below, whole);
         return record -> value.apply(record).stream().anyMatch(test);
       }
-      if (whole.operator().positive() != Operator.EMPTY) {
+      if (whole.operator() != Operator.EMPTY) {
         throw whole.unsuitable();
       }
       return signed(whole, record -> value.apply(record).isEmpty());
@@ -88,12 +87,11 @@ interface FilterField<T> {
   private static Predicate<String> ofText(Match match) throws FilterException {
     String wanted = match.value();
     Predicate<String> test =
-        switch (match.operator().positive()) {
+        switch (match.operator()) {
           case EQUAL -> wanted::equals;
           case HAS -> text -> text.contains(wanted);
           case EMPTY -> String::isEmpty;
           case MATCHES -> pattern(wanted);
-          default -> throw match.unsuitable(); // positive() gives no other
         };
     return signed(match, test);
   }
@@ -107,7 +105,7 @@ interface FilterField<T> {
 
   private static <T> Predicate<T> ofCollection(
       Match match, Function<T, ? extends Collection<String>> value) throws FilterException {
-    return switch (match.operator().positive()) {
+    return switch (match.operator()) {
       case HAS -> signed(match, record -> value.apply(record).contains(match.value()));
       case EMPTY -> signed(match, record -> value.apply(record).isEmpty());
       default -> throw match.unsuitable();
@@ -115,7 +113,7 @@ interface FilterField<T> {
   }
 
   private static <T> Predicate<T> signed(Match match, Predicate<T> positive) {
-    return match.operator().isNegative() ? positive.negate() : positive;
+    return match.negated() ? positive.negate() : positive;
   }
 
   private static void requireEnd(Match below, Match whole) throws FilterException {
@@ -125,7 +123,7 @@ interface FilterField<T> {
   }
 
   private static void requireEquality(Match whole) throws FilterException {
-    if (whole.operator().positive() != Operator.EQUAL) {
+    if (whole.operator() != Operator.EQUAL) {
       throw whole.unsuitable();
     }
   }
@@ -139,11 +137,7 @@ interface FilterField<T> {
   }
 
   private static boolean flag(Match whole) throws FilterException {
-    return switch (whole.value()) {
-      case "1", "t", "T", "true", "TRUE", "True" -> true;
-      case "0", "f", "F", "false", "FALSE", "False" -> false;
-      default -> throw coerce(whole, "ParseBool");
-    };
+    return HttpCall.parseBoolean(whole.value()).orElseThrow(() -> coerce(whole, "ParseBool"));
   }
 
   /** Fails with Consul's message, which comes from Go's strconv. */

@@ -83,13 +83,12 @@ final class FilterParser<T> {
   private Match match() throws FilterException {
     Token first = value();
     if (peek().isSign("==") || peek().isSign("!=")) {
-      Operator operator = take().isSign("==") ? Operator.EQUAL : Operator.NOT_EQUAL;
-      return new Match(selector(first), operator, value().text());
+      return match(first, Operator.EQUAL, take().isSign("!="), value());
     }
     if (skipWord("is")) {
-      Operator operator = skipWord("not") ? Operator.NOT_EMPTY : Operator.EMPTY;
+      boolean negative = skipWord("not");
       requireWord("empty");
-      return new Match(selector(first), operator, "");
+      return new Match(selector(first), Operator.EMPTY, negative, "");
     }
     boolean negative = skipWord("not");
     if (skipWord("contains")) {
@@ -106,7 +105,7 @@ final class FilterParser<T> {
 
   private static Match match(Token field, Operator operator, boolean negative, Token value)
       throws FilterException {
-    return new Match(selector(field), negative ? operator.negated() : operator, value.text());
+    return new Match(selector(field), operator, negative, value.text());
   }
 
   private static List<String> selector(Token token) throws FilterException {

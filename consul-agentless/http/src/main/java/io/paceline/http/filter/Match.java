@@ -6,9 +6,9 @@ import java.util.List;
  * One comparison of an expression.
  *
  * @param selector the field's name, part by part
- * @param value what it is compared with; empty for {@link Operator#EMPTY} and its opposite
+ * @param value what it is compared with; empty for {@link Operator#EMPTY}
  */
-record Match(List<String> selector, Operator operator, String value) {
+record Match(List<String> selector, Operator operator, boolean negated, String value) {
   Match {
     selector = List.copyOf(selector);
   }
@@ -20,15 +20,12 @@ record Match(List<String> selector, Operator operator, String value) {
 
   /** Returns this comparison with the given number of leading selector parts removed. */
   Match below(int parts) {
-    return new Match(selector.subList(parts, selector.size()), operator, value);
+    return new Match(selector.subList(parts, selector.size()), operator, negated, value);
   }
 
   FilterException unsuitable() {
     return new FilterException(
-        "Invalid match operator \""
-            + operator
-            + "\" for selector \""
-            + prefix(selector.size())
-            + '"');
+        "Invalid match operator \"%s\" for selector \"%s\""
+            .formatted(operator.text(negated), prefix(selector.size())));
   }
 }

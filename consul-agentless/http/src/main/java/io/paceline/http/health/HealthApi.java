@@ -18,7 +18,6 @@ import io.paceline.http.filter.ConsulFilters.HealthEntry;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpHandler;
-import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
 import java.util.ArrayList;
@@ -96,7 +95,7 @@ public final class HealthApi {
 
   /** Lists instances. Only {@code ?passing} fails over, as monitoring needs to see failures. */
   HttpReply service(HttpCall call) {
-    require(call, "service name");
+    call.requireRest("service name");
     CatalogRead read = new CatalogRead(call, agent);
     HealthStatus worst = CatalogRead.passing(call) ? HealthStatus.PASSING : HealthStatus.CRITICAL;
     Predicate<ServiceEntry> healthy =
@@ -142,7 +141,7 @@ public final class HealthApi {
 
   /** Returns the checks of a service, without those of the nodes that it runs on. */
   HttpReply checks(HttpCall call) {
-    require(call, "service name");
+    call.requireRest("service name");
     CatalogRead read = new CatalogRead(call, agent);
     ShownChecks shown = new ShownChecks(agent, outputs());
     return read.replyOfService(
@@ -155,7 +154,7 @@ public final class HealthApi {
   }
 
   HttpReply node(HttpCall call) {
-    require(call, "node name");
+    call.requireRest("node name");
     CatalogRead read = new CatalogRead(call, agent);
     List<CheckJson> checks =
         read.node(call.rest())
@@ -166,7 +165,7 @@ public final class HealthApi {
 
   /** Lists the checks in the given state, or all checks for {@code any}. */
   HttpReply state(HttpCall call) {
-    require(call, "check state");
+    call.requireRest("check state");
     CatalogRead read = new CatalogRead(call, agent);
     ShownChecks shown = new ShownChecks(agent, outputs());
     String state = call.rest();
@@ -175,11 +174,5 @@ public final class HealthApi {
             .filter(check -> state.equals("any") || check.status().equals(state))
             .filter(ConsulFilters.of(call, ConsulFilters.CHECK))
             .toList());
-  }
-
-  private static void require(HttpCall call, String what) {
-    if (call.rest().isEmpty()) {
-      throw new HttpProblem(400, "Missing " + what);
-    }
   }
 }

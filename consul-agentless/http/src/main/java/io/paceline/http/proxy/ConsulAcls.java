@@ -25,9 +25,6 @@ import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.HttpStream;
 import io.paceline.http.routing.Router;
 import java.security.MessageDigest;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -206,33 +203,27 @@ public final class ConsulAcls implements AutoCloseable {
     if (vetted && needed.stream().noneMatch(RoutePermissions::isOfNode)) {
       call.caller().restrictTo(needed.stream().map(AclPermission::segment).collect(toSet()));
     }
-    HttpCall later = given.map(secret -> withToken(call, secret)).orElse(call);
+    // The headers are gone by the time the handler runs, so the token moves into the query.
+    HttpCall later = given.map(secret -> call.withParameter("token", secret)).orElse(call);
     CompletableFuture<Void> allowed = vetted ? require(call, caller, needed) : Futures.DONE;
     if (registers && given.isEmpty() && caller.isPresent() && couldBorrowPermissions(caller)) {
       // Consul would use the default token. We prefer the agent's token, which picks up rotations,
       // but it may be a node identity without service:write.
-      HttpCall withDefault = withToken(call, caller.secret());
+      HttpCall withDefault = call.withParameter("token", caller.secret());
       return allowed
           .thenCompose(ok -> authorizer.denied(writer, needed).exceptionally(failure -> needed))
           .thenCompose(denied -> handler.handle(denied.isEmpty() ? later : withDefault));
     }
     return allowed
-        .thenCompose(ok -> registers ? foresee(call, writer, needed) : Futures.DONE)
+        .thenCompose(ok -> registers ? rejectIfDenied(call, writer, needed) : Futures.DONE)
         .thenCompose(ok -> handler.handle(later));
-  }
-
-  /** Copies the token into the query, because the headers are gone by the time the handler runs. */
-  private static HttpCall withToken(HttpCall call, String secret) {
-    Map<String, List<String>> query = new LinkedHashMap<>(call.query());
-    query.put("token", List.of(secret));
-    return HttpCall.of(call.method(), call.path(), call.rest(), query, call.body(), call.caller());
   }
 
   /**
    * Rejects a registration early if Consul would deny it to the token that writes it. Without a
    * quick response, the registration is accepted, because Consul checks it anyway.
    */
-  private CompletableFuture<Void> foresee(
+  private CompletableFuture<Void> rejectIfDenied(
       HttpCall call, ConsulToken writer, Set<AclPermission> needed) {
     return authorizer
         .denied(writer, needed)

@@ -58,7 +58,7 @@ public final class PassThrough implements AutoCloseable {
       boolean catalogWrites,
       Optional<SessionNode> sessionNode) {
     this.servers = servers.group();
-    this.proxy = ConsulProxy.to(servers);
+    this.proxy = new ConsulProxy(this.servers);
     this.defaultToken = defaultToken;
     this.catalogWrites = catalogWrites;
     this.sessionNode = sessionNode;
@@ -132,11 +132,11 @@ public final class PassThrough implements AutoCloseable {
       call.caller().changesNothing();
     }
     CompletableFuture<HttpReply> reply = new CompletableFuture<>();
-    ForwardedRequest.Builder request = builder(call);
+    ForwardedRequest request = request(call);
     CompletableFuture<CompletableFuture<HttpReply>> sending =
         permitted
             .thenCompose(ok -> body)
-            .thenApply(ready -> proxy.send(request.body(ready).build(), relay(call, reply)));
+            .thenApply(ready -> proxy.send(request.withBody(ready), relay(call, reply)));
     sending
         .thenCompose(sent -> sent.exceptionally(PassThrough::failed))
         .exceptionally(PassThrough::failed)
@@ -167,7 +167,7 @@ public final class PassThrough implements AutoCloseable {
    */
   public CompletableFuture<HttpReply> fetch(HttpCall call, int bodyBytesMax) {
     return proxy.send(
-        builder(call).build(),
+        request(call).withBody(call.body()),
         (status, headers, body) -> {
           byte[] bytes = body.readNBytes(bodyBytesMax);
           if (body.read() >= 0) {
@@ -178,16 +178,15 @@ public final class PassThrough implements AutoCloseable {
         });
   }
 
-  /** Starts a forwarded request with the caller's token, or else with the default token. */
-  private ForwardedRequest.Builder builder(HttpCall call) {
-    ForwardedRequest.Builder request =
-        ForwardedRequest.builder(call.method(), call.path())
-            .headers(call.caller()::header)
-            .token(call.aclToken().map(ConsulToken::of).orElse(defaultToken))
-            .body(call.body())
-            .blockingFor(BlockingQueries.blockingTime(call));
-    call.query().forEach((name, values) -> values.forEach(value -> request.parameter(name, value)));
-    return request;
+  /** Converts a call without its body. It gets the caller's token, or else the default token. */
+  private ForwardedRequest request(HttpCall call) {
+    return ForwardedRequest.of(
+        call.method(),
+        call.path(),
+        call.query(),
+        call.caller()::header,
+        call.aclToken().map(ConsulToken::of).orElse(defaultToken),
+        BlockingQueries.blockingTime(call));
   }
 
   /** Creates a relay. Blocking queries have their own limit, so they skip the slow-client one. */

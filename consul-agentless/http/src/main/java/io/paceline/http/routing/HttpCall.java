@@ -118,6 +118,32 @@ public abstract class HttpCall {
     return of(method(), path(), value, query(), body(), caller());
   }
 
+  /** Returns {@link #rest}, or throws Consul's 400 response "Missing WHAT" if it is empty. */
+  public String requireRest(String what) {
+    if (rest().isEmpty()) {
+      throw new HttpProblem(400, "Missing " + what);
+    }
+    return rest();
+  }
+
+  /**
+   * Parses a value as Go's {@code strconv.ParseBool} does. The result is empty if it is invalid.
+   */
+  public static Optional<Boolean> parseBoolean(String text) {
+    return switch (text) {
+      case "1", "t", "T", "true", "TRUE", "True" -> Optional.of(true);
+      case "0", "f", "F", "false", "FALSE", "False" -> Optional.of(false);
+      default -> Optional.empty();
+    };
+  }
+
+  /** Returns a copy in which a query parameter has only the given value. */
+  public HttpCall withParameter(String name, String value) {
+    Map<String, List<String>> changed = new LinkedHashMap<>(query());
+    changed.put(name, List.of(value));
+    return of(method(), path(), rest(), changed, body(), caller());
+  }
+
   /** Returns a copy with the given body. */
   public HttpCall withBody(Bytes value) {
     return of(method(), path(), rest(), query(), value, caller());

@@ -7,8 +7,8 @@ public final class HttpProblem extends RuntimeException {
   private final int status;
 
   /** Creates an error with the given status code and response body. */
-  public HttpProblem(int status, String sentence) {
-    super(sentence, null, false, false); // an expected error, so no stack trace
+  public HttpProblem(int status, String message) {
+    super(message, null, false, false); // an expected error, so no stack trace
     this.status = status;
   }
 

@@ -49,11 +49,11 @@ public abstract class HttpReply {
   }
 
   /** Creates a plain-text response. */
-  public static HttpReply text(int status, String sentence) {
+  public static HttpReply text(int status, String message) {
     // An error may quote the request, so a browser must not guess that it is HTML.
     Map<String, String> headers =
         Map.of(CONTENT_TYPE, "text/plain; charset=utf-8", "X-Content-Type-Options", "nosniff");
-    return of(status, headers, Bytes.utf8(sentence));
+    return of(status, headers, Bytes.utf8(message));
   }
 
   /** JSON with status 200. */

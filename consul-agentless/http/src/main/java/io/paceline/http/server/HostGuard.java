@@ -40,7 +40,7 @@ final class HostGuard {
     if (host.equalsIgnoreCase("localhost")) {
       return own.isLoopbackAddress() || own.isAnyLocalAddress();
     }
-    byte[] literal = NetUtil.createByteArrayFromIpAddressString(host); // never asks DNS
+    InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host); // never asks DNS
     if (literal != null) {
       return admits(literal);
     }
@@ -49,15 +49,10 @@ final class HostGuard {
   }
 
   /** Accepts only this server's IP addresses, although IP literals cannot be rebound. */
-  private boolean admits(byte[] literal) {
-    try {
-      InetAddress address = InetAddress.getByAddress(literal);
-      return own.isAnyLocalAddress()
-          || address.equals(own)
-          || (own.isLoopbackAddress() && address.isLoopbackAddress());
-    } catch (java.net.UnknownHostException e) {
-      return false;
-    }
+  private boolean admits(InetAddress address) {
+    return own.isAnyLocalAddress()
+        || address.equals(own)
+        || (own.isLoopbackAddress() && address.isLoopbackAddress());
   }
 
   /** Returns the host part of the header, or "" if it is missing or malformed. */

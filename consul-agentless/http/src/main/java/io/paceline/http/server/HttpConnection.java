@@ -264,7 +264,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext ctx) {
     if (streaming != null) {
-      streaming.writeOn();
+      streaming.writeMore();
     }
     ctx.fireChannelWritabilityChanged();
   }

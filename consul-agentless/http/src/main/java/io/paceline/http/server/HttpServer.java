@@ -25,6 +25,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.server.ListenException;
+import io.paceline.catalog.server.ListenException.Protocol;
 import io.paceline.common.concurrent.IdleLoops;
 import io.paceline.common.memory.FairBudget;
 import io.paceline.common.memory.HeapBudget;
@@ -52,23 +53,74 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class HttpServer implements AutoCloseable {
   private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
 
-  private final ListenException.Protocol protocol;
+  private final Protocol protocol;
   private final EventLoopGroup loop;
   private final ChannelGroup connections;
   private final ServerBootstrap bootstrap;
+  private final HttpHandler handler;
+  private final AccessGuard guard;
+  private final Optional<PemTls> tls;
+  private final ConnectionSlots slots;
+  private final FairBudget<InetAddress> requests;
+  private final ResponseBudget responses;
+  private final AtomicInteger streams = new AtomicInteger();
+  private final Faults faults;
+  private final Duration readDeadline;
+  private final Duration idle;
   private volatile Channel listener;
 
-  private HttpServer(
-      ListenException.Protocol protocol,
-      EventLoopGroup loop,
-      ChannelGroup connections,
-      ServerBootstrap bootstrap,
-      Channel listener) {
+  @SuppressWarnings("deprecation") // Netty 4.1 has no RECVBUF_ALLOCATOR
+  HttpServer(
+      Protocol protocol,
+      InetSocketAddress address,
+      HttpHandler handler,
+      HttpSecurity security,
+      Faults faults,
+      Duration readDeadline,
+      Duration idle,
+      HeapBudget heap)
+      throws IOException {
+    long connectionsMax =
+        protocol == Protocol.METRICS
+            ? HttpLimits.METRICS_CONNECTIONS_MAX
+            : HttpLimits.CONNECTIONS_MAX;
     this.protocol = protocol;
-    this.bootstrap = bootstrap;
-    this.loop = loop;
-    this.connections = connections;
-    this.listener = listener;
+    this.handler = handler;
+    this.guard = new AccessGuard(address, security);
+    this.tls = security.tls();
+    this.faults = faults;
+    this.readDeadline = readDeadline;
+    this.idle = idle;
+    slots =
+        ConnectionSlots.withFairShares(
+            heap.open(HeapShare.HTTP_CONNECTIONS, connectionsMax * HttpLimits.CONNECTION_BYTES),
+            HttpLimits.CONNECTION_BYTES);
+    requests = new FairBudget<>(heap.open(HeapShare.HTTP_REQUESTS, HttpLimits.REQUESTS_BYTES_MAX));
+    responses = new ResponseBudget(heap.open(HeapShare.HTTP_RESPONSES), System::nanoTime, faults);
+
+    boolean epoll = Epoll.isAvailable();
+    loop = newLoop(epoll);
+    connections = new DefaultChannelGroup(loop.next());
+    Class<? extends ServerChannel> type =
+        epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+    bootstrap =
+        new ServerBootstrap()
+            .group(loop)
+            .channel(type)
+            .option(ChannelOption.SO_REUSEADDR, true)
+            .option(ChannelOption.SO_BACKLOG, 1_024)
+            .childOption(ChannelOption.AUTO_READ, false)
+            .childOption(
+                ChannelOption.RCVBUF_ALLOCATOR,
+                new AdaptiveRecvByteBufAllocator(64, HttpLimits.READ_BYTES, HttpLimits.READ_BYTES))
+            .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, HttpLimits.STREAM_WATER_MARK)
+            .childHandler(new Pipeline());
+    try {
+      listener = bind(address);
+    } catch (ListenException e) {
+      stop(loop);
+      throw e;
+    }
   }
 
   /**
@@ -84,8 +136,15 @@ public final class HttpServer implements AutoCloseable {
       Faults faults,
       HeapBudget heap)
       throws IOException {
-    return start(
-        address, handler, security, faults, HttpLimits.READ_DEADLINE, HttpLimits.IDLE_MAX, heap);
+    return new HttpServer(
+        Protocol.HTTP,
+        address,
+        handler,
+        security,
+        faults,
+        HttpLimits.READ_DEADLINE,
+        HttpLimits.IDLE_MAX,
+        heap);
   }
 
   /**
@@ -98,8 +157,8 @@ public final class HttpServer implements AutoCloseable {
       InetSocketAddress address, HttpHandler handler, Faults faults) throws IOException {
     HeapBudget heap = new HeapBudget(); // clients of the API must not displace the probes
 
-    return start(
-        ListenException.Protocol.METRICS,
+    return new HttpServer(
+        Protocol.METRICS,
         address,
         handler,
         new HttpSecurity(HttpTokens.NONE::identify, Permissions.NONE, Optional.empty()),
@@ -107,81 +166,6 @@ public final class HttpServer implements AutoCloseable {
         HttpLimits.READ_DEADLINE,
         HttpLimits.IDLE_MAX,
         heap);
-  }
-
-  static HttpServer start(
-      InetSocketAddress address,
-      HttpHandler handler,
-      HttpSecurity security,
-      Faults faults,
-      Duration readDeadline,
-      Duration idle,
-      HeapBudget heap)
-      throws IOException {
-    return start(
-        ListenException.Protocol.HTTP,
-        address,
-        handler,
-        security,
-        faults,
-        readDeadline,
-        idle,
-        heap);
-  }
-
-  @SuppressWarnings("deprecation") // Netty 4.1 has no RECVBUF_ALLOCATOR
-  private static HttpServer start(
-      ListenException.Protocol protocol,
-      InetSocketAddress address,
-      HttpHandler handler,
-      HttpSecurity security,
-      Faults faults,
-      Duration readDeadline,
-      Duration idle,
-      HeapBudget heap)
-      throws IOException {
-    long connectionsMax =
-        protocol == ListenException.Protocol.METRICS
-            ? HttpLimits.METRICS_CONNECTIONS_MAX
-            : HttpLimits.CONNECTIONS_MAX;
-    boolean epoll = Epoll.isAvailable();
-    EventLoopGroup loop = newLoop(epoll);
-    ChannelGroup connections = new DefaultChannelGroup(loop.next());
-    Class<? extends ServerChannel> type =
-        epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
-    ServerBootstrap bootstrap =
-        new ServerBootstrap()
-            .group(loop)
-            .channel(type)
-            .option(ChannelOption.SO_REUSEADDR, true)
-            .option(ChannelOption.SO_BACKLOG, 1_024)
-            .childOption(ChannelOption.AUTO_READ, false)
-            .childOption(
-                ChannelOption.RCVBUF_ALLOCATOR,
-                new AdaptiveRecvByteBufAllocator(64, HttpLimits.READ_BYTES, HttpLimits.READ_BYTES))
-            .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, HttpLimits.STREAM_WATER_MARK)
-            .childHandler(
-                new Pipeline(
-                    handler,
-                    new AccessGuard(address, security),
-                    security.tls(),
-                    connections,
-                    ConnectionSlots.withFairShares(
-                        heap.open(
-                            HeapShare.HTTP_CONNECTIONS,
-                            connectionsMax * HttpLimits.CONNECTION_BYTES),
-                        HttpLimits.CONNECTION_BYTES),
-                    faults,
-                    readDeadline,
-                    idle,
-                    heap));
-    try {
-      return new HttpServer(
-          protocol, loop, connections, bootstrap, bind(protocol, bootstrap, address));
-    } catch (ListenException e) {
-      stop(loop);
-      throw e;
-    }
   }
 
   @SuppressWarnings("deprecation") // Netty 4.1 has only these groups
@@ -193,9 +177,7 @@ public final class HttpServer implements AutoCloseable {
     return loop;
   }
 
-  private static Channel bind(
-      ListenException.Protocol protocol, ServerBootstrap bootstrap, InetSocketAddress address)
-      throws ListenException {
+  private Channel bind(InetSocketAddress address) throws ListenException {
     var bound = bootstrap.bind(address).awaitUninterruptibly();
     if (!bound.isSuccess()) {
       throw new ListenException(protocol, Transport.TCP, address, bound.cause());
@@ -210,7 +192,7 @@ public final class HttpServer implements AutoCloseable {
    */
   public synchronized void rebind(InetAddress ip) throws IOException {
     Channel old = listener;
-    listener = bind(protocol, bootstrap, new InetSocketAddress(ip, address().getPort()));
+    listener = bind(new InetSocketAddress(ip, address().getPort()));
     old.close().awaitUninterruptibly(CLOSE_MAX.toMillis());
   }
 
@@ -237,43 +219,7 @@ public final class HttpServer implements AutoCloseable {
   }
 
   /** Builds each connection's chain of handlers, or rejects it when there are too many. */
-  private static final class Pipeline extends ChannelInitializer<Channel> {
-    private final HttpHandler handler;
-    private final AccessGuard guard;
-    private final Optional<PemTls> tls;
-    private final ChannelGroup connections;
-    private final ConnectionSlots slots;
-    private final FairBudget<InetAddress> requests;
-    private final ResponseBudget responses;
-    private final AtomicInteger streams = new AtomicInteger();
-    private final Faults faults;
-    private final Duration readDeadline;
-    private final Duration idle;
-
-    Pipeline(
-        HttpHandler handler,
-        AccessGuard guard,
-        Optional<PemTls> tls,
-        ChannelGroup connections,
-        ConnectionSlots slots,
-        Faults faults,
-        Duration readDeadline,
-        Duration idle,
-        HeapBudget heap) {
-      this.handler = handler;
-      this.guard = guard;
-      this.tls = tls;
-      this.slots = slots;
-      this.connections = connections;
-      this.faults = faults;
-      this.requests =
-          new FairBudget<>(heap.open(HeapShare.HTTP_REQUESTS, HttpLimits.REQUESTS_BYTES_MAX));
-      this.responses =
-          new ResponseBudget(heap.open(HeapShare.HTTP_RESPONSES), System::nanoTime, faults);
-      this.readDeadline = readDeadline;
-      this.idle = idle;
-    }
-
+  private final class Pipeline extends ChannelInitializer<Channel> {
     @Override
     protected void initChannel(Channel channel) {
       InetSocketAddress client = (InetSocketAddress) channel.remoteAddress();

@@ -23,17 +23,17 @@ enum Rejection {
   BODIES_TOO_LONG(503, "too many request bodies at once; try again");
 
   private final int status;
-  private final String sentence;
+  private final String message;
   private final String kind;
 
-  Rejection(int status, String sentence) {
+  Rejection(int status, String message) {
     this.status = status;
-    this.sentence = sentence;
-    this.kind = "request rejected: " + sentence;
+    this.message = message;
+    this.kind = "request rejected: " + message;
   }
 
   HttpReply reply() {
-    return HttpReply.text(status, sentence);
+    return HttpReply.text(status, message);
   }
 
   /** Returns the text under which this rejection is counted and logged. */

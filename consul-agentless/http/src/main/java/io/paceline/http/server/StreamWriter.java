@@ -44,8 +44,8 @@ final class StreamWriter {
     head.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
     ctx.writeAndFlush(head);
     StreamWriter writer = new StreamWriter(ctx, budget, stream);
-    stream.onOffered(() -> ctx.executor().execute(writer::writeOn));
-    writer.writeOn();
+    stream.onOffered(() -> ctx.executor().execute(writer::writeMore));
+    writer.writeMore();
     ctx.read(); // only to detect a disconnect
     return writer;
   }
@@ -54,7 +54,7 @@ final class StreamWriter {
    * Writes until the socket is full or the stream is empty. A write can trigger a writability event
    * in the middle of a chunk; that event is handled after the chunk.
    */
-  void writeOn() {
+  void writeMore() {
     if (writing || over) {
       return;
     }

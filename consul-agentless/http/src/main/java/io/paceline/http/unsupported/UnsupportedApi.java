@@ -41,7 +41,7 @@ public final class UnsupportedApi {
 
   private static final String MESH = "Paceline has no service mesh";
 
-  private static CompletionStage<HttpReply> missing(String sentence) {
-    throw new HttpProblem(501, sentence);
+  private static CompletionStage<HttpReply> missing(String message) {
+    throw new HttpProblem(501, message);
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.catalog.server.ListenException;
 import io.paceline.common.memory.HeapBudget;
 import io.paceline.gossip.transport.Faults;
 import io.paceline.http.access.Permission;
@@ -51,8 +52,15 @@ class HttpServerTest {
   private HttpServer start(Duration readDeadline, Duration idle) {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try {
-      return HttpServer.start(
-          any, this::answer, HttpSecurity.NONE, faults, readDeadline, idle, new HeapBudget());
+      return new HttpServer(
+          ListenException.Protocol.HTTP,
+          any,
+          this::answer,
+          HttpSecurity.NONE,
+          faults,
+          readDeadline,
+          idle,
+          new HeapBudget());
     } catch (IOException e) {
       throw new AssertionError(e);
     }
@@ -92,7 +100,8 @@ class HttpServerTest {
   void a_long_pipeline_waits_in_the_socket_while_the_handler_is_busy() throws IOException {
     server.close();
     server =
-        HttpServer.start(
+        new HttpServer(
+            ListenException.Protocol.HTTP,
             LOOPBACK,
             call -> answer(call).thenApplyAsync(reply -> reply),
             HttpSecurity.NONE,
@@ -111,8 +120,15 @@ class HttpServerTest {
     HttpHandler holdsTheFirst = call -> asked.complete(call) ? held : answer(call);
     server.close();
     server =
-        HttpServer.start(
-            LOOPBACK, holdsTheFirst, HttpSecurity.NONE, faults, LONG, LONG, new HeapBudget());
+        new HttpServer(
+            ListenException.Protocol.HTTP,
+            LOOPBACK,
+            holdsTheFirst,
+            HttpSecurity.NONE,
+            faults,
+            LONG,
+            LONG,
+            new HeapBudget());
     try (Socket client = connect(server)) {
       client.getOutputStream().write(GET.getBytes(StandardCharsets.UTF_8));
       assertThat(asked).succeedsWithin(LONG);
