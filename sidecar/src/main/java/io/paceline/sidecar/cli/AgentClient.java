@@ -60,16 +60,10 @@ final class AgentClient {
    * Returns a client with the agent's {@link OwnerToken} if this user can read it, or else this
    * client.
    */
-  AgentClient asOwner() throws CommandFailure {
-    Optional<Path> file;
-    try {
-      HttpURLConnection connection = open("GET", OwnerTokenApi.PATH, ANSWER_MAX);
-      file = ownerTokenFile(answer(connection));
-    } catch (CommandFailure e) {
-      return this; // the command's own request will show whether it needs a token
-    } catch (IOException e) {
-      throw unreachable(e);
-    }
+  AgentClient asOwner() {
+    Response response = exchange("GET", OwnerTokenApi.PATH, "", ANSWER_MAX);
+    // After a rejection, the command's own request will show whether it needs a token.
+    Optional<Path> file = response.status < 400 ? ownerTokenFile(response.body) : Optional.empty();
     InetSocketAddress server = new InetSocketAddress(agent.host(), agent.port());
     return file.flatMap(path -> OwnerToken.read(path, server)).map(this::withToken).orElse(this);
   }
@@ -87,23 +81,19 @@ final class AgentClient {
   }
 
   /** Sends a GET request, and returns the body of a successful response. */
-  String get(String path) throws CommandFailure {
+  String get(String path) {
     return request("GET", path, "");
   }
 
   /** Returns the body of a successful response, or nothing if the status is 404. */
-  Optional<String> find(String path) throws CommandFailure {
-    try {
-      HttpURLConnection connection = open("GET", path, ANSWER_MAX);
-      return connection.getResponseCode() == HttpURLConnection.HTTP_NOT_FOUND
-          ? Optional.empty()
-          : Optional.of(answer(connection));
-    } catch (IOException e) {
-      throw unreachable(e);
-    }
+  Optional<String> find(String path) {
+    Response response = exchange("GET", path, "", ANSWER_MAX);
+    return response.status == HttpURLConnection.HTTP_NOT_FOUND
+        ? Optional.empty()
+        : Optional.of(response.requireSuccess());
   }
 
-  String put(String path, String body) throws CommandFailure {
+  String put(String path, String body) {
     return request("PUT", path, body);
   }
 
@@ -113,15 +103,11 @@ final class AgentClient {
    * @param delay how much longer than usual the agent is asked to take
    * @return the body, even for a 504 response that names the missing members
    */
-  String putAndAwait(String path, Duration delay) throws CommandFailure {
-    try {
-      HttpURLConnection connection = open("PUT", path, ANSWER_MAX.plus(delay));
-      return connection.getResponseCode() == HttpURLConnection.HTTP_GATEWAY_TIMEOUT
-          ? body(connection)
-          : answer(connection);
-    } catch (IOException e) {
-      throw unreachable(e);
-    }
+  String putAndAwait(String path, Duration delay) {
+    Response response = exchange("PUT", path, "", ANSWER_MAX.plus(delay));
+    return response.status == HttpURLConnection.HTTP_GATEWAY_TIMEOUT
+        ? response.body
+        : response.requireSuccess();
   }
 
   /** Percent-encodes one path segment. */
@@ -129,11 +115,15 @@ final class AgentClient {
     return URLEncoder.encode(part, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
-  String request(String method, String path, String body) throws CommandFailure {
+  String request(String method, String path, String body) {
+    return exchange(method, path, body, ANSWER_MAX).requireSuccess();
+  }
+
+  private Response exchange(String method, String path, String body, Duration timeout) {
     try {
-      HttpURLConnection connection = open(method, path, ANSWER_MAX);
+      HttpURLConnection connection = open(method, path, timeout);
       send(connection, body);
-      return answer(connection);
+      return Response.read(connection);
     } catch (IOException e) {
       throw unreachable(e);
     }
@@ -145,11 +135,11 @@ final class AgentClient {
    *
    * @param silenceMax the read timeout; zero for none
    */
-  void follow(String path, Duration silenceMax, Consumer<String> line) throws CommandFailure {
+  void follow(String path, Duration silenceMax, Consumer<String> line) {
     try {
       HttpURLConnection connection = open("GET", path, silenceMax);
       if (connection.getResponseCode() >= 400) {
-        answer(connection); // throws
+        Response.read(connection).requireSuccess();
       }
       try (BufferedReader lines =
           new BufferedReader(
@@ -206,21 +196,24 @@ final class AgentClient {
     }
   }
 
-  private static String body(HttpURLConnection connection) throws IOException {
-    boolean failed = connection.getResponseCode() >= 400;
-    try (InputStream stream = failed ? connection.getErrorStream() : connection.getInputStream()) {
-      return stream == null ? "" : new String(stream.readAllBytes(), StandardCharsets.UTF_8);
+  private record Response(int status, String body) {
+    static Response read(HttpURLConnection connection) throws IOException {
+      int status = connection.getResponseCode();
+      try (InputStream in =
+          status >= 400 ? connection.getErrorStream() : connection.getInputStream()) {
+        return new Response(
+            status, in == null ? "" : new String(in.readAllBytes(), StandardCharsets.UTF_8));
+      }
     }
-  }
 
-  private static String answer(HttpURLConnection connection) throws IOException, CommandFailure {
-    int status = connection.getResponseCode();
-    String text = body(connection);
-    if (status >= 400) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
-          "the agent rejected the request (" + status + "): " + DisplayText.line(text.strip()));
+    /** Returns the body, or fails the command if the status is an error. */
+    String requireSuccess() {
+      if (status >= 400) {
+        throw new CommandFailure(
+            ExitCode.REFUSED,
+            "the agent rejected the request (" + status + "): " + DisplayText.line(body.strip()));
+      }
+      return body;
     }
-    return text;
   }
 }

@@ -24,7 +24,7 @@ final class AgentCommand implements Callable<Integer> {
   @Mixin private final AgentOptions options = new AgentOptions();
 
   @Override
-  public Integer call() throws IOException, CommandFailure, InterruptedException {
+  public Integer call() throws IOException, InterruptedException {
     options.read(System.getenv());
     Preloading.await(); // until then, SLF4J would hand out substitutes for Logback's loggers
     options.configureLog();
@@ -73,7 +73,7 @@ final class AgentCommand implements Callable<Integer> {
         + agent.metricsAddress().map(at -> ", metrics " + DisplayText.of(at)).orElse("");
   }
 
-  private static void requireName(Agent agent) throws CommandFailure {
+  private static void requireName(Agent agent) {
     Optional<InetSocketAddress> winner = agent.nameConflictWinner();
     if (winner.isPresent()) {
       throw new CommandFailure(
@@ -87,7 +87,7 @@ final class AgentCommand implements Callable<Integer> {
    * Fails on a datacenter mismatch, with an exit code that makes a supervisor restart the agent.
    * The new process gets the datacenter from the servers.
    */
-  private static void requireDatacenter(Agent agent) throws CommandFailure {
+  private static void requireDatacenter(Agent agent) {
     Optional<String> problem = agent.wrongDatacenter();
     if (problem.isPresent()) {
       throw new CommandFailure(

@@ -52,12 +52,12 @@ final class AgentConnection {
   @Option(names = "--json", description = "print JSON instead of text")
   private boolean json;
 
-  AgentClient client() throws CommandFailure {
+  AgentClient client() {
     return client(System.getenv());
   }
 
   /** Returns a client for the agent that the options or these variables point to. */
-  AgentClient client(Map<String, String> environment) throws CommandFailure {
+  AgentClient client(Map<String, String> environment) {
     Optional<HostAgent> local = address == null ? HostAgent.find(environment) : Optional.empty();
     if (local.isPresent()) {
       return authenticate(anonymous(url(local.get()), local.get().certificate()));
@@ -77,7 +77,7 @@ final class AgentConnection {
             Objects.requireNonNullElse(address, AgentSettings.HTTP_ADDRESS), Optional.empty()));
   }
 
-  private AgentClient anonymous(String url, Optional<Path> certificate) throws CommandFailure {
+  private AgentClient anonymous(String url, Optional<Path> certificate) {
     ConsulAddress target = parse(url);
     Optional<AgentTrust> trust = Optional.empty();
     try {
@@ -98,7 +98,7 @@ final class AgentConnection {
     return new AgentClient(target, "", trust);
   }
 
-  private AgentClient authenticate(AgentClient anonymous) throws CommandFailure {
+  private AgentClient authenticate(AgentClient anonymous) {
     AgentClient client = anonymous.withToken(token());
     return tokenFile == null ? client.asOwner() : client;
   }
@@ -120,7 +120,7 @@ final class AgentConnection {
     }
   }
 
-  private String token() throws CommandFailure {
+  private String token() {
     if (tokenFile == null) {
       return consulToken();
     }
@@ -135,7 +135,7 @@ final class AgentConnection {
     }
   }
 
-  private static String consulToken() throws CommandFailure {
+  private static String consulToken() {
     Optional<Path> file = variable("CONSUL_HTTP_TOKEN_FILE").map(Path::of);
     try {
       String secret =
@@ -156,6 +156,11 @@ final class AgentConnection {
 
   boolean json() {
     return json;
+  }
+
+  /** Confirms a change: as an object with one field with {@code --json}, otherwise as text. */
+  void confirm(String field, Object value, String text) {
+    System.out.println(json ? AgentJson.write(Map.of(field, value)) : text);
   }
 
   /** Prints a response: unchanged with {@code --json}, otherwise as text. */

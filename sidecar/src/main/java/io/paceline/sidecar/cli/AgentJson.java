@@ -46,8 +46,8 @@ final class AgentJson {
     return all.asList().removeIf(one -> !test.test(one.getAsJsonObject())) ? all.toString() : json;
   }
 
-  /** Writes a record as JSON, with field names in the style of the agent's responses. */
-  static String write(Record value) {
+  /** Writes a record or a map as JSON, with field names in the style of the agent's responses. */
+  static String write(Object value) {
     return new GsonBuilder()
         .setFieldNamingPolicy(FieldNamingPolicy.UPPER_CAMEL_CASE)
         .disableHtmlEscaping()

@@ -1,7 +1,5 @@
 package io.paceline.sidecar.cli;
 
-import com.google.gson.JsonObject;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -13,21 +11,14 @@ import picocli.CommandLine.Mixin;
           + " ready, and reports that their services do not exist. Use it only if they are"
           + " gone, not during a network partition. If they return, the agent merges with"
           + " them."
-    },
-    mixinStandardHelpOptions = true)
-final class BootstrapCommand implements Callable<Integer> {
+    })
+final class BootstrapCommand implements Runnable {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
   @Override
-  public Integer call() throws CommandFailure {
+  public void run() {
     agent.client().put("/v1/paceline/bootstrap", "");
-    if (agent.json()) {
-      JsonObject done = new JsonObject();
-      done.addProperty("Bootstrapped", true);
-      System.out.println(done);
-    } else {
-      System.out.println("the agent no longer waits for members that do not respond");
-    }
-    return ExitCode.OK.status();
+    agent.confirm(
+        "Bootstrapped", true, "the agent no longer waits for members that do not respond");
   }
 }

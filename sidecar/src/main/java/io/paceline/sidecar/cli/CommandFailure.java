@@ -1,7 +1,7 @@
 package io.paceline.sidecar.cli;
 
 /** A command's failure, with a message and an exit code. */
-final class CommandFailure extends Exception {
+final class CommandFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final ExitCode exitCode;

@@ -13,8 +13,7 @@ import picocli.CommandLine.Spec;
       "The script completes commands, options and the names of members. It gets the names from"
           + " the agent that 'paceline members' reaches without options. To use it in the"
           + " current shell, run `source <(paceline generate-completion)`."
-    },
-    mixinStandardHelpOptions = true)
+    })
 final class CompletionCommand implements Runnable {
   /**
    * Adds member names to picocli's script, which completes only fixed words. Peers choose their own

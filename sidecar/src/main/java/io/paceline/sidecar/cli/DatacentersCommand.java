@@ -3,10 +3,7 @@ package io.paceline.sidecar.cli;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import io.paceline.common.validation.DisplayText;
-import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -15,19 +12,17 @@ import picocli.CommandLine.Mixin;
     description = {
       "List the linked datacenters and the agent's links.",
       "The datacenters are in failover order."
-    },
-    mixinStandardHelpOptions = true)
-final class DatacentersCommand implements Callable<Integer> {
+    })
+final class DatacentersCommand implements Runnable {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
   @Override
-  public Integer call() throws CommandFailure {
+  public void run() {
     agent.print(agent.client().get("/v1/paceline/datacenters"), DatacentersCommand::tables);
-    return ExitCode.OK.status();
   }
 
   private static String tables(String json) {
-    JsonObject status = JsonParser.parseString(json).getAsJsonObject();
+    JsonObject status = AgentJson.object(json);
     StringBuilder text =
         new StringBuilder().append(datacenters(status.getAsJsonArray("Datacenters")));
     if (!status.getAsJsonArray("Links").isEmpty()) {
@@ -41,8 +36,7 @@ final class DatacentersCommand implements Callable<Integer> {
 
   private static Table datacenters(JsonArray all) {
     Table table = new Table("DATACENTER", "STATUS", "MEMBERS", "GATEWAYS", "RTT", "LAG", "VIA");
-    for (JsonElement element : all) {
-      JsonObject one = element.getAsJsonObject();
+    for (JsonObject one : AgentJson.objects(all)) {
       table.row(
           one.get("Name").getAsString(),
           one.get("Status").getAsString(),
@@ -57,8 +51,7 @@ final class DatacentersCommand implements Callable<Integer> {
 
   private static Table links(JsonArray all) {
     Table table = new Table("LINK", "DATACENTER", "RTT", "SENT", "RECEIVED");
-    for (JsonElement element : all) {
-      JsonObject one = element.getAsJsonObject();
+    for (JsonObject one : AgentJson.objects(all)) {
       table.row(
           one.get("Peer").getAsString(),
           one.get("Datacenter").getAsString(),
@@ -74,10 +67,6 @@ final class DatacentersCommand implements Callable<Integer> {
   }
 
   private static String names(JsonObject object, String field) {
-    return object.has(field)
-        ? object.getAsJsonArray(field).asList().stream()
-            .map(JsonElement::getAsString)
-            .collect(Collectors.joining(","))
-        : "";
+    return object.has(field) ? String.join(",", AgentJson.texts(object, field)) : "";
   }
 }

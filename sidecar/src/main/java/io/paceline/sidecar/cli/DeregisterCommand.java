@@ -1,7 +1,5 @@
 package io.paceline.sidecar.cli;
 
-import com.google.gson.JsonObject;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -9,10 +7,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "deregister",
     description = "Remove a service instance that is registered with the agent.",
-    footerHeading = PacelineCommand.EXAMPLE,
-    footer = {"paceline deregister web-1"},
-    mixinStandardHelpOptions = true)
-final class DeregisterCommand implements Callable<Integer> {
+    footer = {"paceline deregister web-1"})
+final class DeregisterCommand implements Runnable {
   @Parameters(
       paramLabel = "ID",
       description = "ID of the instance, as 'paceline services' shows it")
@@ -21,15 +17,8 @@ final class DeregisterCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
   @Override
-  public Integer call() throws CommandFailure {
+  public void run() {
     agent.client().put("/v1/agent/service/deregister/" + AgentClient.encode(id), "");
-    if (agent.json()) {
-      JsonObject done = new JsonObject();
-      done.addProperty("ID", id);
-      System.out.println(done);
-    } else {
-      System.out.println("deregistered " + id);
-    }
-    return ExitCode.OK.status();
+    agent.confirm("ID", id, "deregistered " + id);
   }
 }

@@ -1,8 +1,6 @@
 package io.paceline.sidecar.cli;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.common.validation.DisplayText;
 import io.paceline.consul.json.GoDuration;
@@ -21,10 +19,8 @@ import picocli.CommandLine.Parameters;
       "The command returns when all members have acknowledged the drain. If some have"
           + " not done so after 3 seconds, it names them and exits with code 10."
     },
-    footerHeading = PacelineCommand.EXAMPLE,
     footer = {"paceline drain web-1"},
-    sortOptions = false,
-    mixinStandardHelpOptions = true)
+    sortOptions = false)
 final class DrainCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "ID",
@@ -57,7 +53,7 @@ final class DrainCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
   @Override
-  public Integer call() throws CommandFailure {
+  public Integer call() {
     if (all == (id != null)) {
       throw new IllegalArgumentException("give either an ID or --all");
     }
@@ -90,9 +86,8 @@ final class DrainCommand implements Callable<Integer> {
   }
 
   private static Acknowledgements parse(String json) {
-    JsonObject outcome = JsonParser.parseString(json).getAsJsonObject();
+    JsonObject outcome = AgentJson.object(json);
     return Acknowledgements.of(
-        outcome.get("Acknowledged").getAsInt(),
-        outcome.getAsJsonArray("Missing").asList().stream().map(JsonElement::getAsString).toList());
+        outcome.get("Acknowledged").getAsInt(), AgentJson.texts(outcome, "Missing"));
   }
 }

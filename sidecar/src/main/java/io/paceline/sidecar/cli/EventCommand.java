@@ -1,6 +1,5 @@
 package io.paceline.sidecar.cli;
 
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -8,10 +7,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "event",
     description = "Send an event to all members.",
-    footerHeading = PacelineCommand.EXAMPLE,
-    footer = {"paceline event deploy v2"},
-    mixinStandardHelpOptions = true)
-final class EventCommand implements Callable<Integer> {
+    footer = {"paceline event deploy v2"})
+final class EventCommand implements Runnable {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
   @Parameters(index = "0", paramLabel = "NAME", description = "name of the event")
@@ -25,10 +22,9 @@ final class EventCommand implements Callable<Integer> {
   private String payload = "";
 
   @Override
-  public Integer call() throws CommandFailure {
+  public void run() {
     String path = "/v1/event/fire/" + AgentClient.encode(name);
     String json = agent.client().put(path, payload);
     agent.print(json, answer -> "sent " + name);
-    return ExitCode.OK.status();
   }
 }

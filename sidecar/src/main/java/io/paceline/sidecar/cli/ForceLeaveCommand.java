@@ -1,7 +1,5 @@
 package io.paceline.sidecar.cli;
 
-import com.google.gson.JsonObject;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -14,10 +12,8 @@ import picocli.CommandLine.Parameters;
       "Its peers then stop trying to reconnect to it. If the member is alive, it"
           + " refutes this and stays in the cluster."
     },
-    footerHeading = PacelineCommand.EXAMPLE,
-    footer = {"paceline force-leave --prune web-3"},
-    mixinStandardHelpOptions = true)
-final class ForceLeaveCommand implements Callable<Integer> {
+    footer = {"paceline force-leave --prune web-3"})
+final class ForceLeaveCommand implements Runnable {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
   @Parameters(paramLabel = "NAME", description = "name of the member")
@@ -27,7 +23,7 @@ final class ForceLeaveCommand implements Callable<Integer> {
   private boolean prune;
 
   @Override
-  public Integer call() throws CommandFailure {
+  public void run() {
     String path = "/v1/agent/force-leave/" + AgentClient.encode(name);
     AgentClient client = agent.client();
     boolean alive =
@@ -35,22 +31,12 @@ final class ForceLeaveCommand implements Callable<Integer> {
             .filter(member -> AgentJson.text(member, "Name").equals(name))
             .anyMatch(member -> MembersCommand.status(member).equals("alive"));
     client.put(path + (prune ? "?prune" : ""), "");
-    if (agent.json()) {
-      JsonObject done = new JsonObject();
-      done.addProperty("Left", name);
-      System.out.println(done);
-    } else if (alive) {
-      System.out.println(
-          name
-              + " is alive, so it will refute this and stay; to remove it, run 'paceline leave' on"
-              + " its host");
-    } else {
-      System.out.println(
-          "marked "
-              + name
-              + " as left"
-              + (prune ? "; members will remove it from their lists" : ""));
-    }
-    return ExitCode.OK.status();
+    String marked =
+        "marked " + name + " as left" + (prune ? "; members will remove it from their lists" : "");
+    String refuted =
+        name
+            + " is alive, so it will refute this and stay; to remove it, run 'paceline leave' on"
+            + " its host";
+    agent.confirm("Left", name, alive ? refuted : marked);
   }
 }

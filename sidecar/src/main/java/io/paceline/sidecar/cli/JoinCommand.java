@@ -1,12 +1,10 @@
 package io.paceline.sidecar.cli;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import io.paceline.common.validation.DisplayText;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.Callable;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -14,10 +12,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "join",
     description = "Make the agent join a cluster through one of its members.",
-    footerHeading = PacelineCommand.EXAMPLE,
-    footer = {"paceline join 10.0.0.2"},
-    mixinStandardHelpOptions = true)
-final class JoinCommand implements Callable<Integer> {
+    footer = {"paceline join 10.0.0.2"})
+final class JoinCommand implements Runnable {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
   @Parameters(
@@ -27,8 +23,8 @@ final class JoinCommand implements Callable<Integer> {
   private List<String> members = new ArrayList<>();
 
   @Override
-  public Integer call() throws CommandFailure {
-    JsonArray joined = new JsonArray();
+  public void run() {
+    List<String> joined = new ArrayList<>();
     for (Iterator<String> rest = members.iterator(); rest.hasNext(); ) {
       String member = rest.next();
       try {
@@ -47,10 +43,7 @@ final class JoinCommand implements Callable<Integer> {
       }
     }
     if (agent.json()) {
-      JsonObject done = new JsonObject();
-      done.add("Joined", joined);
-      System.out.println(done);
+      System.out.println(AgentJson.write(Map.of("Joined", joined)));
     }
-    return ExitCode.OK.status();
   }
 }

@@ -1,6 +1,7 @@
 package io.paceline.sidecar.cli;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.common.files.AtomicFile;
 import io.paceline.common.files.FileProblem;
 import io.paceline.gossip.wire.Keyring;
 import io.paceline.gossip.wire.KeyringFile;
@@ -10,12 +11,9 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -30,10 +28,8 @@ import picocli.CommandLine.Option;
       "Generate a gossip encryption key.",
       "All agents of a cluster need the same key."
     },
-    footerHeading = PacelineCommand.EXAMPLE,
-    footer = {"paceline keygen --file cluster.key"},
-    mixinStandardHelpOptions = true)
-final class KeygenCommand implements Callable<Integer> {
+    footer = {"paceline keygen --file cluster.key"})
+final class KeygenCommand implements Runnable {
   private static final int KEY_BYTES = 32; // AES-256
 
   @Option(
@@ -43,7 +39,7 @@ final class KeygenCommand implements Callable<Integer> {
   private @Nullable Path file;
 
   @Override
-  public Integer call() throws CommandFailure {
+  public void run() {
     byte[] key = new byte[KEY_BYTES];
     new SecureRandom().nextBytes(key);
     if (file == null) {
@@ -52,7 +48,6 @@ final class KeygenCommand implements Callable<Integer> {
       write(file, KeyringFile.format(Keyring.of(List.of(Bytes.wrap(key)))));
       System.out.println("created " + file + ": copy it to each host, for --key-file");
     }
-    return ExitCode.OK.status();
   }
 
   private static CommandFailure failure(Path file, String reason) {
@@ -63,16 +58,9 @@ final class KeygenCommand implements Callable<Integer> {
   /**
    * Creates the key file. It never overwrites one, which may be the only copy of the cluster's key.
    */
-  private static void write(Path file, String keyring) throws CommandFailure {
-    boolean posix = file.getFileSystem().supportedFileAttributeViews().contains("posix");
-    FileAttribute<?>[] ownerOnly =
-        posix
-            ? new FileAttribute<?>[] {
-              PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
-            }
-            : new FileAttribute<?>[0];
+  private static void write(Path file, String keyring) {
     try {
-      Files.createFile(file, ownerOnly);
+      Files.createFile(file, AtomicFile.ownerOnly("rw-------"));
       Files.writeString(file, keyring, StandardCharsets.UTF_8, StandardOpenOption.WRITE);
     } catch (FileAlreadyExistsException e) {
       throw failure(file, "it exists already, and agents may need the key in it: use another name");

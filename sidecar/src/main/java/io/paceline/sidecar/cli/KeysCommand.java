@@ -2,7 +2,6 @@ package io.paceline.sidecar.cli;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import io.paceline.catalog.Bytes;
 import io.paceline.common.validation.DisplayText;
 import io.paceline.gossip.wire.KeyFingerprint;
@@ -13,7 +12,6 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -33,10 +31,8 @@ import picocli.CommandLine.Parameters;
           + " respond, the command names it and exits with code 6. Repeat each step until it"
           + " succeeds before you start the next."
     },
-    footerHeading = PacelineCommand.EXAMPLE,
-    footer = {"paceline keys install new.key", "paceline keys list"},
-    mixinStandardHelpOptions = true)
-final class KeysCommand implements Callable<Integer> {
+    footer = {"paceline keys install new.key", "paceline keys list"})
+final class KeysCommand implements Runnable {
   private static final Map<String, String> METHODS =
       Map.of("install", "POST", "use", "PUT", "remove", "DELETE");
 
@@ -66,11 +62,11 @@ final class KeysCommand implements Callable<Integer> {
   private boolean reveal;
 
   @Override
-  public Integer call() throws CommandFailure {
+  public void run() {
     if (action.equals("list")) {
       agent.print(agent.client().get("/v1/operator/keyring?reveal=" + reveal), KeysCommand::table);
       warnOfFailedMembers();
-      return ExitCode.OK.status();
+      return;
     }
     String method = METHODS.get(action);
     if (method == null) {
@@ -89,11 +85,10 @@ final class KeysCommand implements Callable<Integer> {
       System.out.println("{}");
     }
     warnOfFailedMembers();
-    return ExitCode.OK.status();
   }
 
   /** Warns about failed members, because a key operation skips them and still succeeds. */
-  private void warnOfFailedMembers() throws CommandFailure {
+  private void warnOfFailedMembers() {
     String failed =
         AgentJson.objects(agent.client().get("/v1/paceline/members")).stream()
             .filter(member -> MembersCommand.status(member).equals("failed"))
@@ -107,7 +102,7 @@ final class KeysCommand implements Callable<Integer> {
   }
 
   /** Install takes all keys of the file, use takes the first, and remove requires exactly one. */
-  private List<Bytes> keys() throws CommandFailure {
+  private List<Bytes> keys() {
     List<Bytes> keys = read();
     if (action.equals("remove") && keys.size() > 1) {
       throw new IllegalArgumentException(
@@ -118,7 +113,7 @@ final class KeysCommand implements Callable<Integer> {
     return action.equals("use") ? keys.subList(0, 1) : keys;
   }
 
-  private List<Bytes> read() throws CommandFailure {
+  private List<Bytes> read() {
     try {
       return file == null
           ? KeyFile.parse(
@@ -131,8 +126,7 @@ final class KeysCommand implements Callable<Integer> {
 
   static String table(String json) {
     Table table = new Table("KEY", "MEMBERS", "ENCRYPTING");
-    for (JsonElement element : JsonParser.parseString(json).getAsJsonArray()) {
-      JsonObject pool = element.getAsJsonObject();
+    for (JsonObject pool : AgentJson.objects(json)) {
       String all = pool.get("NumNodes").getAsString();
       JsonObject primary = pool.getAsJsonObject("PrimaryKeys");
       for (Map.Entry<String, JsonElement> key : pool.getAsJsonObject("Keys").entrySet()) {

@@ -3,7 +3,6 @@ package io.paceline.sidecar.cli;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -16,14 +15,12 @@ import picocli.CommandLine.Option;
       "An instance in maintenance is critical, so clients do not choose it. Without options, the"
           + " command only lists what is in maintenance."
     },
-    footerHeading = PacelineCommand.EXAMPLE,
     footer = {
       "paceline maint --service web-1 --reason upgrade",
       "paceline maint --service web-1 --off"
     },
-    sortOptions = false,
-    mixinStandardHelpOptions = true)
-final class MaintCommand implements Callable<Integer> {
+    sortOptions = false)
+final class MaintCommand implements Runnable {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
   @Option(names = "--service", paramLabel = "ID", description = "ID of one instance")
@@ -39,10 +36,10 @@ final class MaintCommand implements Callable<Integer> {
   private boolean off;
 
   @Override
-  public Integer call() throws CommandFailure {
+  public void run() {
     if (service == null && !all && !off && reason.isEmpty()) {
       agent.print(inMaintenance(agent.client()), MaintCommand::table);
-      return ExitCode.OK.status();
+      return;
     }
     if (all == (service != null) || "".equals(service)) {
       throw new IllegalArgumentException("give either --service with an ID, or --all");
@@ -53,20 +50,15 @@ final class MaintCommand implements Callable<Integer> {
             : "/v1/agent/service/maintenance/" + AgentClient.encode(service);
     String query = "?enable=" + !off + "&reason=" + AgentClient.encode(reason);
     agent.client().put(path + query, "");
-    if (agent.json()) {
-      JsonObject done = new JsonObject();
-      done.addProperty("Maintenance", !off);
-      System.out.println(done);
-    } else {
-      System.out.println(
-          (all ? "all services of the agent" : "service " + service)
-              + (off ? ": maintenance has ended" : ": in maintenance; end it with --off"));
-    }
-    return ExitCode.OK.status();
+    agent.confirm(
+        "Maintenance",
+        !off,
+        (all ? "all services of the agent" : "service " + service)
+            + (off ? ": maintenance has ended" : ": in maintenance; end it with --off"));
   }
 
   /** Returns the maintenance checks as a JSON array. */
-  private static String inMaintenance(AgentClient client) throws CommandFailure {
+  private static String inMaintenance(AgentClient client) {
     JsonArray checks = new JsonArray();
     AgentJson.objects(client.get("/v1/agent/checks")).stream()
         .filter(

@@ -1,22 +1,16 @@
 package io.paceline.sidecar.cli;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.replication.CatalogProtocol;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(
-    name = "members",
-    description = "List the members of the cluster.",
-    mixinStandardHelpOptions = true)
-final class MembersCommand implements Callable<Integer> {
+@Command(name = "members", description = "List the members of the cluster.")
+final class MembersCommand implements Runnable {
   private static final String[] STATUS = {"none", "alive", "leaving", "left", "failed"};
 
   @Mixin private final AgentConnection agent = new AgentConnection();
@@ -34,7 +28,7 @@ final class MembersCommand implements Callable<Integer> {
   private List<String> tags = new ArrayList<>();
 
   @Override
-  public Integer call() throws CommandFailure {
+  public void run() {
     if (!status.isEmpty() && !List.of(STATUS).contains(status)) {
       throw new IllegalArgumentException("--status must be alive, leaving, left or failed");
     }
@@ -43,13 +37,11 @@ final class MembersCommand implements Callable<Integer> {
         AgentJson.filter(
             json, member -> status(member).startsWith(status) && tags(member).containsAll(tags)),
         MembersCommand::table);
-    return ExitCode.OK.status();
   }
 
   static String table(String json) {
     Table table = new Table("NAME", "ADDRESS", "STATUS", "VERSION", "TAGS");
-    for (JsonElement element : JsonParser.parseString(json).getAsJsonArray()) {
-      JsonObject member = element.getAsJsonObject();
+    for (JsonObject member : AgentJson.objects(json)) {
       table.row(
           member.get("Name").getAsString(),
           address(member),

@@ -2,7 +2,6 @@ package io.paceline.sidecar.cli;
 
 import io.paceline.common.validation.DisplayText;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -11,10 +10,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "monitor",
     description = "Stream the agent's log.",
-    footerHeading = PacelineCommand.EXAMPLE,
-    footer = {"paceline monitor --log-level debug"},
-    mixinStandardHelpOptions = true)
-final class MonitorCommand implements Callable<Integer> {
+    footer = {"paceline monitor --log-level debug"})
+final class MonitorCommand implements Runnable {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
   @Option(
@@ -27,13 +24,12 @@ final class MonitorCommand implements Callable<Integer> {
   private String level = "info";
 
   @Override
-  public Integer call() throws CommandFailure {
+  public void run() {
     String path = "/v1/agent/monitor?loglevel=" + AgentClient.encode(level);
     String form = agent.json() ? "&logjson" : "";
     UnaryOperator<String> shown = agent.json() ? DisplayText::json : DisplayText::lines;
     agent
         .client()
         .follow(path + form, Duration.ZERO, line -> System.out.println(shown.apply(line)));
-    return ExitCode.OK.status();
   }
 }

@@ -37,9 +37,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
     commandListHeading = "",
     footer = {"", "Run 'paceline COMMAND --help' for the options of a command."})
 public final class PacelineCommand implements Runnable {
-  /** The heading of the examples in a command's help. */
-  static final String EXAMPLE = "%nExample:%n";
-
   private record Group(String heading, List<Class<?>> commands) {}
 
   /** The subcommands, in the order of the help. */
@@ -136,7 +133,7 @@ public final class PacelineCommand implements Runnable {
       commandLine.addSubcommand(subcommand);
     }
     for (CommandLine command : commandLine.getSubcommands().values()) {
-      command.getCommandSpec().versionProvider(new Version()); // each has --version
+      addStandardHelp(command.getCommandSpec());
     }
     commandLine
         .getHelpSectionMap()
@@ -145,6 +142,16 @@ public final class PacelineCommand implements Runnable {
         .setExpandAtFiles(false)
         .setParameterExceptionHandler(PacelineCommand::onMisuse)
         .setExecutionExceptionHandler(PacelineCommand::onFailure);
+  }
+
+  /** Adds --help, --version and a heading for the examples, unless a command has its own help. */
+  private static void addStandardHelp(CommandSpec command) {
+    if (command.findOption("--help") == null) {
+      command.mixinStandardHelpOptions(true).versionProvider(new Version());
+      if (command.usageMessage().footer().length > 0) {
+        command.usageMessage().footerHeading("%nExample:%n");
+      }
+    }
   }
 
   private static String listInGroups(Help help) {

@@ -1,14 +1,11 @@
 package io.paceline.sidecar.cli;
 
 import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -17,10 +14,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "query",
     description = "Send a query to members and show their responses.",
-    footerHeading = PacelineCommand.EXAMPLE,
-    footer = {"paceline query uptime --tag role=db"},
-    mixinStandardHelpOptions = true)
-final class QueryCommand implements Callable<Integer> {
+    footer = {"paceline query uptime --tag role=db"})
+final class QueryCommand implements Runnable {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
   @Parameters(index = "0", paramLabel = "NAME", description = "name of the query")
@@ -50,7 +45,7 @@ final class QueryCommand implements Callable<Integer> {
   private String timeout = "";
 
   @Override
-  public Integer call() throws CommandFailure {
+  public void run() {
     List<String> parameters = new ArrayList<>();
     nodes.forEach(node -> parameters.add("node=" + AgentClient.encode(node)));
     tags.forEach(tag -> parameters.add("tag=" + AgentClient.encode(tag)));
@@ -60,11 +55,10 @@ final class QueryCommand implements Callable<Integer> {
     String path = "/v1/paceline/query/" + AgentClient.encode(name);
     String json = agent.client().put(path + "?" + String.join("&", parameters), payload);
     agent.print(json, done -> table(name, done));
-    return ExitCode.OK.status();
   }
 
   static String table(String name, String json) {
-    JsonObject done = JsonParser.parseString(json).getAsJsonObject();
+    JsonObject done = AgentJson.object(json);
     JsonArray responses = done.getAsJsonArray("Responses");
     int acks = done.getAsJsonArray("Acks").size();
     if (acks == 0 && responses.isEmpty()) {
@@ -75,8 +69,7 @@ final class QueryCommand implements Callable<Integer> {
       return acknowledged + "; no member responds to queries named \"" + name + "\"\n";
     }
     Table table = new Table("FROM", "RESPONSE");
-    for (JsonElement element : responses) {
-      JsonObject answer = element.getAsJsonObject();
+    for (JsonObject answer : AgentJson.objects(responses)) {
       byte[] bytes = Base64.getDecoder().decode(answer.get("Payload").getAsString());
       table.row(answer.get("From").getAsString(), new String(bytes, StandardCharsets.UTF_8));
     }

@@ -7,7 +7,6 @@ import com.google.gson.JsonPrimitive;
 import io.paceline.wan.config.WanConfig;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,11 +18,9 @@ import picocli.CommandLine.Option;
       "Register a service instance with the agent.",
       "It replaces the agent's instance with the same ID, if there is one."
     },
-    footerHeading = PacelineCommand.EXAMPLE,
     footer = {"paceline register --name web --port 8080 --check http://127.0.0.1:8080/"},
-    sortOptions = false,
-    mixinStandardHelpOptions = true)
-final class RegisterCommand implements Callable<Integer> {
+    sortOptions = false)
+final class RegisterCommand implements Runnable {
   /** Matches the labels that every resolver accepts (RFC 1123 section 2.1). */
   private static final Pattern DNS_LABEL =
       Pattern.compile("[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?");
@@ -89,7 +86,7 @@ final class RegisterCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
   @Override
-  public Integer call() throws CommandFailure {
+  public void run() {
     String key = id.isEmpty() ? name : id;
     if (!DNS_LABEL.matcher(name).matches()) {
       System.err.println(
@@ -98,14 +95,7 @@ final class RegisterCommand implements Callable<Integer> {
               + "\": use at most 63 letters, digits and hyphens");
     }
     agent.client().put("/v1/agent/service/register", body(key).toString());
-    if (agent.json()) {
-      JsonObject done = new JsonObject();
-      done.addProperty("ID", key);
-      System.out.println(done);
-    } else {
-      System.out.println("registered " + name + " (id " + key + ")");
-    }
-    return ExitCode.OK.status();
+    agent.confirm("ID", key, "registered " + name + " (id " + key + ")");
   }
 
   private JsonObject body(String key) {

@@ -3,7 +3,6 @@ package io.paceline.sidecar.cli;
 import com.google.gson.JsonObject;
 import io.paceline.common.validation.DisplayText;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -13,13 +12,12 @@ import picocli.CommandLine.Mixin;
       "Reload the agent's configuration, service and token files.",
       "The command reports what was applied and which options need a restart. If a"
           + " file is invalid, it prints the error and exits with code 6."
-    },
-    mixinStandardHelpOptions = true)
-final class ReloadCommand implements Callable<Integer> {
+    })
+final class ReloadCommand implements Runnable {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
   @Override
-  public Integer call() throws CommandFailure {
+  public void run() {
     String json = agent.client().put("/v1/agent/reload?report", "");
     JsonObject report = AgentJson.object(json);
     agent.print(json, answer -> String.join("\n", AgentJson.texts(report, "Outcome")));
@@ -27,6 +25,5 @@ final class ReloadCommand implements Callable<Integer> {
     if (!errors.isEmpty()) {
       throw new CommandFailure(ExitCode.REFUSED, DisplayText.line(String.join("; ", errors)));
     }
-    return ExitCode.OK.status();
   }
 }

@@ -10,13 +10,10 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Explains which instances of a service are unavailable, since when, and why. */
 record ServiceDiagnosis(List<Instance> instances, String conclusion) {
-  /** Fetches the instances that the catalog shows, in the format of Consul's health endpoint. */
-  interface Health {
-    String get() throws CommandFailure;
-  }
 
   /**
    * One instance.
@@ -34,10 +31,10 @@ record ServiceDiagnosis(List<Instance> instances, String conclusion) {
   /**
    * Explains a service.
    *
+   * @param health fetches its instances, in the format of Consul's health endpoint
    * @throws CommandFailure if the agent knows nothing about it
    */
-  static ServiceDiagnosis of(String service, JsonObject overview, Health health)
-      throws CommandFailure {
+  static ServiceDiagnosis of(String service, JsonObject overview, Supplier<String> health) {
     List<JsonObject> lost = entriesOf(service, overview, "Lost");
     List<Instance> instances = new ArrayList<>();
     try {

@@ -2,13 +2,11 @@ package io.paceline.sidecar.cli;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.common.validation.Names;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,10 +16,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "services",
     description = "List the service instances of the whole cluster.",
-    footerHeading = PacelineCommand.EXAMPLE,
-    footer = {"paceline services web"},
-    mixinStandardHelpOptions = true)
-final class ServicesCommand implements Callable<Integer> {
+    footer = {"paceline services web"})
+final class ServicesCommand implements Runnable {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
   @Parameters(paramLabel = "SERVICE", description = "list only these services (default: all)")
@@ -58,7 +54,7 @@ final class ServicesCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws CommandFailure {
+  public void run() {
     if (!List.of("", "passing", "warning", "critical").contains(status)) {
       throw new IllegalArgumentException("--status must be passing, warning or critical");
     }
@@ -76,13 +72,11 @@ final class ServicesCommand implements Callable<Integer> {
       System.err.println(
           "no instance was found; 'paceline why " + services.get(0) + "' may know why");
     }
-    return ExitCode.OK.status();
   }
 
   static String table(String json) {
     Table table = new Table("SERVICE", "ID", "NODE", "ADDRESS", "STATUS", "TAGS", "ATTRIBUTES");
-    for (JsonElement element : JsonParser.parseString(json).getAsJsonArray()) {
-      JsonObject instance = element.getAsJsonObject();
+    for (JsonObject instance : AgentJson.objects(json)) {
       table.row(
           instance.get("Service").getAsString(),
           instance.get("ID").getAsString(),

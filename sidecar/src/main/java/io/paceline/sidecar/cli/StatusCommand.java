@@ -21,15 +21,14 @@ import picocli.CommandLine.Mixin;
           + " problems and exits with code 11. Failed members, the services that are down"
           + " with them, unhealthy instances and senders with another gossip key are"
           + " shown, but do not make the agent unhealthy."
-    },
-    mixinStandardHelpOptions = true)
+    })
 final class StatusCommand implements Callable<Integer> {
   private static final int NAMES_MAX = 5;
 
   @Mixin private final AgentConnection agent = new AgentConnection();
 
   @Override
-  public Integer call() throws CommandFailure {
+  public Integer call() {
     AgentClient client = agent.client();
     client.get("/healthz"); // the other requests would wait for a thread that is stuck
     JsonObject self = AgentJson.object(client.get("/v1/agent/self"));

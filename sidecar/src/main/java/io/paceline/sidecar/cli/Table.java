@@ -55,20 +55,20 @@ final class Table {
     StringBuilder line = new StringBuilder();
     for (int i = 0; i < widths.length; i++) {
       boolean status = ansi.enabled() && rows.get(0).get(i).equals(STATUS);
-      line.append(status ? coloured(row.get(i)) : row.get(i));
+      line.append(status ? colored(row.get(i)) : row.get(i));
       line.append(" ".repeat(widths[i] - length(row.get(i)) + 2));
     }
     text.append(line.toString().stripTrailing()).append('\n');
   }
 
-  private static String coloured(String status) {
-    @Nullable Style colour =
+  private static String colored(String status) {
+    @Nullable Style color =
         status.equals("failed") || status.equals("critical") || status.equals("lost")
             ? Style.fg_red
             : status.equals("warning") || status.endsWith("(suspect)") || status.contains("stale")
                 ? Style.fg_yellow
                 : null;
-    return colour == null ? status : colour.on() + status + colour.off();
+    return color == null ? status : color.on() + status + color.off();
   }
 
   private static int length(String cell) {

@@ -6,7 +6,6 @@ import io.paceline.settings.ValueType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -15,10 +14,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "tags",
     description = {"Change the agent's tags.", "The change lasts until the agent restarts."},
-    footerHeading = PacelineCommand.EXAMPLE,
-    footer = {"paceline tags --set role=db --delete old"},
-    mixinStandardHelpOptions = true)
-final class TagsCommand implements Callable<Integer> {
+    footer = {"paceline tags --set role=db --delete old"})
+final class TagsCommand implements Runnable {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
   @Option(
@@ -39,11 +36,10 @@ final class TagsCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws CommandFailure {
+  public void run() {
     JsonObject body = body();
     agent.client().put("/v1/paceline/tags", body.toString());
     System.out.println(agent.json() ? body : "changed");
-    return ExitCode.OK.status();
   }
 
   private JsonObject body() {

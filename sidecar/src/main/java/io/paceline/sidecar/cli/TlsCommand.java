@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -33,10 +32,8 @@ import picocli.CommandLine.Spec;
       "If the directory has no certificate authority (CA), the command creates one that"
           + " is valid for ten years."
     },
-    footerHeading = PacelineCommand.EXAMPLE,
-    footer = {"paceline tls paris berlin"},
-    mixinStandardHelpOptions = true)
-final class TlsCommand implements Callable<Integer> {
+    footer = {"paceline tls paris berlin"})
+final class TlsCommand implements Runnable {
   @Parameters(
       paramLabel = "DATACENTER",
       arity = "1..*",
@@ -61,7 +58,7 @@ final class TlsCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create(); // replaced by picocli
 
   @Override
-  public Integer call() throws CommandFailure {
+  public void run() {
     Arguments.require(days > 0, "--days", days, "be positive");
     for (String name : datacenters) {
       Arguments.require(
@@ -83,7 +80,6 @@ final class TlsCommand implements Callable<Integer> {
     } catch (GeneralSecurityException e) {
       throw failure("could not use the CA " + directory.resolve("ca.pem") + ": " + e.getMessage());
     }
-    return ExitCode.OK.status();
   }
 
   /**

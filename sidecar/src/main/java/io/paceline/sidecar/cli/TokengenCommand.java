@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -23,10 +22,8 @@ import picocli.CommandLine.Spec;
       "Generate a token for the HTTP API.",
       "The command prints the token's secret once, and stores only its hash."
     },
-    footerHeading = PacelineCommand.EXAMPLE,
-    footer = {"paceline tokengen --file tokens web read,register:web"},
-    mixinStandardHelpOptions = true)
-final class TokengenCommand implements Callable<Integer> {
+    footer = {"paceline tokengen --file tokens web read,register:web"})
+final class TokengenCommand implements Runnable {
   @Spec private CommandSpec spec = CommandSpec.create(); // replaced by picocli
 
   @Option(
@@ -52,7 +49,7 @@ final class TokengenCommand implements Callable<Integer> {
   private String permissions = "";
 
   @Override
-  public Integer call() throws CommandFailure {
+  public void run() {
     String secret = HttpTokens.newSecret();
     String line = HttpTokens.line(name, secret, Permissions.parse(permissions));
     try {
@@ -64,7 +61,6 @@ final class TokengenCommand implements Callable<Integer> {
     }
     spec.commandLine().getOut().println(secret);
     spec.commandLine().getOut().flush();
-    return ExitCode.OK.status();
   }
 
   /** Appending keeps the file's owner and mode, so that the agent's user can still read it. */

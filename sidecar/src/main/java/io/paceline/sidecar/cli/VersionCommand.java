@@ -1,28 +1,18 @@
 package io.paceline.sidecar.cli;
 
-import com.google.gson.JsonObject;
 import io.paceline.sidecar.agent.AgentVersion;
-import java.util.concurrent.Callable;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-@Command(
-    name = "version",
-    description = "Show the version of this program.",
-    mixinStandardHelpOptions = true)
-final class VersionCommand implements Callable<Integer> {
+@Command(name = "version", description = "Show the version of this program.")
+final class VersionCommand implements Runnable {
   @Option(names = "--json", description = "print JSON instead of text")
   private boolean json;
 
   @Override
-  public Integer call() {
-    if (json) {
-      JsonObject version = new JsonObject();
-      version.addProperty("Version", AgentVersion.text());
-      System.out.println(version);
-    } else {
-      System.out.println("paceline " + AgentVersion.text());
-    }
-    return ExitCode.OK.status();
+  public void run() {
+    String version = AgentVersion.text();
+    System.out.println(json ? AgentJson.write(Map.of("Version", version)) : "paceline " + version);
   }
 }

@@ -1,7 +1,8 @@
 package io.paceline.sidecar.cli;
 
+import static io.paceline.sidecar.cli.AgentJson.text;
+
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import io.paceline.common.validation.DisplayText;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -15,7 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -28,10 +28,8 @@ import picocli.CommandLine.Parameters;
       "Show members, services or events, and then stream changes.",
       "With --json, each line is one object with the fields 'Event' and 'Data'."
     },
-    footerHeading = PacelineCommand.EXAMPLE,
-    footer = {"paceline watch services web"},
-    mixinStandardHelpOptions = true)
-final class WatchCommand implements Callable<Integer> {
+    footer = {"paceline watch services web"})
+final class WatchCommand implements Runnable {
   /** The read timeout. The agent sends a keep-alive every 10 s. */
   private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
 
@@ -56,7 +54,7 @@ final class WatchCommand implements Callable<Integer> {
   private String event = "";
 
   @Override
-  public Integer call() throws CommandFailure {
+  public void run() {
     if (service != null && !topic.equals("services")) {
       throw new IllegalArgumentException("a service name can be given only after 'watch services'");
     }
@@ -64,14 +62,13 @@ final class WatchCommand implements Callable<Integer> {
     String path = "/v1/paceline/changes?topic=" + AgentClient.encode(topic) + only;
     WatchTable table = new WatchTable(topic, System.out::println);
     agent.client().follow(path, SILENCE_MAX, line -> onLine(line, table));
-    return ExitCode.OK.status();
   }
 
   private void onLine(String line, WatchTable table) {
     if (line.startsWith(EVENT)) {
       event = line.substring(EVENT.length());
     } else if (line.startsWith(DATA)) {
-      JsonObject data = JsonParser.parseString(line.substring(DATA.length())).getAsJsonObject();
+      JsonObject data = AgentJson.object(line.substring(DATA.length()));
       if (agent.json()) {
         JsonObject change = new JsonObject();
         change.addProperty("Event", event);
@@ -173,10 +170,6 @@ final class WatchCommand implements Callable<Integer> {
 
     private static String now() {
       return TIME.format(Instant.now());
-    }
-
-    private static String text(JsonObject data, String field) {
-      return data.get(field).getAsString();
     }
   }
 }

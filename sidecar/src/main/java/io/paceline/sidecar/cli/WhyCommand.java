@@ -11,7 +11,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -26,10 +25,8 @@ import picocli.CommandLine.Parameters;
       "The command begins with what 'paceline status' reports, such as a firewall or a wrong key."
           + " It then prints the evidence, and ends with a conclusion."
     },
-    footerHeading = PacelineCommand.EXAMPLE,
-    footer = {"paceline why web-3", "paceline why billing"},
-    mixinStandardHelpOptions = true)
-final class WhyCommand implements Callable<Integer> {
+    footer = {"paceline why web-3", "paceline why billing"})
+final class WhyCommand implements Runnable {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
   @Parameters(paramLabel = "NAME", description = "name of a member or a service")
@@ -41,7 +38,7 @@ final class WhyCommand implements Callable<Integer> {
   private boolean service;
 
   @Override
-  public Integer call() throws CommandFailure {
+  public void run() {
     AgentClient client = agent.client();
     String encoded = AgentClient.encode(name);
     Optional<String> history =
@@ -49,12 +46,11 @@ final class WhyCommand implements Callable<Integer> {
     JsonObject overview = AgentJson.object(client.get("/v1/paceline/overview"));
     if (history.isPresent()) {
       agent.print(history.get(), json -> ofAgent(overview) + ofMember(name, json));
-      return ExitCode.OK.status();
+      return;
     }
     ServiceDiagnosis diagnosis =
         ServiceDiagnosis.of(name, overview, () -> client.get("/v1/health/service/" + encoded));
     agent.print(diagnosis.toJson(), json -> ofAgent(overview) + diagnosis.toText());
-    return ExitCode.OK.status();
   }
 
   /**

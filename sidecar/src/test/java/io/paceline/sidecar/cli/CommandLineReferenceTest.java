@@ -178,7 +178,7 @@ class CommandLineReferenceTest {
   }
 
   private static List<String> examples(CommandSpec command) {
-    return command.usageMessage().footerHeading().equals(PacelineCommand.EXAMPLE)
+    return command.usageMessage().footerHeading().contains("Example")
         ? List.of(command.usageMessage().footer())
         : List.of();
   }
