@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.inmemory.InMemoryCatalog;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.WireExchange;
 import io.paceline.dns.server.EachTransport;
@@ -256,6 +257,14 @@ class DnsServerTest {
       assertThat(ttls(server, "9.9.9.10.in-addr.arpa", Type.PTR, Section.AUTHORITY))
           .containsExactly(7L);
       assertThat(server).hasToString("DnsServer[127.0.0.1:%d]", server.address().getPort());
+    }
+  }
+
+  @Test
+  void a_node_without_a_datacenter_has_a_reverse_name() throws IOException {
+    try (InMemoryCatalog catalog = InMemoryCatalog.create("n1", "10.0.0.1");
+        DnsServer server = DnsServer.builder(catalog).bind("0").start()) {
+      assertThat(ttls(server, "1.0.0.10.in-addr.arpa", Type.PTR, Section.ANSWER)).hasSize(1);
     }
   }
 

@@ -4,6 +4,8 @@ import io.paceline.dns.records.ExtendedError;
 import java.time.Duration;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.EDNSOption.Code;
+import org.xbill.DNS.ExtendedFlags;
 import org.xbill.DNS.Type;
 
 /**
@@ -19,11 +21,6 @@ public final class EdnsWriter {
 
   private static final int FIXED_BYTES = 11;
   private static final int OPTION_BYTES = 4;
-  private static final int OPTION_SUBNET = 8;
-  private static final int OPTION_COOKIE = 10;
-  private static final int OPTION_KEEPALIVE = 11;
-  private static final int OPTION_EXTENDED_ERROR = 15;
-  private static final int DO_BIT = 0x8000;
 
   private final ServerCookies cookies;
   private final int keepAliveTenths;
@@ -61,16 +58,16 @@ public final class EdnsWriter {
     out.u16(UDP_PAYLOAD_MAX);
     out.u8(rcode >> 4);
     out.u8(0); // always EDNS version 0
-    out.u16(query.dnssecOk ? DO_BIT : 0);
+    out.u16(query.dnssecOk ? ExtendedFlags.DO : 0);
     out.u16(bytes - FIXED_BYTES);
     writeCookie(query, nowSeconds, out);
     writeSubnet(query, out);
     if (extendedError != null) {
       byte[] data = extendedError.data;
-      out.u16(OPTION_EXTENDED_ERROR).u16(data.length).write(data, 0, data.length);
+      out.u16(Code.EDNS_EXTENDED_ERROR).u16(data.length).write(data, 0, data.length);
     }
     if (keepsAlive(query)) {
-      out.u16(OPTION_KEEPALIVE).u16(2).u16(keepAliveTenths);
+      out.u16(Code.TCP_KEEPALIVE).u16(2).u16(keepAliveTenths);
     }
   }
 
@@ -80,7 +77,7 @@ public final class EdnsWriter {
     out.u16(Type.OPT);
     out.u16(UDP_PAYLOAD_MAX);
     out.u16(0);
-    out.u16(dnssecOk ? DO_BIT : 0);
+    out.u16(dnssecOk ? ExtendedFlags.DO : 0);
     out.u16(0);
   }
 
@@ -96,7 +93,7 @@ public final class EdnsWriter {
 
   private void writeCookie(DnsQuery query, long nowSeconds, WireBuffer out) {
     if (query.cookieBytes > 0) {
-      out.u16(OPTION_COOKIE).u16(ServerCookies.FULL_BYTES);
+      out.u16(Code.COOKIE).u16(ServerCookies.FULL_BYTES);
       byte[] issued = cookies.issue(cookie(query), query.client.getAddress(), nowSeconds);
       out.write(issued, 0, issued.length);
     }
@@ -108,7 +105,7 @@ public final class EdnsWriter {
    */
   private static void writeSubnet(DnsQuery query, WireBuffer out) {
     if (query.subnetBytes > 0) {
-      out.u16(OPTION_SUBNET).u16(query.subnetBytes);
+      out.u16(Code.CLIENT_SUBNET).u16(query.subnetBytes);
       out.write(query.bytes, query.subnetAt, 3);
       out.u8(query.subnetScope);
       out.write(query.bytes, query.subnetAt + 4, query.subnetBytes - 4);

@@ -1,6 +1,8 @@
 package io.paceline.dns.wire;
 
 import org.xbill.DNS.DClass;
+import org.xbill.DNS.EDNSOption.Code;
+import org.xbill.DNS.ExtendedFlags;
 import org.xbill.DNS.Opcode;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Type;
@@ -22,11 +24,6 @@ public final class QueryParser {
   private static final int POINTER = 0xc0;
   private static final int FIXED_BYTES = 10;
   private static final int UDP_PAYLOAD_MIN = 512;
-  private static final int DO_BIT = 0x8000;
-
-  private static final int OPTION_SUBNET = 8;
-  private static final int OPTION_COOKIE = 10;
-  private static final int OPTION_KEEPALIVE = 11;
 
   private static final int BROKEN = -1;
 
@@ -151,7 +148,7 @@ public final class QueryParser {
     query.edns = true;
     query.udpPayload = Math.max(UDP_PAYLOAD_MIN, query.u16(fixed + 2));
     query.ednsVersion = query.u8(fixed + 5);
-    query.dnssecOk = (query.u16(fixed + 6) & DO_BIT) != 0;
+    query.dnssecOk = (query.u16(fixed + 6) & ExtendedFlags.DO) != 0;
     return readOptions(fixed + FIXED_BYTES, next, query) ? next : BROKEN;
   }
 
@@ -174,17 +171,17 @@ public final class QueryParser {
 
   private static boolean readOption(int code, int at, int length, DnsQuery query) {
     switch (code) {
-      case OPTION_COOKIE -> {
+      case Code.COOKIE -> {
         query.cookieAt = at;
         query.cookieBytes = length;
         return ServerCookies.isLegalLength(length);
       }
-      case OPTION_SUBNET -> {
+      case Code.CLIENT_SUBNET -> {
         query.subnetAt = at;
         query.subnetBytes = length;
         return isLegalSubnet(query, at, length);
       }
-      case OPTION_KEEPALIVE -> query.keepAlive = true;
+      case Code.TCP_KEEPALIVE -> query.keepAlive = true;
       default -> {}
     }
     return true;

@@ -1,6 +1,8 @@
 package io.paceline.dns.wire;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.random.RandomGenerator;
 
 /**
  * DNS server cookies, which prove that a client's source address is not forged (RFC 7873, in the
@@ -15,6 +17,7 @@ public final class ServerCookies {
 
   private static final int SERVER_BYTES_MIN = 8;
   private static final int SERVER_BYTES_MAX = 32;
+  private static final int TIME_AT = CLIENT_BYTES + 4;
   private static final int HEAD_BYTES = CLIENT_BYTES + 8;
   private static final int VERSION = 1;
 
@@ -32,10 +35,10 @@ public final class ServerCookies {
 
   private record Secrets(Secret current, Secret previous, long since) {}
 
-  private final java.util.random.RandomGenerator random;
+  private final RandomGenerator random;
   private volatile Secrets secrets;
 
-  public ServerCookies(java.util.random.RandomGenerator random, long nowSeconds) {
+  public ServerCookies(RandomGenerator random, long nowSeconds) {
     this.random = random;
     Secret first = new Secret(random.nextLong(), random.nextLong());
     this.secrets = new Secrets(first, first, nowSeconds);
@@ -52,8 +55,8 @@ public final class ServerCookies {
     byte[] cookie = Arrays.copyOf(received, FULL_BYTES);
     Arrays.fill(cookie, CLIENT_BYTES, FULL_BYTES, (byte) 0);
     cookie[CLIENT_BYTES] = VERSION;
-    writeTime(cookie, nowSeconds);
-    write(cookie, HEAD_BYTES, hash(current(nowSeconds).current(), cookie, clientAddress));
+    ByteBuffer fields = ByteBuffer.wrap(cookie).putInt(TIME_AT, (int) nowSeconds);
+    fields.putLong(HEAD_BYTES, hash(current(nowSeconds).current(), cookie, clientAddress));
     return cookie;
   }
 
@@ -62,13 +65,15 @@ public final class ServerCookies {
     if (cookie.length != FULL_BYTES || cookie[CLIENT_BYTES] != VERSION) {
       return false;
     }
-    int age = (int) nowSeconds - readTime(cookie); // serial number arithmetic (RFC 1982)
+    ByteBuffer fields = ByteBuffer.wrap(cookie);
+    int age = (int) nowSeconds - fields.getInt(TIME_AT); // serial number arithmetic (RFC 1982)
     if (age > AGE_SECONDS_MAX || age < -AHEAD_SECONDS_MAX) {
       return false;
     }
     Secrets both = current(nowSeconds);
-    return matches(both.current(), cookie, clientAddress)
-        || matches(both.previous(), cookie, clientAddress);
+    long received = fields.getLong(HEAD_BYTES);
+    return received == hash(both.current(), cookie, clientAddress)
+        || received == hash(both.previous(), cookie, clientAddress);
   }
 
   private Secrets current(long nowSeconds) {
@@ -84,39 +89,13 @@ public final class ServerCookies {
     return secrets;
   }
 
-  private static boolean matches(Secret secret, byte[] cookie, byte[] clientAddress) {
-    byte[] expected = new byte[8];
-    write(expected, 0, hash(secret, cookie, clientAddress));
-    return Arrays.equals(expected, 0, 8, cookie, HEAD_BYTES, FULL_BYTES);
-  }
-
   /**
    * Hashes the client cookie, version, reserved bytes, timestamp and client address (RFC 9018 4.4).
    */
   private static long hash(Secret secret, byte[] cookie, byte[] clientAddress) {
     byte[] input = Arrays.copyOf(cookie, HEAD_BYTES + clientAddress.length);
     System.arraycopy(clientAddress, 0, input, HEAD_BYTES, clientAddress.length);
-    return SipHash.hash(secret.key0(), secret.key1(), input);
-  }
-
-  private static void writeTime(byte[] cookie, long seconds) {
-    for (int i = 0; i < 4; i++) {
-      cookie[CLIENT_BYTES + 4 + i] = (byte) (seconds >>> (24 - 8 * i));
-    }
-  }
-
-  private static int readTime(byte[] cookie) {
-    int time = 0;
-    for (int i = 0; i < 4; i++) {
-      time = time << 8 | (cookie[CLIENT_BYTES + 4 + i] & 0xff);
-    }
-    return time;
-  }
-
-  /** Writes the hash little-endian, like the SipHash reference code, BIND, Knot and Unbound. */
-  private static void write(byte[] target, int at, long hash) {
-    for (int i = 0; i < 8; i++) {
-      target[at + i] = (byte) (hash >>> (8 * i));
-    }
+    // The hash is sent little-endian, as by the SipHash reference code, BIND, Knot and Unbound.
+    return Long.reverseBytes(SipHash.hash(secret.key0(), secret.key1(), input));
   }
 }

@@ -151,7 +151,14 @@ final class ConsulZone implements Zone {
     long seconds = Math.max(0, Math.min(ttl.toSeconds(), Integer.MAX_VALUE));
     int priority = LOCAL_PRIORITY + candidates.distance();
     return new ServiceRecords(
-        lookup, selected, priority, hosts, settings, seconds, candidates.dependencyOf(selected));
+        lookup,
+        selected.entries(),
+        selected.weights(),
+        priority,
+        hosts,
+        settings,
+        seconds,
+        candidates.dependencyOf(selected));
   }
 
   /**
@@ -164,7 +171,7 @@ final class ConsulZone implements Zone {
     if (Names.equal(tag, Transport.TCP.label())) {
       return select(name, lookup, service, entry -> true);
     }
-    Predicate<ServiceEntry> wanted = entry -> hasTag(entry, tag);
+    Predicate<ServiceEntry> wanted = ServiceFilter.tag(tag);
     if (Names.equal(tag, Transport.UDP.label())) {
       wanted = wanted.or(entry -> entry.instance().transport() == Transport.UDP);
     }
@@ -175,7 +182,7 @@ final class ConsulZone implements Zone {
     if (tag.isEmpty()) {
       return select(name, lookup, service, entry -> true);
     }
-    NameRecords found = select(name, lookup, service, entry -> hasTag(entry, tag));
+    NameRecords found = select(name, lookup, service, ServiceFilter.tag(tag));
     if (found != null) {
       return found;
     }
@@ -232,15 +239,6 @@ final class ConsulZone implements Zone {
     lookup.read().add(imported.freshness());
     int distance = 1 + catalog.remotes().indexOf(remote);
     return new Candidates(imported.select(wanted), withoutRoundTrips(lookup), distance, dependency);
-  }
-
-  private static boolean hasTag(ServiceEntry entry, String tag) {
-    for (String each : entry.instance().tags()) {
-      if (Names.equal(each, tag)) {
-        return true;
-      }
-    }
-    return false;
   }
 
   private static boolean hasTagBelow(ServiceEntry entry, String tag) {

@@ -17,7 +17,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.Name;
@@ -36,9 +35,10 @@ public final class DnsResponder {
 
   private final ZoneAuthority authority;
   private final DnsConfig settings;
-  private final Function<String, RoundTrips> roundTripsFrom;
   private final String node;
-  private final Name domain;
+
+  /** Answers for the addresses that are in no configured reverse zone. */
+  private final ReverseZone anyAddress;
 
   /** The index of the most recently queried snapshot. */
   private volatile @Nullable CatalogIndex index;
@@ -47,9 +47,8 @@ public final class DnsResponder {
     this.zones = zones(config);
     this.authority = new ZoneAuthority(config);
     this.settings = config;
-    this.roundTripsFrom = config.roundTrips();
     this.node = config.node().orElse("");
-    this.domain = Labels.absolute(config.domain());
+    this.anyAddress = new ReverseZone(Name.root, config);
   }
 
   private static List<Zone> zones(DnsConfig config) {
@@ -152,8 +151,7 @@ public final class DnsResponder {
     }
     Name name = question.name();
     Zone.Lookup lookup = lookup(name, name, question, catalog);
-    lookup.dependOnLists();
-    NameRecords found = ReverseZone.pointers(name, reverse, domain, lookup.index());
+    NameRecords found = anyAddress.find(lookup);
     return found == null
         ? DnsResponse.outsideZones(catalog.freshness())
         : positive(question, found, catalog.freshness(), name, catalog);
@@ -207,7 +205,7 @@ public final class DnsResponder {
         null,
         targets.freshness,
         origin.length(),
-        targets.dependency());
+        targets.dependency);
   }
 
   /** Answers ANY with all RRsets over TCP, but one over UDP to limit amplification (RFC 8482). */
@@ -224,17 +222,6 @@ public final class DnsResponder {
     return records;
   }
 
-  /**
-   * Returns the SOA of a zone for a negative response.
-   *
-   * @param owner the owner name of the record. If the queried name exists, it is the owner, because
-   *     a forwarder for a part of the zone rejects an SOA from above that part, and BIND rejects a
-   *     response without an SOA
-   */
-  private Record soa(Name owner, Name origin, CatalogSnapshot catalog) {
-    return authority.soa(owner, origin, catalog);
-  }
-
   private DnsResponse negative(
       int rcode,
       Name owner,
@@ -243,7 +230,7 @@ public final class DnsResponder {
       List<Record> additional,
       Freshness freshness,
       @Nullable CacheDependency dependency) {
-    List<Record> soa = List.of(soa(owner, origin, catalog));
+    List<Record> soa = List.of(authority.soa(owner, origin, catalog));
     return new DnsResponse(
         rcode,
         true,
@@ -270,7 +257,8 @@ public final class DnsResponder {
   private SelectionContext context(DnsQuestion question) {
     QuerySource source = question.source();
     String caller = source.name().isEmpty() ? node : source.name();
-    RoundTrips roundTrips = source.isMember() ? roundTripsFrom.apply(caller) : RoundTrips.UNKNOWN;
+    RoundTrips roundTrips =
+        source.isMember() ? settings.roundTrips().apply(caller) : RoundTrips.UNKNOWN;
     return SelectionContext.builder(Instant.ofEpochMilli(question.nowEpochMillis()))
         .caller(caller)
         .roundTrips(roundTrips)
@@ -301,7 +289,7 @@ public final class DnsResponder {
     private final DnsQuestion question;
     private final CatalogSnapshot catalog;
 
-    private @Nullable CacheDependency dependency;
+    private @Nullable CacheDependency dependency; // null if the response must not be cached
     private Freshness freshness;
 
     // The result of following the most recent alias.
@@ -309,7 +297,7 @@ public final class DnsResponder {
     private int rcode;
     private List<Record> records = List.of();
     private List<Integer> weights = List.of();
-    private List<Record> authority = List.of();
+    private List<Record> authorities = List.of();
 
     /**
      * Prepares to resolve the targets of one response.
@@ -328,11 +316,6 @@ public final class DnsResponder {
       this.freshness = freshness;
     }
 
-    /** Returns the dependency of the completed response, or null if it must not be cached. */
-    @Nullable CacheDependency dependency() {
-      return dependency;
-    }
-
     /** Follows a CNAME record for the query name and returns the complete response. */
     DnsResponse follow(CNAMERecord alias, int limit, int originBytes) {
       follow(alias.getTarget(), question.type(), question.name());
@@ -347,7 +330,7 @@ public final class DnsResponder {
           records,
           weights,
           limit,
-          authority,
+          authorities,
           List.of(),
           null,
           freshness,
@@ -394,7 +377,7 @@ public final class DnsResponder {
       rcode = Rcode.NOERROR;
       records = List.of();
       weights = List.of();
-      authority = List.of();
+      authorities = List.of();
       Set<Name> seen = new HashSet<>(List.of(from));
       @Nullable Name next = first;
       while (next != null && seen.add(next) && seen.size() <= HostRecords.ALIASES_MAX) {
@@ -420,7 +403,8 @@ public final class DnsResponder {
       }
       if (set.records().isEmpty()) {
         rcode = found == null ? Rcode.NXDOMAIN : Rcode.NOERROR;
-        authority = List.of(soa(found == null ? own.origin() : name, own.origin(), catalog));
+        authorities =
+            List.of(authority.soa(found == null ? own.origin() : name, own.origin(), catalog));
       } else {
         records = set.records();
         weights = set.weights();
@@ -451,7 +435,7 @@ public final class DnsResponder {
       }
       rcode = found.rcode();
       records = found.withTtl(found.records(), now);
-      authority = found.withTtl(found.authority(), now);
+      authorities = found.withTtl(found.authority(), now);
       return null;
     }
 

@@ -11,6 +11,7 @@ import io.paceline.dns.records.IpAddress;
 import io.paceline.dns.records.Labels;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
@@ -22,8 +23,8 @@ import org.xbill.DNS.Record;
  */
 final class HostNames {
   /** Matches host names, whose labels have only letters, digits and hyphens (RFC 1123, 2.1). */
-  private static final java.util.regex.Pattern HOST_NAME =
-      java.util.regex.Pattern.compile(
+  private static final Pattern HOST_NAME =
+      Pattern.compile(
           "[a-zA-Z0-9]([a-zA-Z0-9-]*[a-zA-Z0-9])?(\\.[a-zA-Z0-9]([a-zA-Z0-9-]*[a-zA-Z0-9])?)*");
 
   private final String datacenter;

@@ -2,6 +2,7 @@ package io.paceline.dns.zone;
 
 import io.paceline.common.validation.Names;
 import io.paceline.dns.records.Labels;
+import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
@@ -43,7 +44,7 @@ record ReverseName(String hex, int digits) {
   }
 
   private static String nibble(String label) {
-    boolean legal = label.length() == 1 && java.util.HexFormat.isHexDigit(label.charAt(0));
+    boolean legal = label.length() == 1 && HexFormat.isHexDigit(label.charAt(0));
     return legal ? Names.lowerCase(label) : "";
   }
 

@@ -18,11 +18,13 @@ import org.xbill.DNS.Record;
 final class ReverseZone implements Zone {
   private final Name origin;
   private final Name domain;
+  private final String datacenter;
   private final List<Name> browsingDomains;
 
   ReverseZone(Name origin, DnsConfig config) {
     this.origin = origin;
     this.domain = Labels.absolute(config.domain());
+    this.datacenter = config.dc();
     this.browsingDomains = config.browsingDomains().stream().map(Labels::absolute).toList();
   }
 
@@ -39,7 +41,7 @@ final class ReverseZone implements Zone {
     }
     lookup.dependOnLists();
     if (reverse.isWhole()) {
-      return pointers(lookup.name(), reverse, domain, lookup.index());
+      return pointers(lookup.name(), reverse, lookup.index());
     }
     boolean above = lookup.index().hasAddressBelow(reverse.hex(), reverse.digits());
     return above ? NameRecords.NONE : null;
@@ -70,20 +72,19 @@ final class ReverseZone implements Zone {
    * Returns PTR records for the nodes at an address or, if there are none, for the services. As in
    * Consul, the records use the primary domain and are not cacheable.
    */
-  static @Nullable NameRecords pointers(
-      Name owner, ReverseName reverse, Name domain, CatalogIndex index) {
-    List<Record> pointers = pointers(owner, "node", index.nodesAt(reverse.hex()), domain);
+  private @Nullable NameRecords pointers(Name owner, ReverseName reverse, CatalogIndex index) {
+    List<Record> pointers = pointers(owner, "node", index.nodesAt(reverse.hex()));
     if (pointers.isEmpty()) {
-      pointers = pointers(owner, "service", index.servicesAt(reverse.hex()), domain);
+      pointers = pointers(owner, "service", index.servicesAt(reverse.hex()));
     }
     return pointers.isEmpty() ? null : new PointerRecords(pointers, null);
   }
 
-  private static List<Record> pointers(
-      Name owner, String kind, List<CatalogIndex.Located> located, Name domain) {
+  private List<Record> pointers(Name owner, String kind, List<CatalogIndex.Located> located) {
     List<Record> pointers = new ArrayList<>();
     for (CatalogIndex.Located each : located) {
-      Name below = Labels.prepend(kind, Labels.prepend(each.datacenter(), domain));
+      String dc = each.datacenter().isEmpty() ? datacenter : each.datacenter();
+      Name below = Labels.prepend(List.of(kind, dc), domain);
       Name target = below == null ? null : Labels.prependDotted(each.name(), below);
       if (target != null) {
         pointers.add(new PTRRecord(owner, DClass.IN, 0, target));

@@ -22,34 +22,16 @@ import org.xbill.DNS.Type;
  * The records of a service under Consul's domain: the addresses of its instances, where each of
  * them listens, and their attributes. Used by one query.
  */
-final class ServiceRecords implements NameRecords {
-
-  private final Zone.Lookup lookup;
-  private final List<ServiceEntry> entries;
-  private final List<Integer> weights;
-  private final int priority;
-  private final HostNames hosts;
-  private final DnsConfig settings;
-  private final long ttl;
-  private final @Nullable CacheDependency dependency;
-
-  ServiceRecords(
-      Zone.Lookup lookup,
-      SelectedInstances selected,
-      int priority,
-      HostNames hosts,
-      DnsConfig settings,
-      long ttl,
-      @Nullable CacheDependency dependency) {
-    this.lookup = lookup;
-    this.entries = selected.entries();
-    this.weights = selected.weights();
-    this.priority = priority;
-    this.hosts = hosts;
-    this.settings = settings;
-    this.ttl = ttl;
-    this.dependency = dependency;
-  }
+record ServiceRecords(
+    Zone.Lookup lookup,
+    List<ServiceEntry> entries,
+    List<Integer> weights,
+    int priority,
+    HostNames hosts,
+    DnsConfig settings,
+    long ttl,
+    @Nullable CacheDependency dependency)
+    implements NameRecords {
 
   @Override
   public RecordSet of(int type) {
@@ -64,7 +46,7 @@ final class ServiceRecords implements NameRecords {
 
   @Override
   public List<Integer> types() {
-    boolean alias = !aliases().records().isEmpty();
+    boolean alias = entries.stream().allMatch(entry -> IpAddress.parse(entry.address()) == null);
     return alias
         ? List.of(Type.CNAME, Type.SRV, Type.TXT)
         : List.of(Type.A, Type.AAAA, Type.SRV, Type.TXT);
@@ -104,11 +86,6 @@ final class ServiceRecords implements NameRecords {
 
   private static int sum(int a, int b) {
     return (int) Math.min(Integer.MAX_VALUE, (long) a + b);
-  }
-
-  @Override
-  public @Nullable CacheDependency dependency() {
-    return dependency;
   }
 
   /**

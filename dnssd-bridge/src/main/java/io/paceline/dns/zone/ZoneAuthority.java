@@ -48,7 +48,9 @@ final class ZoneAuthority {
    * Returns a zone's SOA record. Both its TTL and its minimum field are set to the negative caching
    * TTL (RFC 2308 section 5).
    *
-   * @param owner the owner name of the record
+   * @param owner the owner name of the record. In a NODATA response, it is the queried name,
+   *     because a forwarder for a part of the zone rejects an SOA from above that part, and BIND
+   *     rejects a response without an SOA
    */
   Record soa(Name owner, Name origin, CatalogSnapshot catalog) {
     Name below = serverDomain(origin);
@@ -88,7 +90,22 @@ final class ZoneAuthority {
 
   /** Returns the records at the zone apex. */
   NameRecords apex(Name origin, CatalogSnapshot catalog) {
-    return new Apex(origin, catalog);
+    return new NameRecords() {
+      @Override
+      public RecordSet of(int type) {
+        return switch (type) {
+          case Type.SOA ->
+              RecordSet.of(List.of(soa(origin, origin, catalog)), glue(origin, catalog));
+          case Type.NS -> RecordSet.of(List.of(ns(origin)), glue(origin, catalog));
+          default -> RecordSet.EMPTY;
+        };
+      }
+
+      @Override
+      public List<Integer> types() {
+        return List.of(Type.SOA, Type.NS);
+      }
+    };
   }
 
   private @Nullable IpAddress address(CatalogSnapshot catalog) {
@@ -108,29 +125,5 @@ final class ZoneAuthority {
       throw new IllegalStateException("a zone's name leaves no room for " + label);
     }
     return name;
-  }
-
-  private final class Apex implements NameRecords {
-    private final Name origin;
-    private final CatalogSnapshot catalog;
-
-    private Apex(Name origin, CatalogSnapshot catalog) {
-      this.origin = origin;
-      this.catalog = catalog;
-    }
-
-    @Override
-    public RecordSet of(int type) {
-      return switch (type) {
-        case Type.SOA -> RecordSet.of(List.of(soa(origin, origin, catalog)), glue(origin, catalog));
-        case Type.NS -> RecordSet.of(List.of(ns(origin)), glue(origin, catalog));
-        default -> RecordSet.EMPTY;
-      };
-    }
-
-    @Override
-    public List<Integer> types() {
-      return List.of(Type.SOA, Type.NS);
-    }
   }
 }
