@@ -29,6 +29,8 @@ module io.paceline.dns {
   exports io.paceline.dns.mdns to
       io.paceline,
       io.paceline.sidecar;
+  exports io.paceline.dns.query to
+      io.paceline.sidecar;
   exports io.paceline.dns.resolve to
       io.paceline;
   exports io.paceline.dns.server to

@@ -8,14 +8,11 @@ import io.paceline.catalog.registry.local.RegistryDraft;
 import io.paceline.catalog.registry.local.RequestedInstances;
 import io.paceline.common.concurrent.Futures;
 import io.paceline.wiring.ConsulIntegration;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -59,7 +56,7 @@ final class OpenRegistrations {
 
   synchronized ServiceRegistration register(ServiceInstance instance, List<HealthCheck> checks) {
     ServiceRegistration replaced = open.get(instance.id()).orElse(null);
-    await(registry.register(instance, checks).thenCompose(published -> shown.get()));
+    Futures.join(registry.register(instance, checks).thenCompose(published -> shown.get()));
     ServiceRegistration registration = new ServiceRegistration(this, instance);
     open.put(registration);
     boolean hasDefaultId = instance.id().equals(instance.service());
@@ -89,8 +86,9 @@ final class OpenRegistrations {
     Instant until = Instant.now().plus(DRAIN_TIME);
     UnaryOperator<ServiceInstance> draining = old -> old.toBuilder().drainingUntil(until).build();
     try { // The lock is not held here, so that several instances can drain concurrently.
-      return await(changeIfOpen(registration, draft -> draft.update(registration.id(), draining)))
-          ? await(registry.acknowledged())
+      return Futures.join(
+              changeIfOpen(registration, draft -> draft.update(registration.id(), draining)))
+          ? Futures.join(registry.acknowledged())
           : Acknowledgements.NONE;
     } catch (IllegalArgumentException | IllegalStateException notDrained) {
       // The catalog is over its memory limit, or the member is closed.
@@ -102,7 +100,7 @@ final class OpenRegistrations {
     drain(registration);
     synchronized (this) {
       try {
-        await(
+        Futures.join(
             changeIfOpen(registration, draft -> draft.deregister(registration.id()))
                 .thenCompose(removed -> shown.get()));
       } catch (IllegalStateException closed) {
@@ -129,17 +127,5 @@ final class OpenRegistrations {
           }
           return isRegistered;
         });
-  }
-
-  private static <T> T await(CompletableFuture<T> change) {
-    try {
-      return change.join();
-    } catch (CompletionException e) {
-      Throwable cause = Futures.unwrap(e);
-      if (cause instanceof IOException failure) {
-        throw new UncheckedIOException(failure);
-      }
-      throw cause instanceof RuntimeException failure ? failure : e;
-    }
   }
 }

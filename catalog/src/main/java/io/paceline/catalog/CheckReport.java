@@ -4,7 +4,6 @@ import com.google.auto.value.AutoValue;
 import io.paceline.common.validation.Arguments;
 import io.paceline.common.validation.DisplayText;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -102,9 +101,7 @@ public abstract class CheckReport {
   public final String toString() {
     return "check %s (%s)%s"
         .formatted(
-            id(),
-            status().name().toLowerCase(Locale.ROOT),
-            output().isEmpty() ? "" : ": " + DisplayText.excerpt(output()));
+            id(), status().text(), output().isEmpty() ? "" : ": " + DisplayText.excerpt(output()));
   }
 
   /** A builder for {@link CheckReport}. Not thread-safe. */

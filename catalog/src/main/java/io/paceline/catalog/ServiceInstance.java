@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -130,7 +129,7 @@ public abstract class ServiceInstance {
             id().equals(service()) ? id() : service() + "/" + id(),
             location,
             node().map(name -> " on " + name).orElse(""),
-            health().name().toLowerCase(Locale.ROOT),
+            health().text(),
             drainingUntil().isPresent() ? ", draining" : "",
             flags);
   }

@@ -10,6 +10,7 @@ import io.paceline.dns.config.MdnsConfig;
 import io.paceline.dns.mdns.MdnsDriver;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Publishes selected services of the local node over multicast DNS (RFC 6762), and imports selected
@@ -100,12 +101,8 @@ public final class MdnsBridge implements AutoCloseable {
      * @throws IllegalStateException if a required library is missing from the class path
      */
     public MdnsBridge start(InetAddress link, InetAddress... otherLinks) {
-      MdnsConfig config =
-          MdnsConfig.builder(link)
-              .otherLinks(List.of(otherLinks))
-              .publish(publish)
-              .browse(browse)
-              .build();
+      List<InetAddress> links = Stream.concat(Stream.of(link), Stream.of(otherLinks)).toList();
+      MdnsConfig config = new MdnsConfig(links, publish, browse);
       return new MdnsBridge(MdnsDriver.start(config, node, catalog, registry, services -> {}));
     }
   }

@@ -131,7 +131,7 @@ class DigTest {
   void many_queries_share_one_tcp_connection() throws Exception {
     assertThat(dig("+tcp", "+keepopen", "web.service.consul", "A", "six.service.consul", "AAAA"))
         .contains("10.0.0.5", "2001:db8::6");
-    assertThat(server.statistics().connections()).isEqualTo(1);
-    assertThat(server.statistics().tcpQueries()).isEqualTo(2);
+    assertThat(server.counters().connections.sum()).isEqualTo(1);
+    assertThat(server.counters().tcpQueries.sum()).isEqualTo(2);
   }
 }

@@ -61,7 +61,7 @@ class HaproxyTest {
         IntStream.range(9_011, 9_014)
             .forEach(port -> catalog.instance(web(port, 256).address("127.0.0.7")));
         awaitServers(List.of("9011 1", "9012 1", "9013 1"));
-        assertThat(server.statistics().failures()).isZero();
+        assertThat(server.counters().failures.sum()).isZero();
       } finally {
         haproxy.destroyForcibly();
       }
@@ -81,8 +81,8 @@ class HaproxyTest {
             .ignoreExceptionsInstanceOf(IOException.class)
             .until(() -> servers().size() == 100);
         List<String> found = servers();
-        long queries = server.statistics().udpQueries();
-        Awaitility.await().until(() -> server.statistics().udpQueries() > queries + 10);
+        long queries = server.counters().udpQueries.sum();
+        Awaitility.await().until(() -> server.counters().udpQueries.sum() > queries + 10);
         assertThat(servers()).isEqualTo(found);
         assertThat(Files.readString(folder.resolve("haproxy.log"))).doesNotContain("DOWN");
       } finally {

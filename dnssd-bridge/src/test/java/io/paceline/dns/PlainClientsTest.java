@@ -68,8 +68,8 @@ class PlainClientsTest {
   @Test
   void jndi_retries_over_tcp_after_truncation() throws Exception {
     assertThat(lookup("many.service.consul", "SRV")).hasSize(20);
-    assertThat(server.statistics().tcpQueries()).isEqualTo(1);
-    assertThat(server.statistics().truncated()).isEqualTo(1);
+    assertThat(server.counters().tcpQueries.sum()).isEqualTo(1);
+    assertThat(server.counters().truncated.sum()).isEqualTo(1);
   }
 
   @Test

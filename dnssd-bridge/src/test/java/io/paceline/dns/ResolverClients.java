@@ -52,7 +52,7 @@ final class ResolverClients {
       print("curl", List.of("curl", "-sS", "--max-time", "10", url));
       System.out.println("jvm: " + Arrays.toString(InetAddress.getAllByName("web.service.consul")));
       System.out.println("reverse: " + InetAddress.getByName("2001:db8::6").getCanonicalHostName());
-      System.out.println("failures: " + server.statistics().failures());
+      System.out.println("failures: " + server.counters().failures.sum());
     }
     web.stop(0);
   }

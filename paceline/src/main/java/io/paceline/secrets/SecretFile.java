@@ -1,6 +1,7 @@
 package io.paceline.secrets;
 
 import io.paceline.common.files.FileProblem;
+import io.paceline.common.tls.PemTls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,6 +9,7 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a file that contains a secret. Rejects the file if other users may read it. */
 public final class SecretFile {
@@ -39,6 +41,17 @@ public final class SecretFile {
   public static String readText(Path file) throws IOException {
     String text = Files.readString(file);
     return text.startsWith("\uFEFF") ? text.substring(1) : text;
+  }
+
+  /** Like {@link PemTls#mutual}, but rejects a key that other users may read. */
+  public static PemTls readTls(@Nullable Path ca, Path certificate, Path key)
+      throws KeyFileException {
+    read("TLS key file", key);
+    try {
+      return PemTls.mutual(ca, certificate, key);
+    } catch (IOException e) {
+      throw new KeyFileException("could not use the TLS files: " + e.getMessage());
+    }
   }
 
   private interface ModeRule {

@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param gossip absent if Consul or an agent is the only source
  * @param wan present if gossip is
  * @param anyPort whether gossip may take a free port if its own is in use
+ * @param offline whether gossip falls back to loopback, because this host has no network
  * @param address the address of this process, if there is no gossip to choose it
  * @param agents present if the process is not a member, and uses agents instead
  */
@@ -22,6 +23,7 @@ public record MemberConfig(
     Optional<GossipConfig> gossip,
     Optional<WanConfig> wan,
     boolean anyPort,
+    boolean offline,
     Optional<String> address,
     Optional<DnsConfig> dns,
     Optional<MdnsConfig> mdns,

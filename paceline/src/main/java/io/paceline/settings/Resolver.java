@@ -2,7 +2,6 @@ package io.paceline.settings;
 
 import static io.paceline.settings.Customizations.apply;
 
-import io.paceline.common.files.FileProblem;
 import io.paceline.common.tls.PemTls;
 import io.paceline.common.validation.DisplayText;
 import io.paceline.consul.cluster.ClusterMember;
@@ -20,7 +19,7 @@ import io.paceline.gossip.cluster.Encryption;
 import io.paceline.gossip.embedded.GossipConfig;
 import io.paceline.gossip.host.LocalAddress;
 import io.paceline.secrets.KeyFileException;
-import io.paceline.secrets.TlsFiles;
+import io.paceline.secrets.SecretFile;
 import io.paceline.seeds.SeedSyntax;
 import io.paceline.wan.WanRules;
 import io.paceline.wan.config.WanConfig;
@@ -28,7 +27,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -154,10 +152,11 @@ public final class Resolver {
   @SuppressWarnings("ReferenceEquality") // identity tells the default address from a configured one
   private MemberConfig withGossip(Optional<AgentlessConfig> consul) throws IOException {
     int port = GossipConfig.DEFAULT_PORT;
+    boolean namesAddress =
+        values.get(Settings.BIND).filter(text -> !text.matches("\\d+")).isPresent();
+    boolean offline = hasKey() && !namesAddress && runsOffline();
     InetSocketAddress byDefault =
-        hasKey() && !runsOffline()
-            ? LocalAddress.parse(":" + port, port)
-            : LocalAddress.loopback(port);
+        hasKey() && !offline ? LocalAddress.parse(":" + port, port) : LocalAddress.loopback(port);
     InetSocketAddress bind =
         values.has(Settings.BIND) ? listenAddress(Settings.BIND, byDefault) : byDefault;
     WanConfig wan = exporting(wan(bind.getAddress()), consul);
@@ -177,6 +176,7 @@ public final class Resolver {
         Optional.of(announced),
         Optional.of(wan),
         anyPort,
+        offline && config.bind() == bind,
         Optional.empty(),
         dns(consul),
         mdns(),
@@ -324,8 +324,10 @@ public final class Resolver {
    */
   private void readGatewayCertificate() throws KeyFileException {
     PemTls tls =
-        new TlsFiles(required(Settings.WAN_CERT_FILE), required(Settings.WAN_KEY_FILE))
-            .read(values.get(Settings.WAN_CA_FILE));
+        SecretFile.readTls(
+            required(Settings.WAN_CA_FILE),
+            required(Settings.WAN_CERT_FILE),
+            required(Settings.WAN_KEY_FILE));
     Optional<String> unfit =
         tls.unfitness(
             values.get(Settings.WAN_VERIFY_NAMES).map(on -> WanConfig.certificateName(datacenter)));
@@ -374,11 +376,8 @@ public final class Resolver {
       return Optional.empty();
     }
     return Optional.of(
-        MdnsConfig.builder(links.get(0))
-            .otherLinks(links.subList(1, links.size()))
-            .publish(values.list(Settings.MDNS_PUBLISH))
-            .browse(values.list(Settings.MDNS_BROWSE))
-            .build());
+        new MdnsConfig(
+            links, values.list(Settings.MDNS_PUBLISH), values.list(Settings.MDNS_BROWSE)));
   }
 
   // ---- Consul ----
@@ -449,14 +448,8 @@ public final class Resolver {
               ca, required(Settings.CONSUL_CERT_FILE), required(Settings.CONSUL_KEY_FILE))
           : PemTls.client(ca);
     } catch (IOException e) {
-      throw new KeyFileException("could not use Consul's TLS files: " + describe(e));
+      throw new KeyFileException("could not use Consul's TLS files: " + e.getMessage());
     }
-  }
-
-  private static String describe(IOException e) {
-    return e instanceof FileSystemException failure && failure.getFile() != null
-        ? failure.getFile() + ": " + FileProblem.describe(Path.of(failure.getFile()), e)
-        : String.valueOf(e.getMessage());
   }
 
   private MemberConfig withoutGossip(AgentlessConfig consul) throws IOException {
@@ -469,17 +462,25 @@ public final class Resolver {
     if (!consul.showsConsul()) {
       throw needsGossip(values.name(Settings.CATALOG_SOURCE) + " gossip");
     }
+    return client(addressInConsul(consul), Optional.of(consul), Optional.empty());
+  }
+
+  /** Returns the configuration of a process that only talks to Consul or to agents. */
+  private MemberConfig client(
+      String address, Optional<AgentlessConfig> consul, Optional<ClientConfig> agents)
+      throws IOException {
     return new MemberConfig(
         name,
         datacenter,
-        Optional.empty(),
-        Optional.empty(),
-        false,
-        Optional.of(addressInConsul(consul)),
-        dns(Optional.of(consul)),
-        Optional.empty(),
-        Optional.of(consul),
-        Optional.empty());
+        /* gossip= */ Optional.empty(),
+        /* wan= */ Optional.empty(),
+        /* anyPort= */ false,
+        /* offline= */ false,
+        Optional.of(address),
+        dns(consul),
+        /* mdns= */ Optional.empty(),
+        consul,
+        agents);
   }
 
   private String addressInConsul(AgentlessConfig consul) throws IOException {
@@ -518,18 +519,9 @@ public final class Resolver {
       throw needsMembership("a change of the gossip configuration");
     }
     ClientConfig agents = agents();
-    return new MemberConfig(
-        name,
-        datacenter,
-        Optional.empty(),
-        Optional.empty(),
-        false,
-        Optional.of(
-            values.has(Settings.ADVERTISE) ? advertisedWithoutGossip() : agents.sourceAddress()),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.of(agents));
+    String address =
+        values.has(Settings.ADVERTISE) ? advertisedWithoutGossip() : agents.sourceAddress();
+    return client(address, Optional.empty(), Optional.of(agents));
   }
 
   private ClientConfig agents() throws IOException {
@@ -550,7 +542,7 @@ public final class Resolver {
       try {
         agents.tls(PemTls.client(required(Settings.AGENT_CA_FILE)).context());
       } catch (IOException e) {
-        throw new KeyFileException(values.name(Settings.AGENT_CA_FILE) + ": " + describe(e));
+        throw new KeyFileException(values.name(Settings.AGENT_CA_FILE) + ": " + e.getMessage());
       }
     }
     return agents.build();

@@ -77,7 +77,7 @@ public final class PacelineRuntime implements AutoCloseable {
     node = bindGossip(settings);
     try {
       cluster = node.map(GossipCluster::of).orElseGet(() -> localServices(settings));
-      // before the first answer: the link has not been asked yet
+      // Until mDNS has browsed the link, its services must not be reported as absent.
       mdnsConfig
           .map(MdnsConfig::browsedServices)
           .filter(services -> !services.isEmpty())
@@ -111,6 +111,11 @@ public final class PacelineRuntime implements AutoCloseable {
       return Optional.empty();
     }
     GossipConfig config = settings.gossip().get();
+    if (settings.offline()) {
+      log.warn(
+          "this host has no network address, so gossip listens only on loopback; restart this"
+              + " member when the network is up, or other hosts cannot join it");
+    }
     try {
       return Optional.of(DefaultGossipNode.bind(config, wan()));
     } catch (ListenException e) {

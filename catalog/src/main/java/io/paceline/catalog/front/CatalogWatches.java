@@ -21,7 +21,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +38,6 @@ import org.jspecify.annotations.Nullable;
 final class CatalogWatches {
   private final Supplier<CatalogSnapshot> catalog;
   private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
-  private final Set<SnapshotWatch> wholeWatches = ConcurrentHashMap.newKeySet();
   private final Set<CompletableFuture<Void>> awaitingReady = ConcurrentHashMap.newKeySet();
   private final Queue<CoalescedTask> due = new ConcurrentLinkedQueue<>();
   private volatile boolean closed;
@@ -101,9 +99,10 @@ final class CatalogWatches {
       endWaitsForReady(snapshot);
     }
     for (Watch watch : watches) {
-      watch.onPublished(snapshot);
+      if (watch.isAffectedBy(snapshot)) {
+        due.add(watch.task);
+      }
     }
-    wholeWatches.forEach(watch -> due.add(watch.task));
   }
 
   /**
@@ -123,9 +122,8 @@ final class CatalogWatches {
    */
   CompletableFuture<Void> delivered() {
     return CompletableFuture.allOf(
-        Stream.concat(
-                watches.stream().map(watch -> watch.task.flush()),
-                wholeWatches.stream().map(watch -> watch.task.flush()))
+        watches.stream()
+            .map(watch -> watch.task.flush())
             .filter(flushed -> !flushed.isDone())
             .toArray(CompletableFuture<?>[]::new));
   }
@@ -134,19 +132,18 @@ final class CatalogWatches {
   Subscription watch(String service, ServiceListener listener, Executor executor) {
     requireNonNull(service, "service");
     requireNonNull(listener, "listener");
-    catchUp();
-    Watch watch = new Watch(service, listener, executor);
-    watches.add(watch); // before the first run, so that no snapshot falls between the two
-    watch.task.wake();
-    return watch;
+    return start(new ServiceWatch(service, listener, executor));
   }
 
   /** Starts a watch of all snapshots; see {@link ServiceCatalog#watchAll}. */
   Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
     requireNonNull(listener, "listener");
+    return start(new SnapshotWatch(listener, executor));
+  }
+
+  private Watch start(Watch watch) {
     catchUp();
-    SnapshotWatch watch = new SnapshotWatch(listener, executor);
-    wholeWatches.add(watch); // before the first run, so that no snapshot falls between the two
+    watches.add(watch); // before the first run, so that no snapshot falls between the two
     watch.task.wake();
     return watch;
   }
@@ -155,20 +152,37 @@ final class CatalogWatches {
   void close() {
     closed = true;
     endWaitsForReady(catalog.get());
-    wholeWatches.forEach(SnapshotWatch::close);
     watches.forEach(Watch::close);
   }
 
   /**
-   * A watch of one service. The thread of a source wakes it, and {@link CoalescedTask} runs it on
-   * the listener's executor. The listener never runs concurrently, and each wake-up is followed by
-   * a read of that snapshot or a newer one.
+   * A subscription of one listener. The thread of a source wakes it, and {@link CoalescedTask} runs
+   * it on the listener's executor. The listener never runs concurrently, and each wake-up is
+   * followed by a read of that snapshot or a newer one.
    */
-  private final class Watch implements Subscription {
+  private abstract class Watch implements Subscription {
+    final CoalescedTask task;
+
+    Watch(String listenerName, Executor executor) {
+      task = new CoalescedTask(listenerName, this::deliver, executor);
+    }
+
+    /** Returns whether the watch must run for a new snapshot. Called under the lock. */
+    abstract boolean isAffectedBy(CatalogSnapshot snapshot);
+
+    abstract void deliver();
+
+    @Override
+    public void close() {
+      task.close();
+      watches.remove(this);
+    }
+  }
+
+  private final class ServiceWatch extends Watch {
 
     private final String service;
     private final ServiceListener listener;
-    private final CoalescedTask task;
 
     /** The last view that {@link #findDueWatches} has compared; accessed only under its lock. */
     private @Nullable ServiceView published;
@@ -176,21 +190,21 @@ final class CatalogWatches {
     /** The last delivered view; accessed only by the running task. */
     private @Nullable ServiceView delivered;
 
-    Watch(String service, ServiceListener listener, Executor executor) {
+    ServiceWatch(String service, ServiceListener listener, Executor executor) {
+      super("a listener of service " + service, executor);
       this.service = service;
       this.listener = listener;
-      this.task = new CoalescedTask("a listener of service " + service, this::deliver, executor);
     }
 
-    void onPublished(CatalogSnapshot snapshot) {
-      ServiceView view = Failover.preferred(snapshot, service, Failover.ANY);
-      if (published == null || differs(published, view)) {
-        published = view;
-        due.add(task);
-      }
+    @Override
+    boolean isAffectedBy(CatalogSnapshot snapshot) {
+      ServiceView before = published;
+      published = Failover.preferred(snapshot, service, Failover.ANY);
+      return before == null || differs(before, published);
     }
 
-    private void deliver() {
+    @Override
+    void deliver() {
       ServiceView view = Failover.preferred(current, service, Failover.ANY);
       ServiceView before = delivered;
       delivered = view;
@@ -222,40 +236,33 @@ final class CatalogWatches {
       boolean sameEntries = a.entries() == b.entries() || (a.isEmpty() && b.isEmpty());
       return !sameEntries || !a.freshness().equals(b.freshness());
     }
-
-    @Override
-    public void close() {
-      task.close();
-      watches.remove(this);
-    }
   }
 
   /** A watch of the whole catalog. It delivers the newest snapshot and skips older ones. */
-  private final class SnapshotWatch implements Subscription {
+  private final class SnapshotWatch extends Watch {
 
     private final Consumer<? super CatalogSnapshot> listener;
-    private final CoalescedTask task;
 
     /** The last delivered snapshot; accessed only by the running task. */
     private @Nullable CatalogSnapshot delivered;
 
     SnapshotWatch(Consumer<? super CatalogSnapshot> listener, Executor executor) {
+      super("a listener of the catalog", executor);
       this.listener = listener;
-      this.task = new CoalescedTask("a listener of the catalog", this::deliver, executor);
     }
 
-    private void deliver() {
+    @Override
+    boolean isAffectedBy(CatalogSnapshot snapshot) {
+      return true;
+    }
+
+    @Override
+    void deliver() {
       CatalogSnapshot snapshot = current;
       if (snapshot != delivered) {
         delivered = snapshot;
         task.call(() -> listener.accept(snapshot));
       }
-    }
-
-    @Override
-    public void close() {
-      task.close();
-      wholeWatches.remove(this);
     }
   }
 }

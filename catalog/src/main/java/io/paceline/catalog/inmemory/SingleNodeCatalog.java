@@ -11,11 +11,11 @@ import io.paceline.catalog.registry.local.MemoryOwner;
 import io.paceline.catalog.registry.local.Prober;
 import io.paceline.catalog.registry.local.RequestedInstances;
 import io.paceline.catalog.source.MemorySource;
+import io.paceline.common.concurrent.Futures;
 import io.paceline.common.validation.Arguments;
 import io.paceline.common.validation.Names;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /** A catalog backed by a single registry that it owns. */
 final class SingleNodeCatalog extends CatalogFront implements InMemoryCatalog {
@@ -68,7 +68,7 @@ final class SingleNodeCatalog extends CatalogFront implements InMemoryCatalog {
   @Override
   public String register(ServiceInstance instance, HealthCheck... checks) {
     synchronized (requested) {
-      join(registry.register(instance, List.of(checks)));
+      Futures.join(registry.register(instance, List.of(checks)));
       requested.put(instance);
     }
     return instance.id();
@@ -76,15 +76,7 @@ final class SingleNodeCatalog extends CatalogFront implements InMemoryCatalog {
 
   @Override
   public boolean deregister(String id) {
-    return join(registry.deregister(id));
-  }
-
-  private static <T> T join(CompletableFuture<T> change) {
-    try {
-      return change.join();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof RuntimeException rejection ? rejection : e;
-    }
+    return Futures.join(registry.deregister(id));
   }
 
   @Override

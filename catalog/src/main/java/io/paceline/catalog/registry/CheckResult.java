@@ -3,7 +3,6 @@ package io.paceline.catalog.registry;
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.common.validation.DisplayText;
-import java.util.Locale;
 
 /** The result of one run of a check. */
 @AutoValue
@@ -46,7 +45,6 @@ public abstract class CheckResult {
   /** Returns the status and the beginning of the output, on one line. */
   @Override
   public final String toString() {
-    return status().name().toLowerCase(Locale.ROOT)
-        + (output().isEmpty() ? "" : ": " + DisplayText.excerpt(output()));
+    return status().text() + (output().isEmpty() ? "" : ": " + DisplayText.excerpt(output()));
   }
 }

@@ -1,6 +1,5 @@
 package io.paceline.catalog.source;
 
-import io.paceline.catalog.ServiceEntry;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -25,11 +24,6 @@ public interface RoundTrips {
    * {@code near}. Use the comparator for one sort only: it caches each estimate, because estimates
    * may change during the sort.
    */
-  default Comparator<ServiceEntry> nearestFirst() {
-    return nearestFirst(entry -> entry.node().name());
-  }
-
-  /** Like {@link #nearestFirst()}, for any value that belongs to a node. */
   default <T> Comparator<T> nearestFirst(Function<? super T, String> nodeName) {
     Map<String, Double> asked = new HashMap<>();
     // NaN sorts last, which puts nodes without an estimate at the end.

@@ -1,5 +1,7 @@
 package io.paceline.common.concurrent;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -17,6 +19,22 @@ public final class Futures {
   /** Starts an operation. If that throws, even an {@link Error}, the returned future fails. */
   public static <T> CompletableFuture<T> attempt(Supplier<CompletableFuture<T>> operation) {
     return CompletableFuture.completedFuture(operation).thenCompose(Supplier::get);
+  }
+
+  /**
+   * Like {@link CompletableFuture#join}, but rethrows an unchecked failure as it is, and an {@link
+   * IOException} as an {@link UncheckedIOException}.
+   */
+  public static <T> T join(CompletableFuture<T> future) {
+    try {
+      return future.join();
+    } catch (CompletionException e) {
+      Throwable cause = unwrap(e);
+      if (cause instanceof IOException failure) {
+        throw new UncheckedIOException(failure);
+      }
+      throw cause instanceof RuntimeException failure ? failure : e;
+    }
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.paceline.common.files;
 
+import io.paceline.common.concurrent.Interrupts;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -59,7 +60,7 @@ public final class AtomicFile {
       throw e;
     }
     move(next);
-    syncDirectory();
+    Interrupts.setAside(this::syncDirectory); // an interrupt would close its channel
   }
 
   /**
@@ -68,15 +69,10 @@ public final class AtomicFile {
    */
   private void syncDirectory() {
     Path directory = path.toAbsolutePath().resolveSibling(".");
-    boolean interrupted = Thread.interrupted(); // an interrupt would close the channel
     try (FileChannel channel = FileChannel.open(directory)) {
       channel.force(true);
     } catch (IOException e) { // Windows and some network file systems can't sync directories
       LOG.debug("could not sync the directory of {}", path, e);
-    } finally {
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
     }
   }
 

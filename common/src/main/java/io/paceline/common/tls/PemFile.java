@@ -27,11 +27,15 @@ record PemFile(Path path, String text) {
     if (!Files.isDirectory(path)) {
       return readFile(path);
     }
+    List<Path> files;
+    try (Stream<Path> entries = Files.list(path)) {
+      files = entries.filter(Files::isRegularFile).sorted().toList();
+    } catch (IOException e) {
+      throw unreadable(path, e);
+    }
     StringBuilder text = new StringBuilder();
-    try (Stream<Path> files = Files.list(path)) {
-      for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
-        text.append(readFile(file).text).append('\n');
-      }
+    for (Path file : files) {
+      text.append(readFile(file).text).append('\n');
     }
     return new PemFile(path, text.toString());
   }
@@ -44,8 +48,12 @@ record PemFile(Path path, String text) {
       }
       return new PemFile(path, new String(bytes, ISO_8859_1));
     } catch (IOException e) {
-      throw new IOException("could not read " + path + ": " + FileProblem.describe(path, e), e);
+      throw unreadable(path, e);
     }
+  }
+
+  private static IOException unreadable(Path path, IOException e) {
+    return new IOException("could not read " + path + ": " + FileProblem.describe(path, e), e);
   }
 
   /** Returns the certificates in file order, or throws if there are none. Ignores other blocks. */

@@ -2,6 +2,8 @@ package io.paceline.common.tls;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
@@ -30,6 +32,7 @@ final class PemKey {
   private static final byte[] EC = HexFormat.of().parseHex("06072a8648ce3d0201");
 
   private static final int SEQUENCE = 0x30;
+  private static final int INTEGER = 0x02;
   private static final int OCTETS = 0x04;
 
   /** The DER tag of the curve, which is encoded as {@code [0] { OBJECT IDENTIFIER }}. */
@@ -51,12 +54,13 @@ final class PemKey {
       byte[] der = Base64.getMimeDecoder().decode(block.group(2));
       byte[] pkcs8 =
           switch (block.group(1)) {
-            case "EC " -> wrap(sequence(concat(EC, curve(der))), der);
-            case "RSA " -> wrap(RSA, der);
+            case "EC " ->
+                element(SEQUENCE, VERSION, element(SEQUENCE, EC, curve(der)), element(OCTETS, der));
+            case "RSA " -> element(SEQUENCE, VERSION, RSA, element(OCTETS, der));
             default -> der;
           };
       return key(pkcs8);
-    } catch (IllegalArgumentException | GeneralSecurityException e) {
+    } catch (IllegalArgumentException | BufferUnderflowException | GeneralSecurityException e) {
       throw new IOException(file + " holds a private key that cannot be read", e);
     }
   }
@@ -75,71 +79,37 @@ final class PemKey {
 
   /** Returns the object identifier of the curve, with its tag and length. */
   private static byte[] curve(byte[] key) {
-    // SEQUENCE { INTEGER 1, OCTET STRING key, [0] curve, … }, with one- or two-byte lengths
-    int at = contentOf(key, 0);
-    at = after(key, at);
-    at = after(key, at);
-    if (at >= key.length || (key[at] & 0xff) != CURVE_TAG) {
-      throw new IllegalArgumentException("the key does not name its curve");
+    ByteBuffer fields = ByteBuffer.wrap(read(SEQUENCE, ByteBuffer.wrap(key)));
+    read(INTEGER, fields); // the version
+    read(OCTETS, fields); // the private key
+    return read(CURVE_TAG, fields);
+  }
+
+  /** Reads the next DER element, which must have the given tag, and returns its content. */
+  private static byte[] read(int tag, ByteBuffer der) {
+    int found = Byte.toUnsignedInt(der.get());
+    int length = Byte.toUnsignedInt(der.get());
+    if (found != tag || length > 0x81) { // an EC key is shorter than 256 bytes
+      throw new IllegalArgumentException("not an EC key with a named curve");
     }
-    return Arrays.copyOfRange(key, contentOf(key, at), after(key, at));
+    byte[] content = new byte[length == 0x81 ? Byte.toUnsignedInt(der.get()) : length];
+    der.get(content);
+    return content;
   }
 
-  private static int contentOf(byte[] der, int at) {
-    return at + 2 + longForm(der, at);
-  }
-
-  private static int after(byte[] der, int at) {
-    int first = at(der, at + 1);
-    int length = first < 0x80 ? first : 0;
-    for (int i = 0; i < longForm(der, at); i++) {
-      length = length << 8 | at(der, at + 2 + i);
-    }
-    return contentOf(der, at) + length;
-  }
-
-  /** Returns the number of additional bytes in a long-form DER length, or 0 for the short form. */
-  private static int longForm(byte[] der, int at) {
-    int first = at(der, at + 1);
-    if (first > 0x82) {
-      throw new IllegalArgumentException("too long for a key");
-    }
-    return first < 0x80 ? 0 : first - 0x80;
-  }
-
-  private static int at(byte[] der, int index) {
-    if (index < 0 || index >= der.length) {
-      throw new IllegalArgumentException("the key is truncated");
-    }
-    return der[index] & 0xff;
-  }
-
-  private static byte[] wrap(byte[] algorithm, byte[] oldForm) {
-    return sequence(concat(VERSION, concat(algorithm, element(OCTETS, oldForm))));
-  }
-
-  private static byte[] sequence(byte[] content) {
-    return element(SEQUENCE, content);
-  }
-
-  private static byte[] element(int tag, byte[] content) {
+  /** Encodes a DER element whose content is the concatenation of the parts. */
+  private static byte[] element(int tag, byte[]... parts) {
+    int length = Arrays.stream(parts).mapToInt(part -> part.length).sum();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     out.write(tag);
-    if (content.length >= 0x100) {
+    if (length >= 0x100) {
       out.write(0x82);
-      out.write(content.length >> 8);
-    } else if (content.length >= 0x80) {
+      out.write(length >> 8);
+    } else if (length >= 0x80) {
       out.write(0x81);
     }
-    out.write(content.length); // writes only the low byte
-    out.writeBytes(content);
-    return out.toByteArray();
-  }
-
-  private static byte[] concat(byte[] first, byte[] second) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    out.writeBytes(first);
-    out.writeBytes(second);
+    out.write(length); // writes only the low byte
+    Arrays.stream(parts).forEach(out::writeBytes);
     return out.toByteArray();
   }
 }

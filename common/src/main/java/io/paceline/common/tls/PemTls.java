@@ -55,19 +55,15 @@ public final class PemTls {
             nanoTime);
   }
 
-  /**
-   * Creates a server configuration that accepts any client. The certificate may include a chain.
-   */
-  public static PemTls server(Path certificate, Path key) throws IOException {
-    return mutual(null, certificate, key);
-  }
-
   /** Creates a client configuration with no certificate. A null CA means the JVM's trust store. */
   public static PemTls client(@Nullable Path ca) throws IOException {
     return new PemTls(ca, null, null, System::nanoTime);
   }
 
-  /** Like {@link #client}, but also presents a certificate, as either client or server. */
+  /**
+   * Like {@link #client}, but also presents a certificate, as either client or server. The
+   * certificate may include a chain. A server without a CA accepts any client.
+   */
   public static PemTls mutual(@Nullable Path ca, Path certificate, Path key) throws IOException {
     return new PemTls(ca, certificate, key, System::nanoTime);
   }

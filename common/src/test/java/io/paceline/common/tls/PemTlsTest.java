@@ -48,7 +48,7 @@ final class PemTlsTest {
       throws IOException {
     Issued other = ca.issue("other", algorithm);
     assertThat(subject(server(other))).isEqualTo("CN=other");
-    assertThatThrownBy(() -> PemTls.server(first.certificate(), other.key()))
+    assertThatThrownBy(() -> PemTls.mutual(null, first.certificate(), other.key()))
         .hasMessageContaining("other.key is not the key");
   }
 
@@ -70,7 +70,7 @@ final class PemTlsTest {
   void key_and_certificate_may_share_a_file() throws IOException {
     Files.writeString(
         first.key(), Files.readString(first.key()) + Files.readString(first.certificate()));
-    assertThat(subject(PemTls.server(first.key(), first.key()))).isEqualTo("CN=first");
+    assertThat(subject(PemTls.mutual(null, first.key(), first.key()))).isEqualTo("CN=first");
   }
 
   @Test

@@ -165,9 +165,7 @@ public abstract class DnsConfig {
     int longest = -1;
     for (Map.Entry<String, Duration> entry : serviceTtls().entrySet()) {
       String prefix = entry.getKey();
-      boolean matches =
-          prefix.endsWith("*") && name.startsWith(prefix.substring(0, prefix.length() - 1));
-      if (matches && prefix.length() > longest) {
+      if (Names.matches(prefix, name) && prefix.length() > longest) {
         longest = prefix.length();
         best = entry.getValue();
       }
@@ -290,9 +288,9 @@ public abstract class DnsConfig {
 
     public abstract Builder roundTrips(Function<String, RoundTrips> value);
 
-    // Only tests change the following four.
-
     public abstract Builder eventLoops(int value);
+
+    // Only tests change the following three.
 
     public abstract Builder recursorTimeout(Duration value);
 

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Reconciles the imports in the registry with the instances that the {@link Browser} finds, and
  * reports the services whose imports are incomplete. Times are in milliseconds since startup.
- * Confined to one thread, but any thread may read its status.
+ * Confined to one thread, but any thread may call {@link #dropped}.
  */
 final class Importer {
   private static final Logger log = LoggerFactory.getLogger(Importer.class);
@@ -37,9 +38,6 @@ final class Importer {
    * The retry delay, without which a full catalog would reject the same instances in every pass.
    */
   private static final long RETRY_MILLIS = 10_000;
-
-  /** The IDs of the imports, and how many instances could not be imported. */
-  record Status(List<String> imported, long dropped) {}
 
   private final Set<String> services;
   private final ServiceCatalog catalog;
@@ -55,10 +53,9 @@ final class Importer {
   private CompletableFuture<Void> changes = Futures.DONE;
 
   private Set<String> droppedIds = Set.of();
-  private long dropped;
+  private final LongAdder dropped = new LongAdder();
   private long nextRetry;
   private @Nullable Set<String> incomplete;
-  private volatile Status status = new Status(List.of(), 0);
 
   /**
    * Creates an importer. The catalog must include the registry's instances, because the members use
@@ -78,8 +75,9 @@ final class Importer {
     restored = new HashSet<>(imports().keySet());
   }
 
-  Status status() {
-    return status;
+  /** Returns how many instances could not be imported. */
+  long dropped() {
+    return dropped.sum();
   }
 
   /** Notes this node's own host name on the link. */
@@ -162,14 +160,13 @@ final class Importer {
           missing.add(instance.service());
           ids.add(instance.id());
           if (!droppedIds.contains(instance.id())) {
-            dropped++;
+            dropped.increment();
             if (errorLogs.tryTake(System.nanoTime())) {
               log.error("could not import {} from mDNS; retrying: {}", instance.id(), reason);
             }
           }
         });
     droppedIds = ids;
-    status = new Status(List.copyOf(imports().keySet()), dropped);
     announce(missing);
   }
 

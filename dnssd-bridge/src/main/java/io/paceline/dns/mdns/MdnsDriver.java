@@ -121,9 +121,10 @@ public final class MdnsDriver implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException("could not start the mDNS responder", e);
     }
-    links.add(new MdnsLink(config.address(), selector, this::now, this::onPacket));
-    for (InetAddress address : config.otherLinks()) {
-      links.add(new MdnsLink(address, selector, this::now, (from, message, packet) -> {}));
+    for (InetAddress address : config.links()) {
+      MdnsLink.PacketListener browsing =
+          links.isEmpty() ? this::onPacket : (from, message, packet) -> {};
+      links.add(new MdnsLink(address, selector, this::now, browsing));
     }
     browser = new Browser(config.browse(), links.get(0).outbox(), System::currentTimeMillis);
     importer = new Importer(config.browsedServices(), node, catalog, registry, incomplete);
@@ -157,14 +158,9 @@ public final class MdnsDriver implements AutoCloseable {
     return List.copyOf(rejected.keySet());
   }
 
-  /** Returns the IDs of the imported instances. */
-  public List<String> imported() {
-    return importer.status().imported();
-  }
-
   /** Returns how many instances could not be imported. */
   public long dropped() {
-    return importer.status().dropped();
+    return importer.dropped();
   }
 
   /** Returns how many records the browser dropped because its cache was full. */

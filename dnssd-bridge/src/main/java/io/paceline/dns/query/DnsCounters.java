@@ -5,7 +5,10 @@ import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 import org.xbill.DNS.Rcode;
 
-/** The counters of a running server. Thread-safe. */
+/**
+ * The counters of a running server, which the agent exposes as {@code paceline.dns.*} metrics.
+ * Thread-safe.
+ */
 public final class DnsCounters {
   private final TokenBucket connectionLimitLogs = TokenBucket.onePer(Duration.ofMinutes(1));
   private final TokenBucket failureLogs = TokenBucket.onePer(Duration.ofMinutes(1));

@@ -7,6 +7,7 @@ import io.paceline.dns.wire.SipHash;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -98,7 +99,7 @@ public final class ResponseRateLimit {
   private int counterOf(byte[] address) {
     int bytes = address.length == 4 ? IPV4_NETWORK_BYTES : IPV6_NETWORK_BYTES;
     System.arraycopy(address, 0, network, 0, bytes);
-    java.util.Arrays.fill(network, bytes, network.length, (byte) 0);
+    Arrays.fill(network, bytes, network.length, (byte) 0);
     network[network.length - 1] = (byte) bytes; // keeps IPv4 and IPv6 networks distinct
     return (int) SipHash.hash(key0, key1, network) & (COUNTERS - 1);
   }

@@ -1,6 +1,5 @@
 package io.paceline.dns.query;
 
-import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.dns.records.IpAddress;
@@ -61,11 +60,7 @@ final class SubsetOffset {
   private long number(CatalogSnapshot catalog) {
     String address = catalog.node(node).map(NodeEntry::address).orElse("");
     IpAddress ip = address.isEmpty() ? null : IpAddress.parse(address);
-    return ip == null ? node.hashCode() : number(ip.bytes());
-  }
-
-  private static long number(Bytes address) {
-    return number(address.toByteArray());
+    return ip == null ? node.hashCode() : number(ip.bytes().toByteArray());
   }
 
   /** Folds an address into a number. For IPv6, both the host and network parts contribute. */

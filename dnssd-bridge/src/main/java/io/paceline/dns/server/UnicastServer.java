@@ -112,8 +112,8 @@ public final class UnicastServer implements AutoCloseable {
   }
 
   /** Returns the counters since startup. They are still available after {@link #close}. */
-  public DnsStatistics statistics() {
-    return DnsStatistics.of(counters);
+  public DnsCounters counters() {
+    return counters;
   }
 
   /**

@@ -12,7 +12,6 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -153,7 +152,7 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
   /** Lets a failed bind be retried, for example after IPv6 duplicate address detection. */
   private void onBound(String key, ChannelFuture socket) {
     if (!socket.isSuccess()) {
-      log.debug("could not open a UDP socket for {}; retrying: {}", key, socket.cause());
+      log.debug("could not open a UDP socket for {}; retrying: {}", key, socket.cause().toString());
       open.remove(key);
     }
   }
@@ -177,8 +176,7 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
       warned = true;
       log.warn(
           "could not open a UDP socket for {}: the limit of {} addresses is reached; DNS"
-              + " queries to further"
-              + " addresses are answered over TCP only",
+              + " queries to further addresses are answered over TCP only",
           DisplayText.of(address),
           ADDRESSES_MAX);
     }
@@ -186,9 +184,7 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
 
   private static List<InetAddress> interfaceAddresses() {
     try {
-      return Collections.list(NetworkInterface.getNetworkInterfaces()).stream()
-          .flatMap(NetworkInterface::inetAddresses)
-          .toList();
+      return NetworkInterface.networkInterfaces().flatMap(NetworkInterface::inetAddresses).toList();
     } catch (SocketException e) {
       log.debug("could not list the addresses of this host; retrying: {}", e.toString());
       return List.of();

@@ -8,19 +8,18 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class MdnsConfigTest {
-  private final MdnsConfig.Builder builder = MdnsConfig.builder(InetAddress.getLoopbackAddress());
-
-  @Test
-  void types_that_devices_use_can_be_browsed() {
-    builder.browse(List.of("_androidtvremote2._tcp", "_ibisip_http._tcp"));
-    assertThat(builder.build().browsedServices()).containsOnly("androidtvremote2", "ibisip_http");
+  private static MdnsConfig browsing(String... types) {
+    return new MdnsConfig(List.of(InetAddress.getLoopbackAddress()), List.of(), List.of(types));
   }
 
   @Test
-  void build_rejects_invalid_values() {
-    MdnsConfig valid = builder.build();
+  void types_that_devices_use_can_be_browsed() {
+    assertThat(browsing("_androidtvremote2._tcp", "_ibisip_http._tcp").browsedServices())
+        .containsOnly("androidtvremote2", "ibisip_http");
+  }
 
-    assertThatIllegalArgumentException()
-        .isThrownBy(valid.toBuilder().browse(List.of("ipp"))::build);
+  @Test
+  void rejects_an_invalid_type() {
+    assertThatIllegalArgumentException().isThrownBy(() -> browsing("ipp"));
   }
 }

@@ -103,7 +103,7 @@ class ImporterTest {
     Browser.Scan full = new Browser.Scan(List.of(), true, List.of(B));
     importer.reconcile(0, full);
     importer.reconcile(0, full);
-    assertThat(importer.status().dropped()).isOne();
+    assertThat(importer.dropped()).isOne();
     assertThat(incomplete).containsExactly(Set.of("ipp"));
   }
 

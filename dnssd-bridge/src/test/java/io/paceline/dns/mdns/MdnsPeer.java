@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.netty.util.NetUtil;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.local.OriginRegistry;
+import io.paceline.catalog.snapshot.Origin;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.gossip.embedded.DefaultGossipNode;
 import io.paceline.gossip.embedded.GossipConfig;
@@ -80,11 +82,12 @@ final class MdnsPeer {
   }
 
   private static MdnsConfig config(List<String> browsed) {
-    return MdnsConfig.builder(NetUtil.createInetAddressFromIpAddressString(AvahiLink.PEER))
-        .otherLinks(List.of(NetUtil.createInetAddressFromIpAddressString("10.98.0.1")))
-        .publish(List.of("web", "db"))
-        .browse(browsed)
-        .build();
+    return new MdnsConfig(
+        List.of(
+            NetUtil.createInetAddressFromIpAddressString(AvahiLink.PEER),
+            NetUtil.createInetAddressFromIpAddressString("10.98.0.1")),
+        List.of("web", "db"),
+        browsed);
   }
 
   /** The words are the command, the name, the port and any tags. */
@@ -102,7 +105,9 @@ final class MdnsPeer {
     return instance.id() + " " + entry.address() + ":" + instance.port() + " " + queue;
   }
 
-  private static String status(MdnsDriver bridge) {
-    return bridge.hostName() + " " + bridge.published() + " imported=" + bridge.imported();
+  private String status(MdnsDriver bridge) {
+    List<ServiceInstance> imported =
+        new OriginRegistry(node.registry(), Origin.Kind.MDNS).instances();
+    return bridge.hostName() + " " + bridge.published() + " imported=" + imported;
   }
 }

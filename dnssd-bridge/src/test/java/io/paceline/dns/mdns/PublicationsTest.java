@@ -29,8 +29,8 @@ class PublicationsTest {
   private static final NodeEntry FAR = NodeEntry.builder("far", "10.9.2.1", "dc1").build();
 
   private final SnapshotBuilder catalog = new SnapshotBuilder();
-  private final MdnsConfig.Builder config =
-      MdnsConfig.builder(ip("10.9.0.1")).publish(List.of("web", "a_b"));
+  private final MdnsConfig config =
+      new MdnsConfig(List.of(ip("10.9.0.1")), List.of("web", "a_b"), List.of());
 
   private List<IpAddress> onLinks = List.of(IpAddress.parse("10.9.0.1"));
 
@@ -43,7 +43,7 @@ class PublicationsTest {
     LocalNode local = new LocalNode("n1", name("h.local."), onLinks);
     List<LinkAddress> link = List.of(new LinkAddress(ip("10.9.0.1"), 23));
     return new Publications(
-        config.build(), local, link, name -> catalog.snapshot().service(name).entries());
+        config, local, link, name -> catalog.snapshot().service(name).entries());
   }
 
   private List<String> targets() {

@@ -93,7 +93,7 @@ final class VirtualLink {
 
     void publish(ServiceInstance... instances) {
       MdnsConfig config =
-          MdnsConfig.builder(addresses.get(0).address()).publish(List.of("web")).build();
+          new MdnsConfig(List.of(addresses.get(0).address()), List.of("web"), List.of());
       var catalog = Catalogs.of(instances);
       Publications wanted =
           new Publications(config, node, addresses, name -> catalog.service(name).entries());

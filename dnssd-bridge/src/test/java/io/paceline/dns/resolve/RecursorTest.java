@@ -100,8 +100,8 @@ class RecursorTest {
       assertThat(own.getSection(Section.ANSWER)).hasSize(3);
       assertThat(own.getHeader().getFlag(Flags.RA)).isTrue();
       assertThat(own.getHeader().getFlag(Flags.AA)).isTrue();
-      assertThat(server.statistics().forwarded()).isEqualTo(1);
-      assertThat(resolver.statistics().udpQueries()).isEqualTo(1);
+      assertThat(server.counters().forwarded.sum()).isEqualTo(1);
+      assertThat(resolver.counters().udpQueries.sum()).isEqualTo(1);
     }
   }
 
@@ -137,7 +137,7 @@ class RecursorTest {
       byte[] query = WireExchange.query("n1.node.example", Type.A);
       assertThat(udp(server, query).getSection(Section.ANSWER)).hasSize(1);
       assertThat(tcp(server, query).getSection(Section.ANSWER)).hasSize(1);
-      assertThat(refuses.statistics().refused()).isEqualTo(2);
+      assertThat(refuses.counters().refused.sum()).isEqualTo(2);
     }
   }
 
@@ -179,7 +179,7 @@ class RecursorTest {
         byte[] query = WireExchange.query("n1.node.example", Type.A);
         assertThat(udp(server, query).getRcode()).isEqualTo(Rcode.SERVFAIL);
         assertThat(tcp(server, query).getRcode()).isEqualTo(Rcode.SERVFAIL);
-        assertThat(server.statistics().forwarded()).isEqualTo(2);
+        assertThat(server.counters().forwarded.sum()).isEqualTo(2);
       }
     }
   }
@@ -210,7 +210,7 @@ class RecursorTest {
     try (UnicastServer server = start(resolver.address())) {
       Message response = udp(server, RawQuery.of("n1.node.example", Type.A).flags(0).build());
       assertThat(response.getRcode()).isEqualTo(Rcode.REFUSED);
-      assertThat(resolver.statistics().udpQueries()).isZero();
+      assertThat(resolver.counters().udpQueries.sum()).isZero();
     }
   }
 

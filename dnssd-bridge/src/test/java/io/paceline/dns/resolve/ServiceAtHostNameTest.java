@@ -133,7 +133,7 @@ class ServiceAtHostNameTest {
     assertThat(response.getSection(Section.ANSWER))
         .extracting(Record::getType)
         .containsExactly(Type.CNAME, Type.A);
-    assertThat(resolver.statistics().udpQueries()).isEqualTo(1);
+    assertThat(resolver.counters().udpQueries.sum()).isEqualTo(1);
   }
 
   private static ServiceInstance.Builder db(String host) {
@@ -227,7 +227,7 @@ class ServiceAtHostNameTest {
     for (int i = 0; i < 10; i++) {
       assertThat(records(resolve("direct.service.consul", Type.A), Section.ANSWER)).hasSize(2);
     }
-    assertThat(resolver.statistics().udpQueries()).isEqualTo(1);
+    assertThat(resolver.counters().udpQueries.sum()).isEqualTo(1);
   }
 
   @Test
@@ -249,6 +249,6 @@ class ServiceAtHostNameTest {
     byte[] query = RawQuery.of("direct.service.consul", Type.A).flags(0).build();
     Message response = new RemoteServer(server.address()).udp(query);
     assertThat(response.getSection(Section.ANSWER)).hasSize(1);
-    assertThat(resolver.statistics().udpQueries()).isZero();
+    assertThat(resolver.counters().udpQueries.sum()).isZero();
   }
 }

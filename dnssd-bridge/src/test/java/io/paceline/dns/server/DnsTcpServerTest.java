@@ -108,7 +108,7 @@ class DnsTcpServerTest {
         Socket socket = connect(server)) {
       socket.getOutputStream().write(0); // a partial length prefix does not count as activity
       assertThat(socket.getInputStream().read()).isEqualTo(-1);
-      assertThat(server.statistics().connectionsTimedOut()).isEqualTo(1);
+      assertThat(server.counters().connectionsTimedOut.sum()).isEqualTo(1);
     }
   }
 
@@ -124,7 +124,7 @@ class DnsTcpServerTest {
       receive(idle);
       assertThat(isServed(server, query)).isTrue();
       assertThat(readEnd(idle)).isTrue();
-      assertThat(server.statistics().connectionsEvicted()).isOne();
+      assertThat(server.counters().connectionsEvicted.sum()).isOne();
     }
   }
 
@@ -172,11 +172,11 @@ class DnsTcpServerTest {
       // another client is served meanwhile
       assertThat(udp(server, query).getHeader().getFlag(Flags.TC)).isTrue();
       assertStalls(server);
-      assertThat(server.statistics().tcpQueries()).isLessThan(queries);
+      assertThat(server.counters().tcpQueries.sum()).isLessThan(queries);
       for (int i = 0; i < queries; i++) {
         receiveBytes(greedy);
       }
-      assertThat(server.statistics().tcpQueries()).isEqualTo(queries);
+      assertThat(server.counters().tcpQueries.sum()).isEqualTo(queries);
     }
   }
 
@@ -187,7 +187,7 @@ class DnsTcpServerTest {
         .pollInterval(Duration.ofMillis(200))
         .until(
             () -> {
-              long now = server.statistics().tcpQueries();
+              long now = server.counters().tcpQueries.sum();
               boolean same = now == last[0] && now > 0;
               last[0] = now;
               return same;
@@ -206,7 +206,7 @@ class DnsTcpServerTest {
       Socket last = idle.get(299);
       send(last, query);
       assertThat(receive(last).getSection(Section.ANSWER)).hasSize(3);
-      assertThat(server.statistics().connections()).isEqualTo(300);
+      assertThat(server.counters().connections.sum()).isEqualTo(300);
     } finally {
       for (Socket socket : idle) {
         socket.close();

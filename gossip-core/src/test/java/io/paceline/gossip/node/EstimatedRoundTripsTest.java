@@ -125,7 +125,7 @@ final class EstimatedRoundTripsTest {
               assertThat(
                       nodes(
                           a.catalog().lookup("web").entries().stream()
-                              .sorted(roundTrips.nearestFirst())
+                              .sorted(roundTrips.nearestFirst(one -> one.node().name()))
                               .toList()))
                   .containsExactly("near", "far");
             });

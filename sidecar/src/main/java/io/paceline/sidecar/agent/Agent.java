@@ -93,7 +93,6 @@ public final class Agent implements AutoCloseable {
   private final MetricsApi metricsApi;
   private final LivenessApi liveness;
   private final HttpApi api;
-  private final CertificateMonitor certificates;
   private final HttpServer http;
   private final Optional<HttpServer> metricsServer;
 
@@ -119,7 +118,6 @@ public final class Agent implements AutoCloseable {
           .gossipNode()
           .listen(new MemberLog(paceline.gossipNode()::suspicionHistory, left::countDown));
       history = ServiceHistory.follow(paceline.gossipNode(), paceline.gossipNode().catalog());
-      certificates = parts.add(new CertificateMonitor(options.files().certificates()));
       Optional<Path> data = options.get(Settings.DATA_DIR);
       Optional<DefinedServices> defined =
           definitions.map(
@@ -346,10 +344,10 @@ public final class Agent implements AutoCloseable {
   private List<Metric> otherMetrics() {
     List<Metric> metrics = new ArrayList<>(ProcessMetrics.of(name(), files.problems().size()));
     metrics.addAll(ServiceMetrics.of(paceline.gossipNode(), history, paceline.catalog()));
-    metrics.addAll(certificates.metrics());
+    metrics.addAll(files.certificateMetrics());
     metrics.addAll(pods.metrics());
     metrics.addAll(httpMetrics.of(httpFaults));
-    paceline.dns().ifPresent(dns -> metrics.addAll(DnsMetrics.of(dns.statistics())));
+    paceline.dns().ifPresent(dns -> metrics.addAll(DnsMetrics.of(dns.counters())));
     paceline.consul().ifPresent(consul -> metrics.addAll(consul.metrics()));
     paceline.mdns().ifPresent(mdns -> metrics.addAll(MdnsMetrics.of(mdns)));
     return metrics;
@@ -366,7 +364,7 @@ public final class Agent implements AutoCloseable {
   private List<String> problems() {
     List<String> problems = new ArrayList<>(files.problems());
     files.diskProblem().ifPresent(problems::add);
-    problems.addAll(certificates.problems());
+    problems.addAll(files.certificateProblems());
     paceline
         .consul()
         .flatMap(ConsulIntegration::registration)

@@ -2,6 +2,9 @@ package io.paceline.sidecar.agent;
 
 import io.paceline.common.concurrent.LoggingScheduler;
 import io.paceline.common.concurrent.OwnedThreads;
+import io.paceline.common.tls.PemTls;
+import io.paceline.gossip.cluster.Metric;
+import io.paceline.gossip.metrics.CertificateMetrics;
 import io.paceline.settings.AgentlessConfig;
 import io.paceline.settings.Settings;
 import io.paceline.sidecar.api.ReloadReport;
@@ -11,9 +14,12 @@ import io.paceline.wiring.ConsulIntegration;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -22,8 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The files that the agent reads while it runs: the configuration, the service files, and the
- * tokens and keys. It reloads them on request, and knows which of them are invalid. It also notices
- * a full disk under the data directory. Thread-safe.
+ * tokens, keys and certificates. It reloads them on request, and knows which of them are invalid.
+ * It also notices a full disk under the data directory. Thread-safe.
  */
 final class AgentFiles implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AgentFiles.class);
@@ -39,6 +45,7 @@ final class AgentFiles implements AutoCloseable {
   private final AgentOptions options;
   private final Optional<DefinedServices> services;
   private final Optional<ConsulIntegration> consul;
+  private final Map<String, PemTls> certificates;
   private final LoggingScheduler thread = new LoggingScheduler(new OwnedThreads("paceline-reload"));
 
   // Written only on that thread.
@@ -53,6 +60,11 @@ final class AgentFiles implements AutoCloseable {
     this.options = options;
     this.services = services;
     this.consul = consul;
+    certificates = new TreeMap<>(options.files().certificates());
+    certificates.remove("wan"); // the gateway monitors its own
+    for (PemTls tls : certificates.values()) {
+      thread.scheduleWithFixedDelay(() -> tls.warnOfExpiry(Instant.now()), 0, 1, TimeUnit.MINUTES);
+    }
     if (options.files().hasSecrets()) {
       thread.scheduleWithFixedDelay(this::readSecrets, 0, CHECK_SECONDS, TimeUnit.SECONDS);
     }
@@ -77,6 +89,18 @@ final class AgentFiles implements AutoCloseable {
   /** Returns a message if the disk that holds the data directory was full at the last check. */
   Optional<String> diskProblem() {
     return diskProblem;
+  }
+
+  /** Returns one message for each certificate that is not valid now. */
+  List<String> certificateProblems() {
+    Instant now = Instant.now();
+    return certificates.values().stream().flatMap(tls -> tls.invalidDates(now).stream()).toList();
+  }
+
+  List<Metric> certificateMetrics() {
+    return certificates.entrySet().stream()
+        .flatMap(each -> CertificateMetrics.of(each.getKey(), each.getValue()).stream())
+        .toList();
   }
 
   /** Reads all files now, and logs the outcome. */

@@ -185,7 +185,7 @@ final class DefinedServices implements AutoCloseable {
         registry.change(
             draft -> {
               RegisteredService node = draft.service(RegisteredService.NODE).orElseThrow();
-              Registration.requireOwnId(draft, RegisteredCheck.of(node.key(), check));
+              Registration.requireOwnId(draft, new RegisteredCheck(node.key(), check));
               draft.putCheck(node.key(), Registration.runningOr(check, node));
               return null;
             });

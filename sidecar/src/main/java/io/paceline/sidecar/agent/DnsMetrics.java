@@ -2,7 +2,7 @@ package io.paceline.sidecar.agent;
 
 import static io.paceline.gossip.metrics.MetricFamily.counter;
 
-import io.paceline.dns.server.DnsStatistics;
+import io.paceline.dns.query.DnsCounters;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.metrics.MetricFamily;
 import java.util.List;
@@ -51,25 +51,25 @@ final class DnsMetrics {
 
   private DnsMetrics() {}
 
-  static List<Metric> of(DnsStatistics dns) {
+  static List<Metric> of(DnsCounters dns) {
     return List.of(
-        QUERIES.of(dns.udpQueries(), "udp"),
-        QUERIES.of(dns.tcpQueries(), "tcp"),
-        ERRORS.of(dns.malformed(), "formerr"),
-        ERRORS.of(dns.servfail(), "servfail"),
-        ERRORS.of(dns.nxdomain(), "nxdomain"),
-        ERRORS.of(dns.refused(), "refused"),
-        CACHE_HITS.of(dns.cacheHits()),
-        FORWARDED.of(dns.forwarded()),
-        STALE.of(dns.stale()),
-        TRUNCATED.of(dns.truncated()),
-        DROPPED.of(dns.dropped()),
-        RATE_LIMITED.of(dns.rateLimited()),
-        SENDS_FAILED.of(dns.sendsFailed()),
-        BUGS.of(dns.failures()),
-        CONNECTIONS.of(dns.connections(), "accepted"),
-        CONNECTIONS.of(dns.connectionsRejected(), "rejected"),
-        CONNECTIONS.of(dns.connectionsEvicted(), "evicted"),
-        CONNECTIONS.of(dns.connectionsTimedOut(), "timed_out"));
+        QUERIES.of(dns.udpQueries.sum(), "udp"),
+        QUERIES.of(dns.tcpQueries.sum(), "tcp"),
+        ERRORS.of(dns.malformed.sum(), "formerr"),
+        ERRORS.of(dns.servfail.sum(), "servfail"),
+        ERRORS.of(dns.nxdomain.sum(), "nxdomain"),
+        ERRORS.of(dns.refused.sum(), "refused"),
+        CACHE_HITS.of(dns.cacheHits.sum()),
+        FORWARDED.of(dns.forwarded.sum()),
+        STALE.of(dns.stale.sum()),
+        TRUNCATED.of(dns.truncated.sum()),
+        DROPPED.of(dns.dropped.sum()),
+        RATE_LIMITED.of(dns.rateLimited.sum()),
+        SENDS_FAILED.of(dns.sendsFailed.sum()),
+        BUGS.of(dns.failures.sum()),
+        CONNECTIONS.of(dns.connections.sum(), "accepted"),
+        CONNECTIONS.of(dns.connectionsRejected.sum(), "rejected"),
+        CONNECTIONS.of(dns.connectionsEvicted.sum(), "evicted"),
+        CONNECTIONS.of(dns.connectionsTimedOut.sum(), "timed_out"));
   }
 }

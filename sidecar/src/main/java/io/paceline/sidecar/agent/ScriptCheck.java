@@ -2,13 +2,12 @@ package io.paceline.sidecar.agent;
 
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.probe.CheckSource;
+import io.paceline.common.concurrent.Subprocess;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Runs a program as a health check (Consul: {@code CheckMonitor}). Exit status 0 passes, 1 is a
@@ -20,35 +19,20 @@ import java.util.concurrent.TimeUnit;
  */
 record ScriptCheck(List<String> command) implements Callable<CheckResult>, CheckSource.Script {
   private static final int OUTPUT_BYTES_MAX = 4096;
-  private static final long POLL_MILLIS = 20;
 
-  /**
-   * Polls the output, because a blocking read ignores interrupts and a child may keep the pipe
-   * open.
-   */
   @Override
   public CheckResult call() throws IOException, InterruptedException {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    InputStream pipe = process.getInputStream();
-    try {
-      process.getOutputStream().close();
-      ByteArrayOutputStream output = new ByteArrayOutputStream();
-      for (boolean ended = false; !ended; ) {
-        ended = process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
-        byte[] bytes = pipe.readNBytes(pipe.available());
-        output.write(bytes, 0, Math.min(bytes.length, OUTPUT_BYTES_MAX - output.size()));
-      }
-      String text = output.toString(StandardCharsets.UTF_8);
-      return switch (process.exitValue()) {
-        case 0 -> CheckResult.passing(text);
-        case 1 -> CheckResult.warning(text);
-        default -> CheckResult.critical(text);
-      };
-    } finally {
-      List<ProcessHandle> descendants =
-          process.isAlive() ? process.descendants().toList() : List.of();
-      process.destroyForcibly(); // This also closes the pipe.
-      descendants.forEach(ProcessHandle::destroyForcibly);
-    }
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    int status =
+        Subprocess.run(
+            new ProcessBuilder(command).redirectErrorStream(true),
+            chunk ->
+                output.write(chunk, 0, Math.min(chunk.length, OUTPUT_BYTES_MAX - output.size())));
+    String text = output.toString(StandardCharsets.UTF_8);
+    return switch (status) {
+      case 0 -> CheckResult.passing(text);
+      case 1 -> CheckResult.warning(text);
+      default -> CheckResult.critical(text);
+    };
   }
 }

@@ -143,11 +143,11 @@ final class ServiceDirectory {
   private Definitions withChecks(Map<String, Registration> services, List<String> mistakes) {
     List<RegisteredCheck> all = new ArrayList<>();
     services.forEach(
-        (id, service) -> service.checks().forEach(check -> all.add(RegisteredCheck.of(id, check))));
+        (id, service) ->
+            service.checks().forEach(check -> all.add(new RegisteredCheck(id, check))));
     for (Map.Entry<Path, Content> file : byFile.entrySet()) {
       for (RegisteredCheck check : file.getValue().checks()) {
-        if (check.serviceId().equals(RegisteredService.NODE)
-            || services.containsKey(check.serviceId())) {
+        if (check.isOfNode() || services.containsKey(check.serviceId())) {
           all.add(check);
         } else {
           mistakes.add(

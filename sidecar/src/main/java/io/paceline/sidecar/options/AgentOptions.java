@@ -14,7 +14,6 @@ import io.paceline.http.server.HttpTokens;
 import io.paceline.kubernetes.PodsConfig;
 import io.paceline.secrets.KeyFileException;
 import io.paceline.secrets.SecretFile;
-import io.paceline.secrets.TlsFiles;
 import io.paceline.settings.Customizations;
 import io.paceline.settings.LoadedFiles;
 import io.paceline.settings.MemberConfig;
@@ -442,8 +441,10 @@ public final class AgentOptions {
       return Optional.empty();
     }
     PemTls tls =
-        new TlsFiles(required(AgentSettings.HTTP_CERT_FILE), required(AgentSettings.HTTP_KEY_FILE))
-            .read();
+        SecretFile.readTls(
+            /* ca= */ null,
+            required(AgentSettings.HTTP_CERT_FILE),
+            required(AgentSettings.HTTP_KEY_FILE));
     files().certificates().put("http", tls);
     return Optional.of(tls);
   }

@@ -1,6 +1,8 @@
 package io.paceline.sidecar.options;
 
+import com.google.gson.JsonPrimitive;
 import io.paceline.catalog.HostAndPort;
+import io.paceline.common.validation.DisplayText;
 import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.settings.Setting;
 import io.paceline.settings.SettingValues;
@@ -190,17 +192,8 @@ public final class OptionSources {
     };
   }
 
-  /** Puts a value in double quotes, so that YAML does not interpret its characters. */
+  /** Quotes a value as a JSON string, which is also a YAML string. */
   private static String quoted(String value) {
-    StringBuilder safe = new StringBuilder("\"");
-    for (int i = 0; i < value.length(); i++) {
-      char c = value.charAt(i);
-      if (Character.isISOControl(c)) {
-        safe.append("\\u%04x".formatted((int) c));
-      } else {
-        safe.append(c == '"' || c == '\\' ? "\\" : "").append(c);
-      }
-    }
-    return safe.append('"').toString();
+    return DisplayText.json(new JsonPrimitive(value).toString());
   }
 }

@@ -107,9 +107,9 @@ class AgentOptionsTest {
             .member()
             .mdns()
             .orElseThrow();
-    assertThat(mdns.address().getHostAddress()).isEqualTo("192.168.1.5");
     assertThat(mdns.publish()).containsExactly("a", "b");
-    assertThat(mdns.otherLinks()).containsExactly(InetAddress.getByName("fd00::5"));
+    assertThat(mdns.links())
+        .containsExactly(InetAddress.getByName("192.168.1.5"), InetAddress.getByName("fd00::5"));
     assertThat(mdns.browse()).containsExactly("_ipp._tcp");
   }
 

@@ -1,6 +1,5 @@
 package io.paceline.catalog.registry.local;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElseGet;
 
 import io.paceline.catalog.CatalogSnapshot;
@@ -16,10 +15,10 @@ import io.paceline.catalog.registry.probe.CheckSource;
 import io.paceline.common.validation.Names;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -39,8 +38,7 @@ final class AliasChecks {
   private final Supplier<RegistryState> local;
   private final CheckTimer timer;
 
-  /** The running alias checks, each with the key of the service that it belongs to. */
-  private final Map<RunningCheck, String> aliases = new LinkedHashMap<>();
+  private final Set<RunningCheck> aliases = new LinkedHashSet<>();
 
   private @Nullable Subscription watch;
   private boolean due;
@@ -56,9 +54,9 @@ final class AliasChecks {
     this.timer = timer;
   }
 
-  void onStarted(String serviceKey, RunningCheck running) {
+  void onStarted(RunningCheck running) {
     if (running.source() instanceof CheckSource.Alias alias) {
-      aliases.put(running, serviceKey);
+      aliases.add(running);
       if (watch == null && !isLocal(alias)) {
         watch = catalog.get().watchAll(snapshot -> onChange(), timer::execute);
       }
@@ -87,7 +85,7 @@ final class AliasChecks {
 
   private void evaluateAll() {
     due = false;
-    aliases.keySet().forEach(this::evaluate);
+    aliases.forEach(this::evaluate);
   }
 
   /**
@@ -98,19 +96,21 @@ final class AliasChecks {
   void evaluate(RunningCheck running) {
     CheckSource.Alias alias = (CheckSource.Alias) running.source();
     Freshness freshness = isLocal(alias) ? Freshness.CURRENT : catalog.get().snapshot().freshness();
-    CheckResult result = result(requireNonNull(aliases.get(running)), running);
+    CheckResult result = result(running);
     if (freshness.isCurrent()
         || (freshness.isStale() && result.status() == HealthStatus.CRITICAL)) {
       running.report(result);
     }
   }
 
-  private CheckResult result(String serviceKey, RunningCheck running) {
+  private CheckResult result(RunningCheck running) {
     CheckSource.Alias alias = (CheckSource.Alias) running.source();
     String node = alias.node().isEmpty() ? nodeName : alias.node();
     String id = alias.serviceId();
     Optional<Stream<CheckReport>> found =
-        isLocal(alias) ? localChecks(id, serviceKey, running.check().id()) : remoteChecks(node, id);
+        isLocal(alias)
+            ? localChecks(id, running.serviceId(), running.check().id())
+            : remoteChecks(node, id);
     String missing =
         id.isEmpty()
             ? "Node " + node + " could not be found"

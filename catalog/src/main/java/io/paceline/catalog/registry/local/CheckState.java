@@ -13,8 +13,7 @@ import java.util.Optional;
 final class CheckState {
   private final HealthCheck check;
 
-  private HealthStatus status;
-  private String output;
+  private CheckReport report;
 
   /** The number of consecutive results better (negative) or worse (positive) than the status. */
   private int run;
@@ -22,8 +21,7 @@ final class CheckState {
   /** Creates the state with the given initial result. */
   CheckState(HealthCheck check, CheckReport last) {
     this.check = check;
-    this.status = last.status();
-    this.output = last.output();
+    this.report = last;
   }
 
   /**
@@ -42,7 +40,7 @@ final class CheckState {
   }
 
   HealthStatus status() {
-    return status;
+    return report.status();
   }
 
   /**
@@ -51,7 +49,7 @@ final class CheckState {
    * @return whether the status or the output changed
    */
   boolean on(CheckResult result) {
-    int order = result.status().compareTo(status);
+    int order = result.status().compareTo(status());
     if (order == 0) {
       return set(result);
     }
@@ -72,18 +70,12 @@ final class CheckState {
   }
 
   private boolean show(CheckResult result) {
-    CheckReport before = record();
-    status = result.status();
-    output = result.output();
-    return !record().equals(before);
+    CheckReport before = report;
+    report = before.toBuilder().status(result.status()).output(result.output()).build();
+    return !report.equals(before);
   }
 
   CheckReport record() {
-    return CheckReport.builder(check.id(), status)
-        .name(check.name())
-        .type(check.type())
-        .notes(check.notes())
-        .output(output)
-        .build();
+    return report;
   }
 }

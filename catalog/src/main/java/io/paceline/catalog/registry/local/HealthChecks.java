@@ -108,35 +108,14 @@ final class HealthChecks {
 
   private RunningCheck start(
       String id, HealthCheck check, CheckReport last, @Nullable CheckTimes restored) {
-    RunningCheck.Listener resultListener =
-        new RunningCheck.Listener() {
-          @Override
-          public void onResult(CheckReport result, boolean urgent) {
-            listener.onResult(id, result, urgent);
-          }
-
-          @Override
-          public void onCriticalForTooLong(HealthCheck critical) {
-            listener.onCriticalForTooLong(id, critical);
-          }
-
-          @Override
-          public void onRenewed() {
-            listener.onRenewed();
-          }
-
-          @Override
-          public void onAliasDue(RunningCheck alias) {
-            aliases.evaluate(alias);
-          }
-        };
-    RunningCheck started = new RunningCheck(check, last, timer, random, prober, resultListener);
+    RunningCheck started =
+        new RunningCheck(id, check, last, timer, random, prober, listener, aliases);
     if (restored == null) {
       started.start();
     } else {
       started.resume(restored);
     }
-    aliases.onStarted(id, started);
+    aliases.onStarted(started);
     return started;
   }
 

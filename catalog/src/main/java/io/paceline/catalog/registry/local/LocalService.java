@@ -170,18 +170,15 @@ record LocalService(
         current = current.toBuilder().putCheck(latest.result(check)).build();
       }
     }
-    return new LocalService(key, origin, current, checks, token, restored, restarting);
+    return withInstance(current);
   }
 
   LocalService withResult(CheckReport result) {
-    return new LocalService(
-        key,
-        origin,
-        instance.toBuilder().putCheck(result).build(),
-        checks,
-        token,
-        restored,
-        restarting);
+    return withInstance(instance.toBuilder().putCheck(result).build());
+  }
+
+  private LocalService withInstance(ServiceInstance value) {
+    return new LocalService(key, origin, value, checks, token, restored, restarting);
   }
 
   // Maintenance.
@@ -205,13 +202,6 @@ record LocalService(
   LocalService withoutMaintenance() {
     List<CheckReport> kept =
         instance.checks().stream().filter(check -> !check.isMaintenance()).toList();
-    return new LocalService(
-        key,
-        origin,
-        instance.toBuilder().checks(kept).build(),
-        checks,
-        token,
-        restored,
-        restarting);
+    return withInstance(instance.toBuilder().checks(kept).build());
   }
 }

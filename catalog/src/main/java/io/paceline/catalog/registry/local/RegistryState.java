@@ -50,7 +50,7 @@ record RegistryState(
     }
     Map<String, RegisteredCheck> all = new LinkedHashMap<>();
     for (LocalService service : now.all()) {
-      service.checks().forEach(c -> all.putIfAbsent(c.id(), RegisteredCheck.of(service.key(), c)));
+      service.checks().forEach(c -> all.putIfAbsent(c.id(), new RegisteredCheck(service.key(), c)));
     }
     return new RegistryState(now, Collections.unmodifiableMap(all), allDrainingUntil);
   }

@@ -31,18 +31,6 @@ import org.slf4j.LoggerFactory;
  * Confined to the timer thread; a callback runs on a worker, and a probe in the prober.
  */
 final class RunningCheck {
-  /** Receives check events on the timer thread. Implementations must not block. */
-  interface Listener {
-    void onResult(CheckReport result, boolean urgent);
-
-    void onCriticalForTooLong(HealthCheck check);
-
-    /** Called when the stored {@link CheckTimes} are outdated and would expire too early. */
-    void onRenewed();
-
-    /** An alias check needs a new result. */
-    void onAliasDue(RunningCheck alias);
-  }
 
   private static final Logger LOG = LoggerFactory.getLogger(RunningCheck.class);
   private static final Pending NOTHING = () -> {};
@@ -65,12 +53,14 @@ final class RunningCheck {
   /** After a lost connection, runs are at least this far apart until the check passes again. */
   private static final long RECOVERY_DELAY_MIN_NANOS = MILLISECONDS.toNanos(100);
 
+  private final String serviceId;
   private final HealthCheck check;
   private final CheckSource source;
   private final CheckTimer timer;
   private final RandomGenerator random;
   private final Prober prober;
-  private final Listener listener;
+  private final HealthChecks.Listener listener;
+  private final AliasChecks aliases;
   private final CheckState state;
   private final Optional<TargetWatch> watch;
 
@@ -106,18 +96,22 @@ final class RunningCheck {
 
   /** Creates a check that is not started yet, with {@code last} as its initial result. */
   RunningCheck(
+      String serviceId,
       HealthCheck check,
       CheckReport last,
       CheckTimer timer,
       RandomGenerator random,
       Prober prober,
-      Listener listener) {
+      HealthChecks.Listener listener,
+      AliasChecks aliases) {
+    this.serviceId = serviceId;
     this.check = check;
     this.source = check.definition().map(CheckSource::read).orElseGet(CheckSource.Callback::new);
     this.timer = timer;
     this.random = random;
     this.prober = prober;
     this.listener = listener;
+    this.aliases = aliases;
     this.state = new CheckState(check, last);
     this.watch =
         check.watchConnection() && source instanceof Probe probe
@@ -125,6 +119,10 @@ final class RunningCheck {
             : Optional.empty();
     boolean unexplained = last.status() != HealthStatus.PASSING && last.output().isEmpty();
     this.announced = unexplained ? null : last.status();
+  }
+
+  String serviceId() {
+    return serviceId;
   }
 
   HealthCheck check() {
@@ -143,7 +141,7 @@ final class RunningCheck {
     if (!check.isTtl()) {
       nextRun = timer.schedule(random.nextLong(check.interval().toNanos()), this::run);
     }
-    awaitEnd();
+    updateReaper();
   }
 
   /** Continues after a restart. A check that is not a TTL runs at once. */
@@ -273,7 +271,7 @@ final class RunningCheck {
     } else if (source instanceof Probe probe) {
       startProbe(probe);
     } else if (source instanceof CheckSource.Alias) {
-      listener.onAliasDue(this);
+      aliases.evaluate(this);
     } else {
       startCallback();
     }
@@ -319,7 +317,7 @@ final class RunningCheck {
   private void startProbe(Probe probe) {
     CompletableFuture<CheckResult> run = prober.run(probe, check.timeout());
     await(run);
-    run.whenComplete((result, failure) -> timer.execute(() -> onCameBack(run)));
+    run.whenComplete((result, failure) -> timer.execute(() -> onFinished(run)));
   }
 
   private void startCallback() {
@@ -327,7 +325,7 @@ final class RunningCheck {
     timer.block(
         () -> {
           run.run();
-          timer.execute(() -> onCameBack(run));
+          timer.execute(() -> onFinished(run));
         });
     await(run);
   }
@@ -356,7 +354,7 @@ final class RunningCheck {
     return message == null ? e.getClass().getSimpleName() : message;
   }
 
-  private void onCameBack(Future<CheckResult> run) {
+  private void onFinished(Future<CheckResult> run) {
     busy = false;
     if (isAwaited(run)) {
       awaited = null;
@@ -419,13 +417,13 @@ final class RunningCheck {
     if (before != HealthStatus.CRITICAL) {
       criticalSinceNanos = timer.nanoTime();
     }
-    awaitEnd();
-    listener.onResult(state.record(), state.status() != announced);
+    updateReaper();
+    listener.onResult(serviceId, state.record(), state.status() != announced);
     announced = state.status();
   }
 
   /** Runs the deregistration timer while the check is critical. The timer restarts after firing. */
-  private void awaitEnd() {
+  private void updateReaper() {
     if (state.status() != HealthStatus.CRITICAL) {
       reaper.cancel();
       reaper = NOTHING;
@@ -438,7 +436,7 @@ final class RunningCheck {
 
   private void onCriticalForTooLong() {
     reaper = NOTHING;
-    awaitEnd();
-    listener.onCriticalForTooLong(check);
+    updateReaper();
+    listener.onCriticalForTooLong(serviceId, check);
   }
 }

@@ -221,7 +221,11 @@ class SelectorTest {
     Shares selection = Selector.select(entries, policy, context);
     assertThat(nodes(selection)).containsExactly("b", "c");
     assertThat(selection.validUntilEpochMillis()).isBetween(NOW + 1, NOW + 60_000);
-    assertThat(nodes(entries.stream().sorted(roundTrips.nearestFirst()).toList()))
+    assertThat(
+            nodes(
+                entries.stream()
+                    .sorted(roundTrips.nearestFirst(one -> one.node().name()))
+                    .toList()))
         .containsExactly("b", "c", "a", "unknown");
   }
 
@@ -237,7 +241,8 @@ class SelectorTest {
     List<ServiceEntry> entries = many(101);
     assertThat(Selector.select(entries, policy, context).size()).isEqualTo(51);
     assertThat(asked).hasValue(101);
-    assertThat(entries.stream().sorted(restless.nearestFirst())).hasSize(101);
+    assertThat(entries.stream().sorted(restless.nearestFirst(one -> one.node().name())))
+        .hasSize(101);
     assertThat(asked).hasValue(202);
   }
 

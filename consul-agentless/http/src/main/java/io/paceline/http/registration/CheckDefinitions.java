@@ -81,7 +81,7 @@ public final class CheckDefinitions {
   /** Converts a standalone check in a local file, where it may have a script and needs no name. */
   public static RegisteredCheck inFile(
       CheckTypeJson json, CheckTargets targets, @Nullable Callable<CheckResult> script) {
-    return RegisteredCheck.of(
+    return new RegisteredCheck(
         json.serviceId(),
         new CheckDefinitions(json, json.http(), targets, script).check(json.name(), json.name()));
   }

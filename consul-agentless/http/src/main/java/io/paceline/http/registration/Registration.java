@@ -64,7 +64,7 @@ public record Registration(
     draft.predecessor(instance).ifPresent(before -> all.addAll(before.checks()));
     all.removeIf(old -> replaced.test(old.id()) || checkIds().anyMatch(old.id()::equals));
     for (HealthCheck check : checks) {
-      requireOwnId(draft, RegisteredCheck.of(instance.id(), check));
+      requireOwnId(draft, new RegisteredCheck(instance.id(), check));
       all.add(check);
     }
     draft.register(instance, all);
