@@ -1,5 +1,6 @@
 package io.paceline.gossip.engine;
 
+import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.gossip.cluster.MembershipEvent;
@@ -52,7 +53,7 @@ public sealed interface EngineEvent {
   record QueryProgressed(long token, QueryProgress progress) implements EngineEvent {}
 
   /** The result of a {@link Command.OperateKeys}. */
-  record KeysOperated(long token, KeyResponses responses) implements EngineEvent {}
+  record KeysOperated(long token, KeyringReport report) implements EngineEvent {}
 
   /**
    * Another process won the name conflict, so this node must shut down.

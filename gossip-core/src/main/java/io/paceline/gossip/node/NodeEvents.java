@@ -126,7 +126,7 @@ public final class NodeEvents implements EngineOwner {
     } else if (event instanceof EngineEvent.QueryProgressed progressed) {
       queries.onProgress(progressed.token(), progressed.progress());
     } else if (event instanceof EngineEvent.KeysOperated operated) {
-      queries.onKeysOperated(operated.token(), operated.responses().report());
+      queries.onKeysOperated(operated.token(), operated.report());
     } else if (event instanceof EngineEvent.Acknowledged acknowledged) {
       requireNonNull(acks).onAcknowledged(acknowledged.token(), acknowledged.outcome());
     } else if (event instanceof EngineEvent.DeliveryAwaited) {

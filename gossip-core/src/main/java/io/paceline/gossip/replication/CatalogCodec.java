@@ -11,7 +11,6 @@ import io.paceline.gossip.replication.CatalogMessage.LogState;
 import io.paceline.gossip.replication.CatalogMessage.Request;
 import io.paceline.gossip.replication.CatalogMessage.Summary;
 import io.paceline.gossip.replication.CatalogMessage.Truncated;
-import io.paceline.gossip.wire.FieldNames;
 import io.paceline.gossip.wire.MsgpackReader;
 import io.paceline.gossip.wire.MsgpackWriter;
 import io.paceline.gossip.wire.WireFormatException;
@@ -44,7 +43,6 @@ final class CatalogCodec {
   static final int TRUNCATED = 8;
   static final int FETCH = 9;
 
-  private static final FieldNames FIELDS = FieldNames.of("s", "r", "f", "a", "c", "l", "b");
 
   private static final int HEADER_BYTES = 3;
   private static final int FOLD_BYTES = 8;
@@ -215,14 +213,14 @@ final class CatalogCodec {
 
     Parts read(MsgpackReader in, int kind) throws WireFormatException {
       for (int fields = in.mapHeader(); fields > 0; fields--) {
-        switch (in.fieldName(FIELDS)) {
+        switch (in.fieldName()) {
           case "s" -> sender = in.string();
-          case "r" -> ranges = kind == DIGEST ? List.of(readRange(in)) : readRanges(in);
+          case "r" -> ranges = kind == DIGEST ? List.of(readRange(in)) : in.list(CatalogCodec::readRange);
           case "f" -> folds = readFolds(in);
           case "a" -> asks = in.bool();
           case "c" -> completeness = in.bool() ? Completeness.COMPLETE : Completeness.PARTIAL;
-          case "l" -> states = readStates(in);
-          case "b" -> blocks = readBlocks(in);
+          case "l" -> states = in.list(CatalogCodec::readState);
+          case "b" -> blocks = in.list(CatalogCodec::readBlock);
           default -> in.skip();
         }
       }
@@ -250,13 +248,6 @@ final class CatalogCodec {
     }
   }
 
-  private static List<HashRange> readRanges(MsgpackReader in) throws WireFormatException {
-    List<HashRange> ranges = new ArrayList<>();
-    for (int left = in.arrayHeader(); left > 0; left--) {
-      ranges.add(readRange(in));
-    }
-    return ranges;
-  }
 
   private static HashRange readRange(MsgpackReader in) throws WireFormatException {
     ByteBuffer ends = readFixed(in, 2 * Long.BYTES, "range");
@@ -276,25 +267,15 @@ final class CatalogCodec {
     return folds;
   }
 
-  private static List<LogState> readStates(MsgpackReader in) throws WireFormatException {
-    List<LogState> states = new ArrayList<>();
-    for (int left = in.arrayHeader(); left > 0; left--) {
-      int elements = arrayOf(6, in);
+  private static LogState readState(MsgpackReader in) throws WireFormatException { int extra = in.tupleHeader(6);
       String owner = readName(in);
       LogId logId = readLogId(in);
       long upTo = in.uint(CatalogLimits.NUMBER);
       long floor = in.uint(CatalogLimits.NUMBER);
-      states.add(
-          new LogState(owner, logId, upTo, floor, readFixed(in, Long.BYTES, "checksum").getLong()));
-      skip(elements - 6, in);
-    }
-    return states;
+      long checksum = readFixed(in, Long.BYTES, "checksum").getLong(); in.skipFields(extra); return new LogState(owner, logId, upTo, floor, checksum);
   }
 
-  private static List<LogBlock> readBlocks(MsgpackReader in) throws WireFormatException {
-    List<LogBlock> blocks = new ArrayList<>();
-    for (int left = in.arrayHeader(); left > 0; left--) {
-      int elements = arrayOf(8, in);
+  private static LogBlock readBlock(MsgpackReader in) throws WireFormatException { int extra = in.tupleHeader(8);
       String owner = readName(in);
       LogId logId = readLogId(in);
       long floor = in.uint(CatalogLimits.NUMBER);
@@ -305,10 +286,7 @@ final class CatalogCodec {
         throw invalid("versions of a block out of order");
       }
       List<CatalogRecord> records = readRecords(in, from, whole ? CatalogLimits.NUMBER : to);
-      blocks.add(new LogBlock(owner, logId, floor, from, to, whole, records));
-      skip(elements - 8, in);
-    }
-    return blocks;
+      in.skipFields(extra); return new LogBlock(owner, logId, floor, from, to, whole, records);
   }
 
   private static List<CatalogRecord> readRecords(MsgpackReader in, long from, long to)
@@ -316,7 +294,7 @@ final class CatalogCodec {
     List<CatalogRecord> records = new ArrayList<>();
     long last = from;
     for (int left = in.arrayHeader(); left > 0; left--) {
-      int elements = arrayOf(3, in);
+      int extra = in.tupleHeader(3);
       long version = in.uint(CatalogLimits.NUMBER);
       if (version <= last || version > to) {
         throw invalid("record version out of order");
@@ -329,7 +307,7 @@ final class CatalogCodec {
             Reason.TOO_LARGE, "record above " + CatalogLimits.RECORD_BYTES + " bytes");
       }
       records.add(new CatalogRecord(id, version, body, null));
-      skip(elements - 3, in);
+      in.skipFields(extra);
     }
     return records;
   }
@@ -356,21 +334,8 @@ final class CatalogCodec {
     return bytes.asByteBuffer();
   }
 
-  // ---- primitives ----
 
-  private static int arrayOf(int atLeast, MsgpackReader in) throws WireFormatException {
-    int elements = in.arrayHeader();
-    if (elements < atLeast) {
-      throw invalid("array of " + elements + " where " + atLeast + " are needed");
-    }
-    return elements;
-  }
 
-  private static void skip(int elements, MsgpackReader in) throws WireFormatException {
-    for (int i = 0; i < elements; i++) {
-      in.skip();
-    }
-  }
 
   private static WireFormatException invalid(String rule) {
     return new WireFormatException(Reason.INVALID_VALUE, rule);

@@ -11,7 +11,6 @@ import io.paceline.catalog.TxtAttributes;
 import io.paceline.catalog.TxtAttributes.Attribute;
 import io.paceline.catalog.Weights;
 import io.paceline.common.validation.DisplayText;
-import io.paceline.gossip.wire.FieldNames;
 import io.paceline.gossip.wire.MsgpackReader;
 import io.paceline.gossip.wire.MsgpackWriter;
 import io.paceline.gossip.wire.WireFormatException;
@@ -30,9 +29,6 @@ import java.util.Map;
  * because a replica stores and forwards the original bytes.
  */
 public final class RecordCodec {
-  private static final FieldNames FIELDS =
-      FieldNames.of("s", "e", "a", "p", "u", "g", "t", "m", "w", "z", "d", "r", "b", "c", "x", "o");
-  private static final FieldNames CHECK_FIELDS = FieldNames.of("i", "n", "s", "y", "t", "o", "d");
   private static final List<HealthStatus> STATUS_CODES =
       List.of(HealthStatus.PASSING, HealthStatus.WARNING, HealthStatus.CRITICAL);
 
@@ -53,14 +49,13 @@ public final class RecordCodec {
       fields.value("u").bool(true);
     }
     if (!instance.tags().isEmpty()) {
-      MsgpackWriter out = fields.value("g").arrayHeader(instance.tags().size());
-      instance.tags().forEach(out::string);
+      fields.value("g").strings(instance.tags());
     }
     if (!instance.attributes().isEmpty()) {
       writeAttributes(fields.value("t"), instance.attributes().entries());
     }
     if (!instance.meta().isEmpty()) {
-      writeMap(fields.value("m"), instance.meta());
+      fields.value("m").stringMap(instance.meta());
     }
     if (!instance.weights().equals(Weights.DEFAULT)) {
       Weights weights = instance.weights();
@@ -94,15 +89,10 @@ public final class RecordCodec {
   private static void writeExternal(MsgpackWriter out, String service, NodeEntry node) {
     out.arrayHeader(node.id().isPresent() ? 7 : 6).string(service);
     out.string(node.name()).string(node.address()).string(node.datacenter());
-    writeMap(out, node.meta());
-    writeMap(out, node.taggedAddresses());
+    out.stringMap(node.meta()).stringMap(node.taggedAddresses());
     node.id().ifPresent(out::string);
   }
 
-  public static void writeMap(MsgpackWriter out, Map<String, String> map) {
-    out.mapHeader(map.size());
-    map.forEach((key, value) -> out.string(key).string(value));
-  }
 
   private static long millis(Duration warmUp) {
     try {
@@ -145,7 +135,7 @@ public final class RecordCodec {
       ServiceInstance.Builder builder = ServiceInstance.builder(id).port(0).node(node);
       boolean hasService = false;
       for (int fields = in.mapHeader(); fields > 0; fields--) {
-        String field = in.fieldName(FIELDS);
+        String field = in.fieldName();
         hasService |= field.equals("s") || field.equals("e");
         readField(field, in, builder);
       }
@@ -166,28 +156,21 @@ public final class RecordCodec {
       case "a" -> builder.address(in.string());
       case "p" -> builder.port(in.uint16());
       case "u" -> builder.transport(in.bool() ? Transport.UDP : Transport.TCP);
-      case "g" -> builder.tags(readTags(in));
+      case "g" -> builder.tags(in.list(MsgpackReader::string));
       case "t" -> builder.attributes(readAttributes(in));
-      case "m" -> builder.meta(readMap(in));
+      case "m" -> builder.meta(in.stringMap());
       case "w" -> builder.weights(readWeights(in));
       case "z" -> builder.zone(in.string());
       case "d" -> builder.drainingUntil(Instant.ofEpochMilli(in.int64()));
       case "r" -> builder.warmUp(Duration.ofMillis(in.uint(Long.MAX_VALUE)));
       case "b" -> builder.startedAt(Instant.ofEpochMilli(in.int64()));
-      case "c" -> builder.checks(readChecks(in));
+      case "c" -> builder.checks(in.list(RecordCodec::readCheck));
       case "x" -> builder.taggedAddresses(readTaggedAddresses(in));
       case "o" -> builder.enableTagOverride(in.bool());
       default -> in.skip();
     }
   }
 
-  private static List<String> readTags(MsgpackReader in) throws WireFormatException {
-    List<String> tags = new ArrayList<>();
-    for (int left = in.arrayHeader(); left > 0; left--) {
-      tags.add(in.string());
-    }
-    return tags;
-  }
 
   private static TxtAttributes readAttributes(MsgpackReader in) throws WireFormatException {
     List<Attribute> attributes = new ArrayList<>();
@@ -203,67 +186,38 @@ public final class RecordCodec {
 
   private static void readExternal(MsgpackReader in, ServiceInstance.Builder builder)
       throws WireFormatException {
-    int count = in.arrayHeader();
-    if (count < 6) {
-      throw new WireFormatException(Reason.MALFORMED, "external node needs six parts");
-    }
+    int extra = in.tupleHeader(6);
     builder.service(in.string());
     builder.externalNode(
         NodeEntry.builder(in.string(), in.string(), in.string())
-            .meta(readMap(in))
-            .taggedAddresses(readMap(in))
-            .id(count > 6 ? in.string() : "")
+            .meta(in.stringMap())
+            .taggedAddresses(in.stringMap())
+            .id(extra > 0 ? in.string() : "")
             .build());
-    skip(in, count - 7);
+    in.skipFields(extra - 1);
   }
 
-  private static void skip(MsgpackReader in, int elements) throws WireFormatException {
-    for (int left = elements; left > 0; left--) {
-      in.skip();
-    }
-  }
 
-  public static Map<String, String> readMap(MsgpackReader in) throws WireFormatException {
-    Map<String, String> map = new LinkedHashMap<>();
-    for (int left = in.mapHeader(); left > 0; left--) {
-      String key = in.string();
-      map.put(key, in.string());
-    }
-    return map;
-  }
 
   private static Map<String, HostAndPort> readTaggedAddresses(MsgpackReader in)
       throws WireFormatException {
     Map<String, HostAndPort> addresses = new LinkedHashMap<>();
     for (int left = in.mapHeader(); left > 0; left--) {
       String tag = in.string();
-      int count = in.arrayHeader();
-      if (count < 2) {
-        throw new WireFormatException(Reason.MALFORMED, "tagged address needs two parts");
-      }
+      int extra = in.tupleHeader(2);
       addresses.put(tag, HostAndPort.of(in.string(), in.uint16()));
-      skip(in, count - 2);
+      in.skipFields(extra);
     }
     return addresses;
   }
 
   private static Weights readWeights(MsgpackReader in) throws WireFormatException {
-    int count = in.arrayHeader();
-    if (count < 2) {
-      throw new WireFormatException(Reason.MALFORMED, "weights need two numbers");
-    }
+    int extra = in.tupleHeader(2);
     Weights weights = Weights.of(in.uint16(), in.uint16());
-    skip(in, count - 2);
+    in.skipFields(extra);
     return weights;
   }
 
-  private static List<CheckReport> readChecks(MsgpackReader in) throws WireFormatException {
-    List<CheckReport> checks = new ArrayList<>();
-    for (int left = in.arrayHeader(); left > 0; left--) {
-      checks.add(readCheck(in));
-    }
-    return checks;
-  }
 
   private static CheckReport readCheck(MsgpackReader in) throws WireFormatException {
     String id = "";
@@ -274,7 +228,7 @@ public final class RecordCodec {
     String output = "";
     String definition = "";
     for (int fields = in.mapHeader(); fields > 0; fields--) {
-      switch (in.fieldName(CHECK_FIELDS)) {
+      switch (in.fieldName()) {
         case "i" -> id = in.string();
         case "n" -> name = in.string();
         case "s" -> status = STATUS_CODES.get((int) in.uint(2));

@@ -1,11 +1,12 @@
 package io.paceline.gossip.serf;
 
+import io.paceline.gossip.cluster.KeyringReport;
+import java.util.TreeMap;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.QueryProgress;
 import io.paceline.gossip.cluster.QueryProgress.Finished;
 import io.paceline.gossip.cluster.QueryProgress.Responded;
 import io.paceline.gossip.cluster.QueryRequest;
-import io.paceline.gossip.message.KeyRequest;
 import io.paceline.gossip.message.KeyResponse;
 import io.paceline.gossip.message.SerfMessage.QueryMessage;
 import io.paceline.gossip.wire.SerfCodec;
@@ -61,10 +62,10 @@ final class KeyQueries {
    * @param out called once, when all members have responded or the query times out
    * @throws IllegalArgumentException if too many queries run; nothing is changed
    */
-  void run(long nowNanos, KeyOperation operation, Bytes key, Consumer<KeyResponses> out) {
+  void run(long nowNanos, KeyOperation operation, Bytes key, Consumer<KeyringReport> out) {
     QueryRequest request =
         QueryRequest.builder(operation.queryName())
-            .payload(SerfCodec.encodeKeyRequest(new KeyRequest(key)))
+            .payload(SerfCodec.encodeKeyRequest(key))
             .ack(false)
             .build();
     Tally tally = new Tally(directory.up(), out);
@@ -73,11 +74,11 @@ final class KeyQueries {
 
   private final class Tally implements Queries.Listener {
     private final int membersUp;
-    private final Consumer<KeyResponses> out;
-    private final Set<String> answered = new LinkedHashSet<>();
+    private final Consumer<KeyringReport> out;
+    private int responses;
     private @Nullable QueryMessage query;
 
-    Tally(int membersUp, Consumer<KeyResponses> out) {
+    Tally(int membersUp, Consumer<KeyringReport> out) {
       this.membersUp = membersUp;
       this.out = out;
     }
@@ -93,34 +94,39 @@ final class KeyQueries {
 
     @Override
     public void onProgress(long nowNanos, QueryProgress progress) {
-      if (progress instanceof Responded answer) {
-        answered.add(answer.from());
+      if (progress instanceof Responded) { responses++;
         finishIfAll(nowNanos);
       } else if (progress instanceof Finished finished) {
-        out.accept(new KeyResponses(responses(finished.responses()), silent(answered)));
+        out.accept(report(finished.responses()));
       }
     }
 
     private void finishIfAll(long nowNanos) {
-      if (query != null && answered.size() >= membersUp) {
+      if (query != null && responses >= membersUp) {
         queries.finish(nowNanos, query);
       }
     }
   }
 
-  private List<String> silent(Set<String> answered) {
+  private List<String> unresponsive(Set<String> responded) {
     return directory
-        .matching(entry -> !entry.isFailedOrLeft() && !answered.contains(entry.name()))
+        .matching(entry -> !entry.isFailedOrLeft() && !responded.contains(entry.name()))
         .stream()
         .map(MemberEntry::name)
         .toList();
   }
 
-  private static Map<String, KeyResponse> responses(Map<String, Bytes> answers) {
-    Map<String, KeyResponse> responses = new LinkedHashMap<>();
-    answers.forEach((from, payload) -> responses.put(from, response(payload)));
-    return responses;
-  }
+private KeyringReport report(Map<String, Bytes> responses) {
+Map<String, String> errors = new LinkedHashMap<>();
+Map<String, Integer> keyCounts = new TreeMap<>();
+Map<String, Integer> primaryCounts = new TreeMap<>();
+for (Map.Entry<String, Bytes> each : responses.entrySet()) {
+KeyResponse response = response(each.getValue());
+response.keys().forEach(key -> keyCounts.merge(key, 1, Integer::sum));
+if (!response.primaryKey().isEmpty()) { primaryCounts.merge(response.primaryKey(), 1, Integer::sum); }
+if (!response.result()) { errors.put(each.getKey(), response.message()); } }
+Set<String> responded = responses.keySet();
+return KeyringReport.of(List.copyOf(responded), unresponsive(responded), errors, keyCounts, primaryCounts); }
 
   private static KeyResponse response(Bytes payload) {
     try {
@@ -173,7 +179,7 @@ final class KeyQueries {
     changesFrom = query.lTime();
     try {
       keys.changeTime(query.lTime());
-      apply(keys, operation, SerfCodec.decodeKeyRequest(query.payload()).key());
+      apply(keys, operation, SerfCodec.decodeKeyRequest(query.payload()));
       return new KeyResponse(true, "", List.of(), "");
     } catch (WireFormatException e) {
       return refused("malformed key request");

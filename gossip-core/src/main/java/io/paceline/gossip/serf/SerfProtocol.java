@@ -1,5 +1,6 @@
 package io.paceline.gossip.serf;
 
+import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.catalog.Bytes;
 import io.paceline.common.memory.HeapAccount;
 import io.paceline.gossip.cluster.Member;
@@ -219,7 +220,7 @@ public final class SerfProtocol {
    * @throws IllegalArgumentException if too many queries run; nothing is changed
    */
   public void operateKeys(
-      long nowNanos, KeyOperation operation, Bytes key, Consumer<KeyResponses> out) {
+      long nowNanos, KeyOperation operation, Bytes key, Consumer<KeyringReport> out) {
     queries.keyQueries().run(nowNanos, operation, key, out);
   }
 

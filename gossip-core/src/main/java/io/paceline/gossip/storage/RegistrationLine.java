@@ -38,10 +38,7 @@ final class RegistrationLine {
             .string(service.origin().name())
             .bytes(RecordCodec.encode(service.instance()))
             .arrayHeader(checks.size());
-    for (Map<String, String> check : checks) {
-      out.mapHeader(check.size());
-      check.forEach((key, value) -> out.string(key).string(value));
-    }
+    checks.forEach(out::stringMap);
     out.arrayHeader(service.times().size());
     service
         .times()
@@ -79,16 +76,7 @@ final class RegistrationLine {
   }
 
   private static List<HealthCheck> checks(MsgpackReader in) throws WireFormatException {
-    List<HealthCheck> checks = new ArrayList<>();
-    for (int left = in.arrayHeader(); left > 0; left--) {
-      Map<String, String> definition = new LinkedHashMap<>();
-      for (int fields = in.mapHeader(); fields > 0; fields--) {
-        String key = in.string();
-        definition.put(key, in.string());
-      }
-      check(definition).ifPresent(checks::add);
-    }
-    return checks;
+    return in.list(MsgpackReader::stringMap).stream().flatMap(each -> check(each).stream()).toList();
   }
 
   private static Map<String, CheckTimes> times(MsgpackReader in) throws WireFormatException {

@@ -13,7 +13,6 @@ final class Compression {
   static final int TYPE = 9;
 
   private static final int ALGORITHM_LZW = 0;
-  private static final FieldNames FIELDS = FieldNames.of("Algo", "Buf");
 
   private final Lzw.Decoder decoder = new Lzw.Decoder();
   private final Lzw.Encoder encoder = new Lzw.Encoder();
@@ -41,7 +40,7 @@ final class Compression {
     int start = 0;
     int length = 0;
     for (int entries = in.mapHeader(); entries > 0; entries--) {
-      switch (in.fieldName(FIELDS)) {
+      switch (in.fieldName()) {
         case "Algo" -> algorithm = in.uint8();
         case "Buf" -> {
           length = in.skipBytes();

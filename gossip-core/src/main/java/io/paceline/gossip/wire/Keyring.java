@@ -1,5 +1,6 @@
 package io.paceline.gossip.wire;
 
+import java.util.stream.Stream;
 import io.paceline.catalog.Bytes;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -28,12 +29,7 @@ public final class Keyring {
     if (keys.isEmpty()) {
       throw new IllegalArgumentException("a keyring must have at least one key");
     }
-    List<GossipKey> ring = new ArrayList<>();
-    for (Bytes key : new LinkedHashSet<>(keys)) {
-      ring.add(GossipKey.of(key));
-    }
-    checkSize(ring.size());
-    return new Keyring(List.copyOf(ring));
+    return new Keyring(ring(keys.stream()));
   }
 
   /** Returns all keys, the primary first. */
@@ -50,16 +46,7 @@ public final class Keyring {
    *
    * @throws IllegalArgumentException if its length is bad or the ring is full; nothing has changed
    */
-  public synchronized void add(Bytes key) {
-    GossipKey added = GossipKey.of(key);
-    if (indexOf(key) >= 0) {
-      return;
-    }
-    checkSize(keys.size() + 1);
-    List<GossipKey> ring = new ArrayList<>(keys);
-    ring.add(added);
-    keys = List.copyOf(ring);
-  }
+public synchronized void add(Bytes key) { keys = ring(Stream.concat(keys().stream(), Stream.of(key))); }
 
   /**
    * Makes an installed key the primary key.
@@ -67,13 +54,8 @@ public final class Keyring {
    * @throws IllegalArgumentException if the ring does not have it; nothing has changed
    */
   public synchronized void use(Bytes key) {
-    int index = indexOf(key);
-    if (index < 0) {
-      throw new IllegalArgumentException("the key is not in the keyring");
-    }
-    List<GossipKey> ring = new ArrayList<>(keys);
-    ring.add(0, ring.remove(index));
-    keys = List.copyOf(ring);
+    if (!keys().contains(key)) { throw new IllegalArgumentException("the key is not in the keyring"); }
+keys = ring(Stream.concat(Stream.of(key), keys().stream()));
   }
 
   /**
@@ -81,39 +63,20 @@ public final class Keyring {
    *
    * @throws IllegalArgumentException if it is the primary; nothing has changed
    */
-  public synchronized void remove(Bytes key) {
-    int index = indexOf(key);
-    if (index == 0) {
-      throw new IllegalArgumentException("the primary key must not be removed");
-    }
-    if (index > 0) {
-      List<GossipKey> ring = new ArrayList<>(keys);
-      ring.remove(index);
-      keys = List.copyOf(ring);
-    }
-  }
+public synchronized void remove(Bytes key) {
+if (key.equals(primary())) { throw new IllegalArgumentException("the primary key must not be removed"); }
+keys = ring(keys().stream().filter(other -> !other.equals(key))); }
 
   /** Returns the keys as they are now, the primary first. */
   List<GossipKey> snapshot() {
     return keys;
   }
 
-  private int indexOf(Bytes key) {
-    List<GossipKey> ring = keys;
-    for (int i = 0; i < ring.size(); i++) {
-      if (ring.get(i).bytes().equals(key)) {
-        return i;
-      }
-    }
-    return -1;
-  }
 
-  private static void checkSize(int size) {
-    if (size > WireLimits.KEYRING_KEYS) {
-      throw new IllegalArgumentException(
-          "keyring (" + size + " keys) must have at most " + WireLimits.KEYRING_KEYS);
-    }
-  }
+private static List<GossipKey> ring(Stream<Bytes> keys) {
+List<GossipKey> ring = keys.distinct().map(GossipKey::of).toList();
+if (ring.size() > WireLimits.KEYRING_KEYS) { throw new IllegalArgumentException("keyring (" + ring.size() + " keys) must have at most " + WireLimits.KEYRING_KEYS); }
+return ring; }
 
   /** Returns a text that shows the number of keys, but never the keys themselves. */
   @Override

@@ -1,5 +1,8 @@
 package io.paceline.gossip.wire;
 
+import java.util.stream.Collectors;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import io.paceline.catalog.Bytes;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -11,14 +14,10 @@ import java.util.List;
  * error messages give the position of a problem but never quote the text.
  */
 public final class KeyringFile {
-  private static final int UNICODE_ESCAPE_DIGITS = 4;
+  private static final Pattern STRING = Pattern.compile("\\s*\"([^\"]*)\"\\s*");
+private static final Pattern UNICODE_ESCAPE = Pattern.compile("\\\\u(\\p{XDigit}{4})");
 
-  private final String text;
-  private int at;
-
-  private KeyringFile(String text) {
-    this.text = text;
-  }
+private KeyringFile() {}
 
   /**
    * Reads a keyring.
@@ -26,40 +25,28 @@ public final class KeyringFile {
    * @throws IllegalArgumentException if the text is not a valid keyring
    */
   public static Keyring parse(String text) {
-    boolean array = text.indexOf('[') >= 0; // no character of base64
-    return Keyring.of(array ? new KeyringFile(text).array() : List.of(decode(1, text.strip())));
+    boolean array = text.indexOf('[') >= 0; // Base64 has no brackets
+    return Keyring.of(array ? array(text.strip()) : List.of(decode(1, text.strip())));
   }
 
   /** Writes a keyring the way Serf does. */
   public static String format(Keyring keyring) {
-    StringBuilder json = new StringBuilder("[");
-    String separator = "\n";
-    for (Bytes key : keyring.keys()) {
-      json.append(separator)
-          .append("  \"")
-          .append(Base64.getEncoder().encodeToString(key.toByteArray()))
-          .append('"');
-      separator = ",\n";
-    }
-    return json.append("\n]\n").toString();
+    return keyring.keys().stream().map(key -> Base64.getEncoder().encodeToString(key.toByteArray())).collect(Collectors.joining("\",\n  \"", "[\n  \"", "\"\n]\n"));
   }
 
-  private List<Bytes> array() {
-    List<Bytes> keys = new ArrayList<>();
-    expect('[');
-    if (peek() != ']') {
-      keys.add(decode(1, string()));
-      while (peek() == ',') {
-        expect(',');
-        keys.add(decode(keys.size() + 1, string()));
-      }
-    }
-    expect(']');
-    if (peek() != 0) {
-      throw error("the end of the file");
-    }
-    return keys;
-  }
+private static List<Bytes> array(String json) {
+if (!json.startsWith("[") || !json.endsWith("]")) { throw new IllegalArgumentException("expected a JSON array of keys"); }
+String elements = json.substring(1, json.length() - 1);
+List<Bytes> keys = new ArrayList<>();
+for (String element : elements.isBlank() ? new String[0] : elements.split(",", -1)) {
+Matcher string = STRING.matcher(element);
+if (!string.matches()) { throw invalidKey(keys.size() + 1, "is not a JSON string"); }
+keys.add(decode(keys.size() + 1, unescape(string.group(1)))); }
+return keys; }
+
+/** Replaces the escapes that JSON writers use in Base64: escaped slashes and Unicode escapes. */
+private static String unescape(String text) {
+return UNICODE_ESCAPE.matcher(text.replace("\\/", "/")).replaceAll(hex -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(hex.group(1), 16)))); }
 
   /** Decodes a key. The number is its position in the file, counted from 1. */
   private static Bytes decode(int number, String base64) {
@@ -82,61 +69,9 @@ public final class KeyringFile {
             + " (create one with `paceline keygen` or `openssl rand -base64 32`)");
   }
 
-  private String string() {
-    expect('"');
-    StringBuilder value = new StringBuilder();
-    while (next() != '"') {
-      value.append(next() == '\\' ? escape() : next());
-      at++;
-    }
-    at++;
-    return value.toString();
-  }
 
-  /**
-   * Reads an escape that JSON writers use in base64 text: an escaped slash, or a Unicode escape.
-   */
-  private char escape() {
-    at++;
-    if (next() == '/') {
-      return '/';
-    }
-    int end = at + 1 + UNICODE_ESCAPE_DIGITS;
-    if (next() != 'u' || end > text.length()) {
-      throw error("an escape for a character of base64");
-    }
-    try {
-      char value = (char) Integer.parseUnsignedInt(text, at + 1, end, 16);
-      at = end - 1;
-      return value;
-    } catch (NumberFormatException e) {
-      throw error("four hexadecimal digits");
-    }
-  }
 
-  private void expect(char wanted) {
-    if (peek() != wanted) {
-      throw error("'" + wanted + "'");
-    }
-    at++;
-  }
 
-  /** Returns the next character after white space, 0 at the end. */
-  private char peek() {
-    while (at < text.length() && " \t\r\n".indexOf(text.charAt(at)) >= 0) {
-      at++;
-    }
-    return at < text.length() ? text.charAt(at) : 0;
-  }
 
-  private char next() {
-    if (at >= text.length()) {
-      throw error("the end of a string");
-    }
-    return text.charAt(at);
-  }
 
-  private IllegalArgumentException error(String wanted) {
-    return new IllegalArgumentException("expected " + wanted + " at character " + (at + 1));
-  }
 }

@@ -61,11 +61,11 @@ final class Label {
     if (length == 0) {
       return -1;
     }
-    boolean labelled = (in[offset] & 0xff) == TYPE;
-    if (labelled != (text.length > 0)) {
-      throw bad(labelled ? "a label where none is expected" : "no label");
+    boolean labeled = (in[offset] & 0xff) == TYPE;
+    if (labeled != (text.length > 0)) {
+      throw bad(labeled ? "a label where none is expected" : "no label");
     }
-    if (!labelled) {
+    if (!labeled) {
       return offset;
     }
     if (length < HEADER_BYTES) {

@@ -1,9 +1,11 @@
 package io.paceline.gossip.wire;
 
+import java.nio.ByteBuffer;
 import io.paceline.common.validation.Names;
 import io.paceline.gossip.wire.WireFormatException.Reason;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.paceline.gossip.wire.SharedFields.invalid;
 
 /**
  * Reads member names and validates them against {@link Names#isValidMember}. The Go peers accept
@@ -26,7 +28,7 @@ final class MemberNames {
     }
     int start = in.position() - length;
     return isPrintableAscii(in.array(), start, length)
-        ? new String(in.array(), start, length, StandardCharsets.ISO_8859_1)
+        ? new String(in.array(), start, length, UTF_8)
         : decode(in.array(), start, length);
   }
 
@@ -40,7 +42,7 @@ final class MemberNames {
   private static String decode(byte[] bytes, int start, int length) throws WireFormatException {
     String name;
     try {
-      name = Utf8.decode(bytes, start, length);
+      name = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes, start, length)).toString();
     } catch (CharacterCodingException e) {
       throw invalid("name is not valid UTF-8");
     }
@@ -59,7 +61,4 @@ final class MemberNames {
     return true;
   }
 
-  private static WireFormatException invalid(String what) {
-    return new WireFormatException(Reason.INVALID_VALUE, what);
-  }
 }

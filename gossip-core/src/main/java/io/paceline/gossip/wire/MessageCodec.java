@@ -1,5 +1,6 @@
 package io.paceline.gossip.wire;
 
+import java.util.List;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.Message.Ack;
@@ -24,25 +25,9 @@ import org.jspecify.annotations.Nullable;
  * and it is rejected here. Keys are written in order. Stateless.
  */
 public final class MessageCodec {
+private static final List<MessageType> TYPES = List.of(MessageType.values());
 
-  private static final @Nullable MessageType[] BY_CODE = typesByCode();
 
-  private static final FieldNames PROBE_FIELDS =
-      FieldNames.of(
-          "Nack",
-          "Node",
-          "Payload",
-          "Port",
-          "SeqNo",
-          "SourceAddr",
-          "SourceNode",
-          "SourcePort",
-          "Target",
-          "Uptime",
-          "Watch");
-
-  private static final FieldNames STATE_FIELDS =
-      FieldNames.of("Addr", "Crash", "From", "Incarnation", "Meta", "Node", "Port", "Vsn");
 
   private MessageCodec() {}
 
@@ -79,10 +64,7 @@ public final class MessageCodec {
     int code = in.rawByte();
     MessageType type = type(code);
     return switch (type) {
-      case PING -> readPing(in);
-      case INDIRECT_PING -> readIndirectPing(in);
-      case ACK -> readAck(in);
-      case NACK -> readNack(in);
+      case PING -> new ProbeFields(in).ping(); case INDIRECT_PING -> new ProbeFields(in).indirectPing(); case ACK -> new ProbeFields(in).ack(); case NACK -> new Nack(new ProbeFields(in).seqNo);
       case SUSPECT -> readSuspect(in);
       case ALIVE -> readAlive(in);
       case DEAD -> readDead(in);
@@ -92,21 +74,10 @@ public final class MessageCodec {
     };
   }
 
-  static MessageType type(int code) throws WireFormatException {
-    @Nullable MessageType type = BY_CODE[code];
-    if (type == null) {
-      throw new WireFormatException(Reason.UNKNOWN_TYPE, "message type " + code);
-    }
-    return type;
-  }
+static MessageType type(int code) throws WireFormatException {
+for (MessageType type : TYPES) { if (type.code() == code) { return type; } }
+throw new WireFormatException(Reason.UNKNOWN_TYPE, "message type " + code); }
 
-  private static @Nullable MessageType[] typesByCode() {
-    @Nullable MessageType[] types = new @Nullable MessageType[256];
-    for (MessageType type : MessageType.values()) {
-      types[type.code()] = type;
-    }
-    return types;
-  }
 
   // ---- probes ----
 
@@ -128,36 +99,6 @@ public final class MessageCodec {
     }
   }
 
-  static Ping readPing(MsgpackReader in) throws WireFormatException {
-    long seqNo = 0;
-    String node = "";
-    String sourceNode = "";
-    @Nullable InetAddress sourceIp = null;
-    int sourcePort = 0;
-    @Nullable InetAddress targetIp = null;
-    int targetPort = 0;
-    boolean watch = false;
-    for (int entries = in.mapHeader(); entries > 0; entries--) {
-      switch (in.fieldName(PROBE_FIELDS)) {
-        case "SeqNo" -> seqNo = in.uint32();
-        case "Node" -> node = MemberNames.readOptional(in);
-        case "SourceNode" -> sourceNode = MemberNames.readOptional(in);
-        case "SourceAddr" -> sourceIp = SharedFields.ip(in);
-        case "SourcePort" -> sourcePort = in.uint16();
-        case "Target" -> targetIp = SharedFields.ip(in);
-        case "Port" -> targetPort = in.uint16();
-        case "Watch" -> watch = in.bool();
-        default -> in.skip();
-      }
-    }
-    return new Ping(
-        seqNo,
-        node,
-        sourceNode,
-        SharedFields.source(sourceIp, sourcePort),
-        SharedFields.source(targetIp, targetPort),
-        watch);
-  }
 
   private static void writeBody(MsgpackWriter out, IndirectPing ping) {
     out.mapHeader(5 + SharedFields.sourceFields(ping.sourceNode(), ping.source()));
@@ -169,36 +110,6 @@ public final class MessageCodec {
     SharedFields.writeIp(out, "Target", ping.target());
   }
 
-  private static IndirectPing readIndirectPing(MsgpackReader in) throws WireFormatException {
-    long seqNo = 0;
-    String node = "";
-    boolean nack = false;
-    @Nullable InetAddress targetIp = null;
-    int targetPort = 0;
-    String sourceNode = "";
-    @Nullable InetAddress sourceIp = null;
-    int sourcePort = 0;
-    for (int entries = in.mapHeader(); entries > 0; entries--) {
-      switch (in.fieldName(PROBE_FIELDS)) {
-        case "SeqNo" -> seqNo = in.uint32();
-        case "Node" -> node = MemberNames.readOptional(in);
-        case "Nack" -> nack = in.bool();
-        case "Target" -> targetIp = SharedFields.ip(in);
-        case "Port" -> targetPort = in.uint16();
-        case "SourceNode" -> sourceNode = MemberNames.readOptional(in);
-        case "SourceAddr" -> sourceIp = SharedFields.ip(in);
-        case "SourcePort" -> sourcePort = in.uint16();
-        default -> in.skip();
-      }
-    }
-    return new IndirectPing(
-        seqNo,
-        SharedFields.address(targetIp, targetPort),
-        node,
-        nack,
-        sourceNode,
-        SharedFields.source(sourceIp, sourcePort));
-  }
 
   static void writeBody(MsgpackWriter out, Ack ack) {
     boolean timed = ack.uptimeMillis() > 0;
@@ -211,40 +122,34 @@ public final class MessageCodec {
     }
   }
 
-  static Ack readAck(MsgpackReader in) throws WireFormatException {
-    long seqNo = 0;
-    Bytes payload = Bytes.EMPTY;
-    @Nullable InetAddress seenIp = null;
-    int seenPort = 0;
-    long uptimeMillis = 0;
-    for (int entries = in.mapHeader(); entries > 0; entries--) {
-      switch (in.fieldName(PROBE_FIELDS)) {
-        case "SeqNo" -> seqNo = in.uint32();
-        case "Payload" -> payload = in.bytes();
-        case "SourceAddr" -> seenIp = SharedFields.ip(in);
-        case "SourcePort" -> seenPort = in.uint16();
-        case "Uptime" -> uptimeMillis = in.uint(Long.MAX_VALUE);
-        default -> in.skip();
-      }
-    }
-    return new Ack(seqNo, payload, SharedFields.source(seenIp, seenPort), uptimeMillis);
-  }
 
   private static void writeBody(MsgpackWriter out, Nack nack) {
     out.mapHeader(1);
     out.string("SeqNo").uint64(nack.seqNo());
   }
 
-  private static Nack readNack(MsgpackReader in) throws WireFormatException {
-    long seqNo = 0;
-    for (int entries = in.mapHeader(); entries > 0; entries--) {
-      switch (in.fieldName(PROBE_FIELDS)) {
-        case "SeqNo" -> seqNo = in.uint32();
-        default -> in.skip();
-      }
-    }
-    return new Nack(seqNo);
-  }
+/** The decoded fields of a ping, an indirect ping, an ack or a nack, which share their names. */
+static final class ProbeFields {
+private long seqNo; private String node = ""; private String sourceNode = "";
+private @Nullable InetAddress sourceIp; private int sourcePort; private @Nullable InetAddress targetIp; private int targetPort;
+private boolean watch; private boolean nack; private Bytes payload = Bytes.EMPTY; private long uptimeMillis;
+
+ProbeFields(MsgpackReader in) throws WireFormatException {
+for (int entries = in.mapHeader(); entries > 0; entries--) { switch (in.fieldName()) {
+case "SeqNo" -> seqNo = in.uint32(); case "Node" -> node = MemberNames.readOptional(in);
+case "SourceNode" -> sourceNode = MemberNames.readOptional(in); case "SourceAddr" -> sourceIp = SharedFields.ip(in);
+case "SourcePort" -> sourcePort = in.uint16(); case "Target" -> targetIp = SharedFields.ip(in); case "Port" -> targetPort = in.uint16();
+case "Watch" -> watch = in.bool(); case "Nack" -> nack = in.bool(); case "Payload" -> payload = in.bytes();
+case "Uptime" -> uptimeMillis = in.uint(Long.MAX_VALUE); default -> in.skip(); } } }
+
+Ping ping() { PeerAddress target = SharedFields.source(targetIp, targetPort); return new Ping(seqNo, node, sourceNode, source(), target, watch); }
+
+IndirectPing indirectPing() throws WireFormatException { PeerAddress target = SharedFields.address(targetIp, targetPort); return new IndirectPing(seqNo, target, node, nack, sourceNode, source()); }
+
+Ack ack() { return new Ack(seqNo, payload, source(), uptimeMillis); }
+
+private @Nullable PeerAddress source() { return SharedFields.source(sourceIp, sourcePort); }
+}
 
   // ---- the state of a member ----
 
@@ -266,7 +171,7 @@ public final class MessageCodec {
     Bytes meta = Bytes.EMPTY;
     Versions versions = Versions.UNKNOWN;
     for (int entries = in.mapHeader(); entries > 0; entries--) {
-      switch (in.fieldName(STATE_FIELDS)) {
+      switch (in.fieldName()) {
         case "Incarnation" -> incarnation = in.uint32();
         case "Node" -> node = MemberNames.read(in);
         case "Addr" -> ip = SharedFields.ip(in);
@@ -306,7 +211,7 @@ public final class MessageCodec {
     String from = "";
     boolean crash = false;
     for (int entries = in.mapHeader(); entries > 0; entries--) {
-      switch (in.fieldName(STATE_FIELDS)) {
+      switch (in.fieldName()) {
         case "Incarnation" -> incarnation = in.uint32();
         case "Node" -> node = MemberNames.read(in);
         case "From" -> from = MemberNames.read(in);

@@ -1,5 +1,8 @@
 package io.paceline.gossip.wire;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Collection;
 import static io.paceline.gossip.wire.MsgpackFormat.*;
 
 import io.paceline.catalog.Bytes;
@@ -123,15 +126,13 @@ public final class MsgpackWriter {
   }
 
   /** Writes text as a raw value in UTF-8. */
-  public MsgpackWriter string(String value) {
-    int length = Utf8.length(value);
-    rawHeader(length);
-    int start = grow(length);
-    if (!counting) {
-      Utf8.encode(value, length, out, start);
-    }
-    return this;
-  }
+public MsgpackWriter string(String value) { return bytes(value.getBytes(StandardCharsets.UTF_8)); }
+
+/** Writes an array of strings. */
+public MsgpackWriter strings(Collection<String> values) { arrayHeader(values.size()); values.forEach(this::string); return this; }
+
+/** Writes a map of strings. */
+public MsgpackWriter stringMap(Map<String, String> map) { mapHeader(map.size()); map.forEach((key, value) -> string(key).string(value)); return this; }
 
   /** Writes a raw value. */
   public MsgpackWriter bytes(Bytes value) {

@@ -4,7 +4,6 @@ import io.paceline.catalog.Bytes;
 import io.paceline.common.collect.OrderedMap;
 import io.paceline.gossip.message.ConflictResponse;
 import io.paceline.gossip.message.Coordinate;
-import io.paceline.gossip.message.KeyRequest;
 import io.paceline.gossip.message.KeyResponse;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.QueryFilter;
@@ -35,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  * byte. Maps keep the order that they have on the wire. Keys are written in order. Stateless.
  */
 public final class SerfCodec {
-
   /** The byte that precedes the tags in a member's meta. */
   private static final int TAGS = 0xff;
 
@@ -53,65 +51,18 @@ public final class SerfCodec {
 
   private static final int FILTER_TAG = 1;
 
-  private static final @Nullable SerfMessageType[] BY_CODE = typesByCode();
+private static final List<SerfMessageType> TYPES = List.of(SerfMessageType.values());
 
-  private static final FieldNames INTENT_FIELDS = FieldNames.of("LTime", "Node", "Prune");
 
-  private static final FieldNames USER_EVENT_FIELDS =
-      FieldNames.of("CC", "LTime", "Name", "Payload");
 
-  private static final FieldNames QUERY_FIELDS =
-      FieldNames.of(
-          "Addr",
-          "Filters",
-          "Flags",
-          "From",
-          "ID",
-          "LTime",
-          "Name",
-          "Payload",
-          "Port",
-          "RelayFactor",
-          "SourceNode",
-          "Timeout");
 
-  private static final FieldNames RELAY_FIELDS =
-      FieldNames.of("DestAddr", "DestName", "IP", "Port");
 
-  private static final FieldNames STATE_FIELDS =
-      FieldNames.of(
-          "EventLTime",
-          "Events",
-          "LTime",
-          "LeftMembers",
-          "Name",
-          "Payload",
-          "QueryLTime",
-          "StatusLTimes");
 
-  private static final FieldNames FILTER_FIELDS = FieldNames.of("Expr", "Tag");
 
-  private static final FieldNames KEY_FIELDS =
-      FieldNames.of("Key", "Keys", "Message", "PrimaryKey", "Result");
 
-  private static final FieldNames CONFLICT_FIELDS =
-      FieldNames.of(
-          "Addr",
-          "DelegateCur",
-          "DelegateMax",
-          "DelegateMin",
-          "Name",
-          "Port",
-          "ProtocolCur",
-          "ProtocolMax",
-          "ProtocolMin",
-          "Status",
-          "Tags");
 
   private static final String ROLE = "role";
 
-  private static final FieldNames COORDINATE_FIELDS =
-      FieldNames.of("Adjustment", "Error", "Height", "Vec");
 
   private static final Vector NO_VECTOR = Vector.of();
 
@@ -119,11 +70,6 @@ public final class SerfCodec {
 
   public static Bytes encode(SerfMessage message) {
     MsgpackWriter out = new MsgpackWriter();
-    write(out, message);
-    return out.toBytes();
-  }
-
-  private static void write(MsgpackWriter out, SerfMessage message) {
     out.rawByte(message.type().code());
     switch (message.type()) {
       case LEAVE_INTENT -> writeBody(out, (LeaveIntent) message);
@@ -132,8 +78,7 @@ public final class SerfCodec {
       case USER_EVENT -> writeBody(out, (UserEventMessage) message);
       case QUERY -> writeBody(out, (QueryMessage) message);
       case QUERY_RESPONSE -> writeBody(out, (QueryResponse) message);
-      case RELAY -> writeBody(out, (Relay) message);
-    }
+      case RELAY -> writeBody(out, (Relay) message); } return out.toBytes();
   }
 
   /** Reads the body of a user message, or the user state of a push/pull. */
@@ -158,29 +103,16 @@ public final class SerfCodec {
     return new MsgpackReader(bytes.toByteArray());
   }
 
-  private static SerfMessageType type(int code) throws WireFormatException {
-    @Nullable SerfMessageType type = BY_CODE[code];
-    if (type == null) {
-      throw new WireFormatException(Reason.UNKNOWN_TYPE, "Serf message type " + code);
-    }
-    return type;
-  }
+private static SerfMessageType type(int code) throws WireFormatException {
+for (SerfMessageType type : TYPES) { if (type.code() == code) { return type; } }
+throw new WireFormatException(Reason.UNKNOWN_TYPE, "Serf message type " + code); }
 
-  private static @Nullable SerfMessageType[] typesByCode() {
-    @Nullable SerfMessageType[] types = new @Nullable SerfMessageType[256];
-    for (SerfMessageType type : SerfMessageType.values()) {
-      types[type.code()] = type;
-    }
-    return types;
-  }
 
-  /** Reads a payload's first byte and checks that it has the expected value. */
-  private static void expect(MsgpackReader in, int code) throws WireFormatException {
-    int found = in.rawByte();
-    if (found != code) {
-      throw new WireFormatException(Reason.UNKNOWN_TYPE, "first byte " + found + ", not " + code);
-    }
-  }
+/** Checks a payload's first byte, and returns a reader for the rest. */
+static MsgpackReader after(int code, Bytes payload) throws WireFormatException {
+MsgpackReader in = reader(payload); int found = in.rawByte();
+if (found != code) { throw new WireFormatException(Reason.UNKNOWN_TYPE, "first byte " + found + ", not " + code); }
+return in; }
 
   // ---- intents ----
 
@@ -202,7 +134,7 @@ public final class SerfCodec {
     String node = "";
     boolean prune = false;
     for (int entries = in.mapHeader(); entries > 0; entries--) {
-      switch (in.fieldName(INTENT_FIELDS)) {
+      switch (in.fieldName()) {
         case "LTime" -> lTime = in.uint64();
         case "Node" -> node = MemberNames.read(in);
         case "Prune" -> prune = in.bool();
@@ -234,7 +166,7 @@ public final class SerfCodec {
     Bytes payload = Bytes.EMPTY;
     boolean coalesce = false;
     for (int entries = in.mapHeader(); entries > 0; entries--) {
-      switch (in.fieldName(USER_EVENT_FIELDS)) {
+      switch (in.fieldName()) {
         case "CC" -> coalesce = in.bool();
         case "LTime" -> lTime = in.uint64();
         case "Name" -> name = in.string();
@@ -268,9 +200,7 @@ public final class SerfCodec {
       return;
     }
     out.arrayHeader(filters.size());
-    for (Bytes filter : filters) {
-      out.bytes(filter);
-    }
+    filters.forEach(out::bytes);
   }
 
   private static QueryMessage readQuery(MsgpackReader in) throws WireFormatException {
@@ -286,7 +216,7 @@ public final class SerfCodec {
     String name = "";
     Bytes payload = Bytes.EMPTY;
     for (int entries = in.mapHeader(); entries > 0; entries--) {
-      switch (in.fieldName(QUERY_FIELDS)) {
+      switch (in.fieldName()) {
         case "LTime" -> lTime = in.uint64();
         case "ID" -> id = in.uint32();
         case "Addr" -> ip = SharedFields.ip(in);
@@ -319,16 +249,9 @@ public final class SerfCodec {
    * that the query is forwarded to.
    */
   private static List<Bytes> readFilters(MsgpackReader in) throws WireFormatException {
-    int count = in.arrayHeader(WireLimits.QUERY_FILTERS);
-    List<Bytes> filters = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      Bytes filter = in.bytes();
-      if (filter.isEmpty()) {
-        throw SharedFields.invalid("empty filter");
-      }
-      filters.add(filter);
-    }
-    return filters;
+    List<Bytes> filters = in.list(WireLimits.QUERY_FILTERS, MsgpackReader::bytes);
+if (filters.contains(Bytes.EMPTY)) { throw SharedFields.invalid("empty filter"); }
+return filters;
   }
 
   private static void writeBody(MsgpackWriter out, QueryResponse response) {
@@ -347,7 +270,7 @@ public final class SerfCodec {
     long flags = 0;
     Bytes payload = Bytes.EMPTY;
     for (int entries = in.mapHeader(); entries > 0; entries--) {
-      switch (in.fieldName(QUERY_FIELDS)) {
+      switch (in.fieldName()) {
         case "LTime" -> lTime = in.uint64();
         case "ID" -> id = in.uint32();
         case "From" -> from = MemberNames.read(in);
@@ -381,7 +304,7 @@ public final class SerfCodec {
     @Nullable PeerAddress destination = null;
     String name = "";
     for (int entries = in.mapHeader(); entries > 0; entries--) {
-      switch (in.fieldName(RELAY_FIELDS)) {
+      switch (in.fieldName()) {
         case "DestAddr" -> destination = readAddress(in);
         case "DestName" -> name = MemberNames.readOptional(in);
         default -> in.skip();
@@ -390,14 +313,15 @@ public final class SerfCodec {
     if (destination == null) {
       throw SharedFields.invalid("no address");
     }
-    return new Relay(destination, name, readRelayed(in));
+    if (in.remaining() == 0) { throw new WireFormatException(Reason.EMPTY, "nothing to relay"); }
+return new Relay(destination, name, in.rawBytes(in.remaining()));
   }
 
   private static PeerAddress readAddress(MsgpackReader in) throws WireFormatException {
     @Nullable InetAddress ip = null;
     int port = 0;
     for (int entries = in.mapHeader(); entries > 0; entries--) {
-      switch (in.fieldName(RELAY_FIELDS)) {
+      switch (in.fieldName()) {
         case "IP" -> ip = SharedFields.ip(in);
         case "Port" -> port = in.uint16();
         default -> in.skip(); // the zone of a link-local address means nothing to others
@@ -406,12 +330,6 @@ public final class SerfCodec {
     return SharedFields.address(ip, port);
   }
 
-  private static Bytes readRelayed(MsgpackReader in) throws WireFormatException {
-    if (in.remaining() == 0) {
-      throw new WireFormatException(Reason.EMPTY, "nothing to relay");
-    }
-    return in.rawBytes(in.remaining());
-  }
 
   // ---- the state in a push/pull ----
 
@@ -428,8 +346,7 @@ public final class SerfCodec {
       writeBody(out, events);
     }
     out.string("LTime").uint64(state.lTime());
-    out.string("LeftMembers").arrayHeader(state.leftMembers().size());
-    state.leftMembers().forEach(out::string);
+    out.string("LeftMembers").strings(state.leftMembers());
     out.string("QueryLTime").uint64(state.queryLTime());
     out.string("StatusLTimes").mapHeader(state.statusLTimes().size());
     state.statusLTimes().forEach((name, lTime) -> out.string(name).uint64(lTime));
@@ -454,7 +371,7 @@ public final class SerfCodec {
     List<EventsAt> events = List.of();
     long queryLTime = 0;
     for (int entries = in.mapHeader(); entries > 0; entries--) {
-      switch (in.fieldName(STATE_FIELDS)) {
+      switch (in.fieldName()) {
         case "LTime" -> lTime = in.uint64();
         case "StatusLTimes" -> statusLTimes = readStatusLTimes(in);
         case "LeftMembers" -> leftMembers = readLeftMembers(in);
@@ -530,34 +447,20 @@ public final class SerfCodec {
 
   private static EventsAt readEventsAt(MsgpackReader in, int eventsMax) throws WireFormatException {
     long lTime = 0;
-    List<Event> events = new ArrayList<>();
+    List<Event> events = List.of();
     for (int entries = in.mapHeader(); entries > 0; entries--) {
-      switch (in.fieldName(STATE_FIELDS)) {
+      switch (in.fieldName()) {
         case "LTime" -> lTime = in.uint64();
-        case "Events" -> {
-          events.clear(); // a repeated key replaces what it said before
-          for (int count = in.arrayHeader(eventsMax); count > 0; count--) {
-            events.add(readEvent(in));
-          }
-        }
+        case "Events" -> events = in.list(eventsMax, SerfCodec::readEvent);
         default -> in.skip();
       }
     }
     return new EventsAt(lTime, events);
   }
 
-  private static Event readEvent(MsgpackReader in) throws WireFormatException {
-    String name = "";
-    Bytes payload = Bytes.EMPTY;
-    for (int entries = in.mapHeader(); entries > 0; entries--) {
-      switch (in.fieldName(STATE_FIELDS)) {
-        case "Name" -> name = in.string();
-        case "Payload" -> payload = in.bytes();
-        default -> in.skip();
-      }
-    }
-    return new Event(name, payload);
-  }
+/** Reads a remembered event, which has a subset of the fields of a gossiped one. */
+private static Event readEvent(MsgpackReader in) throws WireFormatException {
+UserEventMessage event = readUserEvent(in); return new Event(event.name(), event.payload()); }
 
   // ---- filters of queries ----
 
@@ -570,8 +473,7 @@ public final class SerfCodec {
   public static Bytes encodeFilter(QueryFilter filter) {
     MsgpackWriter out = new MsgpackWriter();
     if (filter instanceof QueryFilter.Nodes nodes) {
-      out.rawByte(FILTER_NODES).arrayHeader(nodes.names().size());
-      nodes.names().forEach(out::string);
+      out.rawByte(FILTER_NODES).strings(nodes.names());
     } else if (filter instanceof QueryFilter.Tag tag) {
       out.rawByte(FILTER_TAG).mapHeader(2);
       out.string("Expr").string(tag.expression());
@@ -584,26 +486,18 @@ public final class SerfCodec {
     MsgpackReader in = reader(payload);
     int type = in.rawByte();
     return switch (type) {
-      case FILTER_NODES -> readNodes(in);
+      case FILTER_NODES -> new QueryFilter.Nodes(in.list(MsgpackReader::string));
       case FILTER_TAG -> readTag(in);
       default -> throw new WireFormatException(Reason.UNKNOWN_TYPE, "filter type " + type);
     };
   }
 
-  private static QueryFilter readNodes(MsgpackReader in) throws WireFormatException {
-    int count = in.arrayHeader();
-    List<String> names = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      names.add(in.string());
-    }
-    return new QueryFilter.Nodes(names);
-  }
 
   private static QueryFilter readTag(MsgpackReader in) throws WireFormatException {
     String tag = "";
     String expression = "";
     for (int entries = in.mapHeader(); entries > 0; entries--) {
-      switch (in.fieldName(FILTER_FIELDS)) {
+      switch (in.fieldName()) {
         case "Tag" -> tag = in.string();
         case "Expr" -> expression = in.string();
         default -> in.skip();
@@ -620,57 +514,48 @@ public final class SerfCodec {
    * 07 | {Key}      08 | {Keys, Message, PrimaryKey, Result}
    */
 
-  public static Bytes encodeKeyRequest(KeyRequest request) {
+  /** Encodes the key to operate on, which is empty if keys are only listed. */
+public static Bytes encodeKeyRequest(Bytes key) {
     MsgpackWriter out = new MsgpackWriter();
     out.rawByte(KEY_REQUEST).mapHeader(1);
-    out.string("Key").bytes(request.key());
+    out.string("Key").bytes(key);
     return out.toBytes();
   }
 
-  public static KeyRequest decodeKeyRequest(Bytes payload) throws WireFormatException {
-    MsgpackReader in = reader(payload);
-    expect(in, KEY_REQUEST);
+  public static Bytes decodeKeyRequest(Bytes payload) throws WireFormatException {
+    MsgpackReader in = after(KEY_REQUEST, payload);
     Bytes key = Bytes.EMPTY;
     for (int entries = in.mapHeader(); entries > 0; entries--) {
-      switch (in.fieldName(KEY_FIELDS)) {
+      switch (in.fieldName()) {
         case "Key" -> key = in.bytes();
         default -> in.skip();
       }
     }
-    return new KeyRequest(key);
+    return key;
   }
 
   public static Bytes encodeKeyResponse(KeyResponse response) {
     MsgpackWriter out = new MsgpackWriter();
     out.rawByte(KEY_RESPONSE).mapHeader(4);
-    writeKeys(out.string("Keys"), response.keys());
+    if (response.keys().isEmpty()) { out.string("Keys").nil(); } else { out.string("Keys").strings(response.keys()); }
     out.string("Message").string(response.message());
     out.string("PrimaryKey").string(response.primaryKey());
     out.string("Result").bool(response.result());
     return out.toBytes();
   }
 
-  private static void writeKeys(MsgpackWriter out, List<String> keys) {
-    if (keys.isEmpty()) {
-      out.nil();
-      return;
-    }
-    out.arrayHeader(keys.size());
-    keys.forEach(out::string);
-  }
 
   public static KeyResponse decodeKeyResponse(Bytes payload) throws WireFormatException {
-    MsgpackReader in = reader(payload);
-    expect(in, KEY_RESPONSE);
+    MsgpackReader in = after(KEY_RESPONSE, payload);
     boolean result = false;
     String message = "";
     List<String> keys = List.of();
     String primaryKey = "";
     for (int entries = in.mapHeader(); entries > 0; entries--) {
-      switch (in.fieldName(KEY_FIELDS)) {
+      switch (in.fieldName()) {
         case "Result" -> result = in.bool();
         case "Message" -> message = in.string();
-        case "Keys" -> keys = readKeys(in);
+        case "Keys" -> keys = in.list(MsgpackReader::string);
         case "PrimaryKey" -> primaryKey = in.string();
         default -> in.skip();
       }
@@ -678,14 +563,6 @@ public final class SerfCodec {
     return new KeyResponse(result, message, keys, primaryKey);
   }
 
-  private static List<String> readKeys(MsgpackReader in) throws WireFormatException {
-    int count = in.arrayHeader();
-    List<String> keys = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      keys.add(in.string());
-    }
-    return keys;
-  }
 
   // ---- the conflict query ----
 
@@ -716,46 +593,10 @@ public final class SerfCodec {
     out.string("ProtocolMax").uint64(versions.protocolMax());
     out.string("ProtocolMin").uint64(versions.protocolMin());
     out.string("Status").uint64(member.status());
-    writeTags(out.string("Tags"), member.tags());
+    out.string("Tags").stringMap(member.tags());
   }
 
-  public static Optional<ConflictResponse> decodeConflictResponse(Bytes payload)
-      throws WireFormatException {
-    MsgpackReader in = reader(payload);
-    expect(in, CONFLICT_RESPONSE);
-    return in.tryNil() ? Optional.empty() : Optional.of(readMember(in));
-  }
 
-  private static ConflictResponse readMember(MsgpackReader in) throws WireFormatException {
-    String name = "";
-    @Nullable InetAddress ip = null;
-    int port = 0;
-    Map<String, String> tags = Map.of();
-    int status = 0;
-    int[] versions = new int[6]; // in the order of Versions
-    for (int entries = in.mapHeader(); entries > 0; entries--) {
-      switch (in.fieldName(CONFLICT_FIELDS)) {
-        case "Name" -> name = MemberNames.read(in);
-        case "Addr" -> ip = SharedFields.ip(in);
-        case "Port" -> port = in.uint16();
-        case "Tags" -> tags = readTags(in);
-        case "Status" -> status = in.uint8();
-        case "ProtocolMin" -> versions[0] = in.uint8();
-        case "ProtocolMax" -> versions[1] = in.uint8();
-        case "ProtocolCur" -> versions[2] = in.uint8();
-        case "DelegateMin" -> versions[3] = in.uint8();
-        case "DelegateMax" -> versions[4] = in.uint8();
-        case "DelegateCur" -> versions[5] = in.uint8();
-        default -> in.skip();
-      }
-    }
-    return new ConflictResponse(
-        MemberNames.required(name),
-        SharedFields.address(ip, port),
-        tags,
-        status,
-        new Versions(versions[0], versions[1], versions[2], versions[3], versions[4], versions[5]));
-  }
 
   // ---- tags ----
 
@@ -767,17 +608,8 @@ public final class SerfCodec {
    */
 
   /** Encodes a member's tags as its meta. */
-  public static Bytes encodeTags(Map<String, String> tags) {
-    MsgpackWriter out = new MsgpackWriter();
-    out.rawByte(TAGS);
-    writeTags(out, tags);
-    return out.toBytes();
-  }
+public static Bytes encodeTags(Map<String, String> tags) { return new MsgpackWriter().rawByte(TAGS).stringMap(tags).toBytes(); }
 
-  private static void writeTags(MsgpackWriter out, Map<String, String> tags) {
-    out.mapHeader(tags.size());
-    tags.forEach((name, value) -> out.string(name).string(value));
-  }
 
   /**
    * Decodes a member's metadata into tags. Metadata without the tag marker is treated as a legacy
@@ -787,19 +619,9 @@ public final class SerfCodec {
     if (meta.isEmpty() || meta.at(0) != TAGS) {
       return OrderedMap.copyOf(Map.of(ROLE, meta.utf8()));
     }
-    MsgpackReader in = new MsgpackReader(meta.toByteArray());
-    expect(in, TAGS);
-    return OrderedMap.copyOf(readTags(in));
+    return OrderedMap.copyOf(after(TAGS, meta).stringMap());
   }
 
-  private static Map<String, String> readTags(MsgpackReader in) throws WireFormatException {
-    Map<String, String> tags = new LinkedHashMap<>();
-    for (int entries = in.mapHeader(); entries > 0; entries--) {
-      String name = in.string();
-      tags.put(name, in.string());
-    }
-    return tags;
-  }
 
   // ---- coordinates ----
 
@@ -825,14 +647,13 @@ public final class SerfCodec {
   }
 
   public static Coordinate decodeCoordinate(Bytes payload) throws WireFormatException {
-    MsgpackReader in = reader(payload);
-    expect(in, COORDINATE);
+    MsgpackReader in = after(COORDINATE, payload);
     Vector vector = NO_VECTOR;
     double error = 0;
     double adjustment = 0;
     double height = 0;
     for (int entries = in.mapHeader(); entries > 0; entries--) {
-      switch (in.fieldName(COORDINATE_FIELDS)) {
+      switch (in.fieldName()) {
         case "Vec" -> vector = readVector(in);
         case "Error" -> error = in.float64();
         case "Adjustment" -> adjustment = in.float64();

@@ -1,5 +1,7 @@
 package io.paceline.gossip.wire;
 
+import java.nio.ByteBuffer;
+import static java.util.Objects.requireNonNull;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.wire.WireFormatException.Reason;
 import java.util.function.Consumer;
@@ -76,7 +78,7 @@ public final class StreamCodec {
     if (keyring == null) {
       System.arraycopy(body.array(), 0, stream, start, body.size());
     } else {
-      putSealedHeader(stream, start, sealed);
+      ByteBuffer.wrap(stream, start, SEALED_HEADER_BYTES).put((byte) SEALED_TYPE).putInt(sealed);
       sealedBlock.seal(
           body.array(),
           body.size(),
@@ -88,12 +90,6 @@ public final class StreamCodec {
     return stream;
   }
 
-  private static void putSealedHeader(byte[] stream, int at, int length) {
-    stream[at] = SEALED_TYPE;
-    for (int i = 1; i < SEALED_HEADER_BYTES; i++) {
-      stream[at + i] = (byte) (length >>> (8 * (SEALED_HEADER_BYTES - 1 - i)));
-    }
-  }
 
   /** Returns the AES-GCM associated data: the five-byte block header followed by the label. */
   private byte[] associated(byte[] stream, int header) {
@@ -135,10 +131,8 @@ public final class StreamCodec {
 
   /** Decrypts the complete sealed block whose header is at the given index. */
   byte[] open(byte[] in, int header, int length) throws WireFormatException {
-    @Nullable Keyring keyring = options.keyring();
-    if (keyring == null) {
-      throw new IllegalStateException("a sealed block was accepted without a keyring");
-    }
+    Keyring keyring = requireNonNull(options.keyring()); // isSealed has checked it
+ 
     return sealedBlock.open(
         in, header + SEALED_HEADER_BYTES, length, keyring.snapshot(), associated(in, header));
   }

@@ -1,5 +1,6 @@
 package io.paceline.gossip.wire;
 
+import java.nio.ByteBuffer;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.MessageType;
 import io.paceline.gossip.wire.WireFormatException.Reason;
@@ -124,7 +125,7 @@ public final class StreamDecoder {
     }
     sealed = codec.isSealed(buffer[start] & 0xff);
     if (!sealed) {
-      scanner = new BodyScanner(start);
+      scanner = new BodyScanner(buffer[start] & 0xff, start + 1);
     }
     return true;
   }
@@ -133,9 +134,7 @@ public final class StreamDecoder {
     if (size - start < StreamCodec.SEALED_HEADER_BYTES) {
       return null;
     }
-    MsgpackReader header =
-        new MsgpackReader(buffer, start + 1, StreamCodec.SEALED_HEADER_BYTES - 1);
-    long length = header.bigEndian(StreamCodec.SEALED_HEADER_BYTES - 1);
+    long length = Integer.toUnsignedLong(ByteBuffer.wrap(buffer).getInt(start + 1));
     if (length > WireLimits.STREAM_BYTES) {
       throw tooLarge();
     }
@@ -187,72 +186,23 @@ public final class StreamDecoder {
    * It starts with one map. In a push/pull, the announced number of maps follows. A push/pull or
    * user message then has the announced number of bytes.
    */
-  private static final class BodyScanner {
-    private enum Awaited {
-      TYPE,
-      HEADER,
-      NODES,
-      TAIL,
-      NOTHING
-    }
+private static final class BodyScanner {
+private final int type; private final int headerStart; private final MsgpackScanner values = new MsgpackScanner();
+private boolean hasHeader; private int tailBytes;
 
-    private final int start;
-    private final MsgpackScanner values = new MsgpackScanner();
+BodyScanner(int type, int headerStart) throws WireFormatException {
+this.type = type == Compression.TYPE ? type : StreamMessageCodec.type(type).code();
+this.headerStart = headerStart; values.await(1, headerStart); }
 
-    private Awaited awaited = Awaited.TYPE;
-    private int tailBytes;
+/** Returns whether the message is complete. The array must still contain the bytes from earlier calls. */
+boolean isComplete(byte[] in, int end) throws WireFormatException {
+if (!hasHeader && values.pass(in, end)) { hasHeader = true; readHeader(new MsgpackReader(in, headerStart, values.position() - headerStart)); }
+return hasHeader && values.pass(in, end) && end - values.position() >= tailBytes; }
 
-    /** Creates a scanner for a message whose type byte is at the index. */
-    BodyScanner(int start) {
-      this.start = start;
-    }
-
-    /**
-     * Returns whether the message is complete. The array must still contain the bytes from earlier
-     * calls.
-     */
-    boolean isComplete(byte[] in, int end) throws WireFormatException {
-      while (awaited != Awaited.NOTHING && pass(in, end)) {}
-      return awaited == Awaited.NOTHING;
-    }
-
-    /** Scans the next part of the message, and returns whether it was complete. */
-    private boolean pass(byte[] in, int end) throws WireFormatException {
-      return switch (awaited) {
-        case TYPE -> end > start && passType(in);
-        case HEADER -> values.pass(in, end) && passHeader(in);
-        case NODES -> values.pass(in, end) && then(Awaited.TAIL);
-        case TAIL -> end - values.position() >= tailBytes && then(Awaited.NOTHING);
-        case NOTHING -> false;
-      };
-    }
-
-    private boolean passType(byte[] in) throws WireFormatException {
-      int type = in[start] & 0xff;
-      if (type != Compression.TYPE) {
-        StreamMessageCodec.type(type);
-      }
-      values.await(1, start + 1);
-      return then(Awaited.HEADER);
-    }
-
-    private boolean passHeader(byte[] in) throws WireFormatException {
-      int end = values.position();
-      MsgpackReader header = new MsgpackReader(in, start + 1, end - start - 1);
-      int type = in[start];
-      if (type == MessageType.PUSH_PULL.code()) {
-        StreamMessageCodec.PushPullHeader counts = StreamMessageCodec.readPushPullHeader(header);
-        values.await(counts.nodes(), end);
-        tailBytes = counts.userStateBytes();
-      } else if (type == MessageType.USER.code()) {
-        tailBytes = StreamMessageCodec.readUserHeader(header);
-      }
-      return then(Awaited.NODES);
-    }
-
-    private boolean then(Awaited next) {
-      awaited = next;
-      return true;
-    }
-  }
+private void readHeader(MsgpackReader header) throws WireFormatException {
+if (type == MessageType.PUSH_PULL.code()) {
+StreamMessageCodec.PushPullHeader counts = StreamMessageCodec.readPushPullHeader(header);
+values.await(counts.nodes(), values.position()); tailBytes = counts.userStateBytes();
+} else if (type == MessageType.USER.code()) { tailBytes = StreamMessageCodec.readUserHeader(header); } }
+}
 }

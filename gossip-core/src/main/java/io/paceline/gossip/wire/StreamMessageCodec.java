@@ -23,11 +23,6 @@ import org.jspecify.annotations.Nullable;
  * datagram. A user message is length-prefixed, because nothing else marks its end.
  */
 final class StreamMessageCodec {
-  private static final FieldNames FIELDS = FieldNames.of("Error", "UserMsgLen");
-
-  private static final FieldNames HEADER_FIELDS = FieldNames.of("Join", "Nodes", "UserStateLen");
-  private static final FieldNames NODE_FIELDS =
-      FieldNames.of("Addr", "Incarnation", "Meta", "Name", "Port", "State", "Vsn");
   private static final SwimState[] STATES = SwimState.values();
 
   private StreamMessageCodec() {}
@@ -54,8 +49,8 @@ final class StreamMessageCodec {
   static Message read(MsgpackReader in, Consumer<WireFormatException> problems)
       throws WireFormatException {
     return switch (type(in.rawByte())) {
-      case PING -> MessageCodec.readPing(in);
-      case ACK -> MessageCodec.readAck(in);
+      case PING -> new MessageCodec.ProbeFields(in).ping();
+      case ACK -> new MessageCodec.ProbeFields(in).ack();
       case PUSH_PULL -> readPushPull(in, problems);
       case USER -> new UserMessage(in.rawBytes(readUserHeader(in)));
       case ERROR -> readError(in);
@@ -78,7 +73,7 @@ final class StreamMessageCodec {
   static int readUserHeader(MsgpackReader in) throws WireFormatException {
     int length = 0;
     for (int entries = in.mapHeader(); entries > 0; entries--) {
-      switch (in.fieldName(FIELDS)) {
+      switch (in.fieldName()) {
         case "UserMsgLen" -> length = in.size(WireLimits.STREAM_BYTES);
         default -> in.skip();
       }
@@ -89,7 +84,7 @@ final class StreamMessageCodec {
   private static ErrorMessage readError(MsgpackReader in) throws WireFormatException {
     String error = "";
     for (int entries = in.mapHeader(); entries > 0; entries--) {
-      switch (in.fieldName(FIELDS)) {
+      switch (in.fieldName()) {
         case "Error" -> error = in.string();
         default -> in.skip();
       }
@@ -154,7 +149,7 @@ final class StreamMessageCodec {
     int nodes = 0;
     int userStateBytes = 0;
     for (int entries = in.mapHeader(); entries > 0; entries--) {
-      switch (in.fieldName(HEADER_FIELDS)) {
+      switch (in.fieldName()) {
         case "Join" -> join = in.bool();
         case "Nodes" -> nodes = in.size(WireLimits.PUSH_PULL_NODES);
         case "UserStateLen" -> userStateBytes = in.size(WireLimits.STREAM_BYTES);
@@ -175,7 +170,7 @@ final class StreamMessageCodec {
       }
       problems.accept(e);
       in.rewind(start);
-      in.skip(); // fails for what is not even msgpack
+      in.skip(); // throws if the entry is not valid msgpack
       return null;
     }
   }
@@ -189,7 +184,7 @@ final class StreamMessageCodec {
     SwimState state = SwimState.ALIVE;
     Versions versions = Versions.UNKNOWN;
     for (int entries = in.mapHeader(); entries > 0; entries--) {
-      switch (in.fieldName(NODE_FIELDS)) {
+      switch (in.fieldName()) {
         case "Name" -> name = MemberNames.read(in);
         case "Addr" -> ip = SharedFields.ip(in);
         case "Port" -> port = in.uint16();

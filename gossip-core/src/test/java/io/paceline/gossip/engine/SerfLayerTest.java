@@ -1,5 +1,6 @@
 package io.paceline.gossip.engine;
 
+import io.paceline.gossip.cluster.KeyringReport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
@@ -96,14 +97,14 @@ class SerfLayerTest {
   void without_encryption_every_member_reports_no_keys() {
     a.command(new Command.OperateKeys(7, KeyOperation.LIST, Bytes.EMPTY));
     net.until(() -> a.emitted.stream().anyMatch(KeysOperated.class::isInstance), 10);
-    KeyResponses report =
+    KeyringReport report =
         a.emitted.stream()
             .filter(KeysOperated.class::isInstance)
-            .map(event -> ((KeysOperated) event).responses())
+            .map(event -> ((KeysOperated) event).report())
             .findFirst()
             .orElseThrow();
-    assertThat(report.responses()).containsOnlyKeys("a", "b", "c");
-    assertThat(report.report().isComplete()).isFalse();
+    assertThat(report.responded()).containsExactlyInAnyOrder("a", "b", "c");
+    assertThat(report.isComplete()).isFalse();
   }
 
   @Test

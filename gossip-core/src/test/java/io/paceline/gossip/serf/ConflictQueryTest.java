@@ -9,6 +9,7 @@ import io.paceline.gossip.message.SerfMessage.QueryResponse;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.wire.SerfCodec;
+import io.paceline.gossip.wire.ConflictResponses;
 import io.paceline.gossip.wire.WireFormatException;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,7 @@ class ConflictQueryTest {
             Bytes.utf8(name)));
     QueryResponse response = (QueryResponse) a.sentTo(TestSerf.B).get(0);
     try {
-      return SerfCodec.decodeConflictResponse(response.payload());
+      return ConflictResponses.decode(response.payload());
     } catch (WireFormatException e) {
       throw new AssertionError(e);
     }

@@ -1,9 +1,9 @@
 package io.paceline.gossip.serf;
 
+import io.paceline.gossip.cluster.KeyringReport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.message.KeyRequest;
 import io.paceline.gossip.message.KeyResponse;
 import io.paceline.gossip.message.SerfMessage.QueryMessage;
 import io.paceline.gossip.message.SerfMessage.QueryResponse;
@@ -95,7 +95,7 @@ class KeyQueriesTest {
   }
 
   private KeyResponse ask(String name, Bytes key) {
-    return ask(a, name, SerfCodec.encodeKeyRequest(new KeyRequest(key)));
+    return ask(a, name, SerfCodec.encodeKeyRequest(key));
   }
 
   @Test
@@ -148,7 +148,7 @@ class KeyQueriesTest {
 
   // ---- the operator's side ----
 
-  private final List<KeyResponses> reports = new ArrayList<>();
+  private final List<KeyringReport> reports = new ArrayList<>();
 
   private QueryMessage operate(KeyOperation operation, Bytes key) {
     a.serf.operateKeys(a.nowNanos, operation, key, reports::add);
@@ -169,8 +169,8 @@ class KeyQueriesTest {
     assertThat(reports).isEmpty();
     answer(query, "b", DONE);
     assertThat(reports).hasSize(1);
-    assertThat(reports.get(0).report().isComplete()).isTrue();
-    assertThat(reports.get(0).responses()).containsOnlyKeys("a", "b");
+    assertThat(reports.get(0).isComplete()).isTrue();
+    assertThat(reports.get(0).responded()).containsExactlyInAnyOrder("a", "b");
     a.pass(Duration.ofSeconds(10));
     assertThat(reports).hasSize(1);
   }
@@ -180,7 +180,7 @@ class KeyQueriesTest {
     operate(KeyOperation.INSTALL, key(7));
     a.pass(Duration.ofSeconds(10));
     assertThat(reports).hasSize(1);
-    assertThat(reports.get(0).report().isComplete()).isFalse();
+    assertThat(reports.get(0).isComplete()).isFalse();
     assertThat(reports.get(0).unresponsive()).containsExactly("b");
   }
 
@@ -189,7 +189,7 @@ class KeyQueriesTest {
     QueryMessage query = operate(KeyOperation.USE, key(0));
     answer(query, "b", new KeyResponse(false, "no", List.of(), ""));
     assertThat(reports).hasSize(1);
-    assertThat(reports.get(0).report().isComplete()).isFalse();
+    assertThat(reports.get(0).isComplete()).isFalse();
   }
 
   @Test
@@ -197,12 +197,12 @@ class KeyQueriesTest {
     TestSerf alone = new TestSerf(SerfConfig.DEFAULT, keys);
     alone.serf.operateKeys(0, KeyOperation.LIST, Bytes.EMPTY, reports::add);
     assertThat(reports).hasSize(1);
-    assertThat(reports.get(0).report().isComplete()).isTrue();
+    assertThat(reports.get(0).isComplete()).isTrue();
   }
 
   private KeyResponse install(TestSerf node, long time) {
     lTime = time;
-    return ask(node, "_serf_install-key", SerfCodec.encodeKeyRequest(new KeyRequest(key(9))));
+    return ask(node, "_serf_install-key", SerfCodec.encodeKeyRequest(key(9)));
   }
 
   private static SerfState queryClock(long time) {

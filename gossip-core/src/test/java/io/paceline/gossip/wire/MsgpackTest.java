@@ -227,13 +227,13 @@ class MsgpackTest {
   }
 
   @Test
-  void field_names_are_found_by_their_bytes_and_letter_case() throws Exception {
-    FieldNames names = FieldNames.of("Node", "SeqNo", "Nack");
-    assertThat(reader("a44e6f6465").fieldName(names)).isSameAs("Node");
-    assertThat(reader("a55365714e6f").fieldName(names)).isSameAs("SeqNo");
-    assertThat(reader("a57365714e6f").fieldName(names)).isEqualTo(FieldNames.UNKNOWN);
-    assertFails(Reason.MALFORMED, () -> reader("01").fieldName(names));
-  }
+void a_field_name_keeps_its_case_and_an_oversized_one_is_skipped() throws Exception {
+assertThat(reader("a55365714e6f").fieldName()).isEqualTo("SeqNo");
+assertThat(reader("a57365714e6f").fieldName()).isEqualTo("seqNo");
+MsgpackReader oversized = reader("d9ff" + "61".repeat(255));
+assertThat(oversized.fieldName()).isEmpty();
+assertThat(oversized.remaining()).isZero();
+assertFails(Reason.MALFORMED, () -> reader("01").fieldName()); }
 
   @ParameterizedTest
   @ValueSource(

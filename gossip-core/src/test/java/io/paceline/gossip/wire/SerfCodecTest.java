@@ -101,16 +101,16 @@ class SerfCodecTest {
   @Test
   void a_member_that_is_not_known_is_a_nil_in_the_conflict_vote() throws Exception {
     assertThat(SerfCodec.encodeConflictResponse(Optional.empty())).isEqualTo(hex("06c0"));
-    assertThat(SerfCodec.decodeConflictResponse(hex("06c0"))).isEmpty();
+    assertThat(ConflictResponses.decode(hex("06c0"))).isEmpty();
     ConflictResponse known =
         new ConflictResponse("n", address(), Map.of("role", "web"), 1, Versions.SERF);
     Bytes payload = SerfCodec.encodeConflictResponse(Optional.of(known));
-    assertThat(SerfCodec.decodeConflictResponse(payload)).contains(known);
+    assertThat(ConflictResponses.decode(payload)).contains(known);
   }
 
   @Test
   void a_payload_that_starts_with_another_byte_is_rejected() {
-    assertRefused(Reason.UNKNOWN_TYPE, () -> SerfCodec.decodeConflictResponse(hex("07c0")));
+    assertRefused(Reason.UNKNOWN_TYPE, () -> ConflictResponses.decode(hex("07c0")));
     assertRefused(Reason.UNKNOWN_TYPE, () -> SerfCodec.decodeKeyRequest(hex("0680")));
     assertRefused(Reason.UNKNOWN_TYPE, () -> SerfCodec.decodeKeyResponse(hex("0780")));
     assertRefused(Reason.UNKNOWN_TYPE, () -> SerfCodec.decodeCoordinate(hex("0280")));

@@ -39,7 +39,7 @@ public final class SerfFuzz {
     payload(in, SerfCodec::decodeFilter, SerfCodec::encodeFilter);
     payload(in, SerfCodec::decodeKeyRequest, SerfCodec::encodeKeyRequest);
     payload(in, SerfCodec::decodeKeyResponse, SerfCodec::encodeKeyResponse);
-    payload(in, SerfCodec::decodeConflictResponse, SerfCodec::encodeConflictResponse);
+    payload(in, ConflictResponses::decode, SerfCodec::encodeConflictResponse);
   }
 
   @FunctionalInterface

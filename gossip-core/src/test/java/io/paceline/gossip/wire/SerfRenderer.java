@@ -166,7 +166,7 @@ final class SerfRenderer {
       case SerfCodec.KEY_REQUEST ->
           rendered.put(
               "payload",
-              named("keyRequest", object("Key", bytes(SerfCodec.decodeKeyRequest(payload).key()))));
+              named("keyRequest", object("Key", bytes(SerfCodec.decodeKeyRequest(payload)))));
       case SerfCodec.KEY_RESPONSE ->
           rendered.put("payload", named("keyResponse", keys(SerfCodec.decodeKeyResponse(payload))));
       default -> {}
@@ -185,7 +185,7 @@ final class SerfRenderer {
   }
 
   private static Map<String, @Nullable Object> conflict(Bytes payload) throws WireFormatException {
-    Optional<ConflictResponse> response = SerfCodec.decodeConflictResponse(payload);
+    Optional<ConflictResponse> response = ConflictResponses.decode(payload);
     return named("conflictResponse", response.map(SerfRenderer::member).orElse(null));
   }
 

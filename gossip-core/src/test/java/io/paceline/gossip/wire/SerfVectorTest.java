@@ -140,7 +140,7 @@ class SerfVectorTest {
   private static Bytes reencodePayload(Bytes payload) throws WireFormatException {
     return switch (payload.at(0)) {
       case SerfCodec.CONFLICT_RESPONSE ->
-          SerfCodec.encodeConflictResponse(SerfCodec.decodeConflictResponse(payload));
+          SerfCodec.encodeConflictResponse(ConflictResponses.decode(payload));
       case SerfCodec.KEY_REQUEST -> SerfCodec.encodeKeyRequest(SerfCodec.decodeKeyRequest(payload));
       case SerfCodec.KEY_RESPONSE ->
           SerfCodec.encodeKeyResponse(SerfCodec.decodeKeyResponse(payload));

@@ -218,7 +218,7 @@ class WireMutationTest {
         attack(vector, query.payload(), SerfCodec::decodeKeyRequest);
       } else if (message instanceof QueryResponse response) {
         attack(vector, response.payload(), SerfCodec::decodeKeyResponse);
-        attack(vector, response.payload(), SerfCodec::decodeConflictResponse);
+        attack(vector, response.payload(), ConflictResponses::decode);
       }
     }
   }

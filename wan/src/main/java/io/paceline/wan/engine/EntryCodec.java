@@ -60,10 +60,8 @@ final class EntryCodec {
   }
 
   static TopicEntry.Service service(String name, List<String> tags) {
-    MsgpackWriter out = new MsgpackWriter().string(name).arrayHeader(tags.size());
-    tags.forEach(out::string);
     String key = Names.lowerCase(name);
-    Bytes value = out.toBytes();
+    Bytes value = new MsgpackWriter().string(name).strings(tags).toBytes();
     return new TopicEntry.Service(key, hash(key, value), name, List.copyOf(tags), value);
   }
 
@@ -73,10 +71,7 @@ final class EntryCodec {
     if (!Names.isValid(name) || !Names.lowerCase(name).equals(key)) {
       throw new WireFormatException(Reason.INVALID_VALUE, "invalid service name");
     }
-    List<String> tags = new ArrayList<>();
-    for (int left = in.arrayHeader(); left > 0; left--) {
-      tags.add(in.string());
-    }
+    List<String> tags = in.list(MsgpackReader::string);
     return new TopicEntry.Service(key, hash(key, value), name, List.copyOf(tags), value);
   }
 
@@ -85,8 +80,7 @@ final class EntryCodec {
     meta.keySet().removeIf(LanPool::isWanTag);
     MsgpackWriter out = new MsgpackWriter().uint64(SUSPICION_CODES.indexOf(entry.suspicion()));
     out.string(entry.node().address());
-    RecordCodec.writeMap(out, meta);
-    RecordCodec.writeMap(out, entry.node().taggedAddresses());
+    out.stringMap(meta).stringMap(entry.node().taggedAddresses());
     return out.bytes(RecordCodec.encode(entry.instance())).toBytes();
   }
 
@@ -100,8 +94,8 @@ final class EntryCodec {
       Suspicion suspicion = SUSPICION_CODES.get((int) in.uint(SUSPICION_CODES.size() - 1));
       NodeEntry node =
           NodeEntry.builder(node(key), in.string(), topic.datacenter())
-              .meta(RecordCodec.readMap(in))
-              .taggedAddresses(RecordCodec.readMap(in))
+              .meta(in.stringMap())
+              .taggedAddresses(in.stringMap())
               .build();
       ServiceInstance instance = RecordCodec.decode(node.name(), id(key), in.bytes());
       if (!topic.service().equals(Optional.of(Names.lowerCase(instance.service())))

@@ -55,9 +55,6 @@ final class WanCodec {
   private static final List<Unavailable.Reason> REASONS =
       List.of(Unavailable.Reason.NOT_YET, Unavailable.Reason.LIMIT);
 
-  private interface Element<T> {
-    T read(MsgpackReader in) throws WireFormatException;
-  }
 
   private WanCodec() {}
 
@@ -95,7 +92,7 @@ final class WanCodec {
     out.string(hello.name()).int64(hello.nonce()).bool(hello.serving());
     writeRoute(out, hello.self());
     writeNanos(out, hello.policy().staleNanos());
-    writeNames(out, hello.policy().order());
+    out.strings( hello.policy().order());
   }
 
   private static void writeRoute(MsgpackWriter out, Route route) {
@@ -110,10 +107,6 @@ final class WanCodec {
     out.bool(pool.alone());
   }
 
-  private static void writeNames(MsgpackWriter out, List<String> names) {
-    out.arrayHeader(names.size());
-    names.forEach(out::string);
-  }
 
   private static void writeUpdate(MsgpackWriter out, Update update) {
     writeTopic(out, update.topic());
@@ -121,7 +114,7 @@ final class WanCodec {
     writeAge(out.bool(update.complete()), update.ageNanos());
     out.mapHeader(update.entries().size());
     update.entries().forEach((key, value) -> out.string(key).bytes(value));
-    writeNames(out, update.removed());
+    out.strings( update.removed());
   }
 
   private static void writeGateways(MsgpackWriter out, List<Gateway> gateways) {
@@ -157,7 +150,7 @@ final class WanCodec {
       case REFUSAL -> new Refusal(in.string());
       case HEARTBEAT -> new Heartbeat(in.bool(), in.int64(), nanos(in));
       case ROUTE -> route(in);
-      case WITHDRAWAL -> new Withdrawal(folded(in), age(in), pool(in));
+      case WITHDRAWAL -> new Withdrawal(lowerCaseName(in), age(in), pool(in));
       case SUBSCRIBE -> new Subscribe(topic(in), in.int64(), in.bool(), in.int64());
       case UNSUBSCRIBE -> new Unsubscribe(topic(in));
       case UNAVAILABLE -> new Unavailable(topic(in), in.int64(), oneOf(in, REASONS));
@@ -170,7 +163,7 @@ final class WanCodec {
               in.bool(),
               age(in),
               entries(in),
-              list(in, WanLimits.PART_BYTES, MsgpackReader::string));
+              in.list( WanLimits.PART_BYTES, MsgpackReader::string));
       case POOL_ID -> new PoolId(in.int64());
       default -> null;
     };
@@ -185,7 +178,7 @@ final class WanCodec {
   }
 
   private static Route route(MsgpackReader in) throws WireFormatException {
-    List<Hop> path = list(in, WanLimits.HOPS, WanCodec::hop);
+    List<Hop> path = in.list( WanLimits.HOPS, WanCodec::hop);
     require(!path.isEmpty(), "a route needs a hop");
     return new Route(path, nanos(in), oneOf(in, STATES), nanos(in), pool(in));
   }
@@ -194,12 +187,12 @@ final class WanCodec {
     return new PoolInfo(
         in.int64(),
         (int) in.uint(Integer.MAX_VALUE),
-        list(in, WanLimits.LISTED_GATEWAYS, WanCodec::gateway),
+        in.list( WanLimits.LISTED_GATEWAYS, WanCodec::gateway),
         in.bool());
   }
 
   private static List<String> names(MsgpackReader in) throws WireFormatException {
-    return list(in, WanLimits.DATACENTERS, WanCodec::folded);
+    return in.list( WanLimits.DATACENTERS, WanCodec::lowerCaseName);
   }
 
   private static Gateway gateway(MsgpackReader in) throws WireFormatException {
@@ -214,14 +207,14 @@ final class WanCodec {
 
   private static Hop hop(MsgpackReader in) throws WireFormatException {
     require(in.arrayHeader() == 2, "a hop needs two parts");
-    return new Hop(in.int64(), folded(in));
+    return new Hop(in.int64(), lowerCaseName(in));
   }
 
   private static TopicName topic(MsgpackReader in) throws WireFormatException {
     return new TopicName(
-        folded(in),
-        in.tryNil() ? Optional.empty() : Optional.of(folded(in)),
-        folded(in),
+        lowerCaseName(in),
+        in.tryNil() ? Optional.empty() : Optional.of(lowerCaseName(in)),
+        lowerCaseName(in),
         oneOf(in, PURPOSES));
   }
 
@@ -236,16 +229,6 @@ final class WanCodec {
     return entries;
   }
 
-  private static <T> List<T> list(MsgpackReader in, int max, Element<T> element)
-      throws WireFormatException {
-    int size = in.arrayHeader();
-    require(size <= max, "a list is too long");
-    List<T> list = new ArrayList<>(size);
-    while (list.size() < size) {
-      list.add(element.read(in));
-    }
-    return List.copyOf(list);
-  }
 
   private static <T> T oneOf(MsgpackReader in, List<T> constants) throws WireFormatException {
     return constants.get((int) in.uint(constants.size() - 1));
@@ -259,7 +242,7 @@ final class WanCodec {
     return in.uint(WanLimits.AGE_NANOS);
   }
 
-  private static String folded(MsgpackReader in) throws WireFormatException {
+  private static String lowerCaseName(MsgpackReader in) throws WireFormatException {
     return Names.lowerCase(name(in));
   }
 

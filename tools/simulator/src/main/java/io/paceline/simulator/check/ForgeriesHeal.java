@@ -101,7 +101,7 @@ public final class ForgeriesHeal implements Checker {
         && received.event().name().equals(eventName())) {
       reached.add(node.name());
     } else if (event instanceof EngineEvent.KeysOperated operated && operated.token() == rounds) {
-      responded.addAll(operated.responses().responses().keySet());
+      responded.addAll(operated.report().responded());
     }
   }
 }
