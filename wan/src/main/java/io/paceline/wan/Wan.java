@@ -283,14 +283,14 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
               && !(config.importsAll() && areListsPending())
               && config.imports().stream().noneMatch(this::isPending);
     }
-    return ready || hasMissedItsCluster();
+    return ready || cannotFindCluster();
   }
 
   /**
-   * Returns whether the member cannot find its cluster. It then hears of no linked datacenter, so
+   * Returns whether the member cannot find its cluster. It then learns of no linked datacenter, so
    * it has nothing to wait for.
    */
-  private boolean hasMissedItsCluster() {
+  private boolean cannotFindCluster() {
     Freshness pool = node().events().state().catalog().freshness();
     return pool.isUnknown() && !isLoading(pool);
   }

@@ -73,7 +73,7 @@ final class WanTlsTest extends WanFixture {
         start(member("south", "s"), ownCa(new TestCa(dir, "third"), "s").join(at(west)).build());
     DefaultGossipNode plaintext = start(member("north", "n"), candidate().join(at(west)).build());
     awaitProblem(east, "could not link");
-    awaitProblem(distrusting, "the peer has no valid certificate of a CA in this node's CA file");
+    awaitProblem(distrusting, "the peer has no valid certificate from a CA in this node's CA file");
     awaitProblem(plaintext, "could not link");
     assertThat(linked(west)).isEmpty();
     assertThat(status(east).problems()).noneMatch(problem -> problem.contains("gossip port"));

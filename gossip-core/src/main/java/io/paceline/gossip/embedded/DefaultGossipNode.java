@@ -42,6 +42,7 @@ import io.paceline.gossip.serf.KeyManager;
 import io.paceline.gossip.serf.KeyOperation;
 import io.paceline.gossip.serf.Members;
 import io.paceline.gossip.serf.RequestRules;
+import io.paceline.gossip.serf.Vivaldi;
 import io.paceline.gossip.storage.NodeStore;
 import io.paceline.gossip.storage.StoredKeys;
 import io.paceline.gossip.swim.SuspicionEvent;
@@ -123,7 +124,7 @@ public final class DefaultGossipNode implements GossipNode {
             config.allowList(),
             driver,
             events,
-            links::onAddressReplaced);
+            links);
 
     try {
       PeerAddress address = addresses.choose();
@@ -408,7 +409,7 @@ public final class DefaultGossipNode implements GossipNode {
   public CompletableFuture<Optional<Duration>> rtt(String a, String b) {
     requireNonNull(a, "a");
     requireNonNull(b, "b");
-    return driver.read(engine -> engine.rtt(a, b));
+    return driver.read(engine -> Vivaldi.rtt(engine.coordinates(), a, b));
   }
 
   /**
@@ -492,8 +493,7 @@ public final class DefaultGossipNode implements GossipNode {
    * node end with its process, so peers treat its shutdown as a crash despite the announcement.
    *
    * @param grace the grace period, from one second to one minute
-   * @throws IllegalArgumentException if the grace period is out of range, or if the member's tags
-   *     have no room for 14 more bytes
+   * @throws IllegalArgumentException if the grace period is out of range
    */
   public CompletableFuture<Void> announceRestart(Duration grace) {
     Arguments.require(

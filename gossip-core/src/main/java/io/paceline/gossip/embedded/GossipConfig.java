@@ -15,6 +15,7 @@ import io.paceline.gossip.cluster.GossipProfile;
 import io.paceline.gossip.cluster.SeedProvider;
 import io.paceline.gossip.engine.EngineConfig;
 import io.paceline.gossip.engine.LayeredEngine;
+import io.paceline.gossip.engine.RestartingPeers;
 import io.paceline.gossip.host.Cidr;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.node.ConsulLanPool;
@@ -231,6 +232,12 @@ public abstract class GossipConfig {
       all.put(CatalogProtocol.AGENT_TAG, "1");
     }
     all.put(CatalogProtocol.RELEASE_TAG, release());
+    if (agent()) { // reserves room, so that other tags cannot prevent a graceful restart
+      Map<String, String> restarting = new LinkedHashMap<>(all);
+      restarting.put(
+          CatalogProtocol.RESTART_TAG, Long.toString(RestartingPeers.GRACE_MAX.toSeconds()));
+      requireTags(restarting);
+    }
     return requireTags(all);
   }
 

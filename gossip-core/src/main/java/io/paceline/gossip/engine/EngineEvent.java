@@ -1,13 +1,12 @@
 package io.paceline.gossip.engine;
 
-import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.QueryProgress;
 import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.serf.KeyResponses;
 import io.paceline.gossip.serf.ReceivedQuery;
 import java.util.Optional;
 

@@ -16,7 +16,12 @@ import java.util.Map;
  * @param rejected the worst freshness of the services whose changes are being rejected
  * @param queued queued broadcasts, by queue
  * @param healthScore the local health score (memberlist: awareness); 0 is healthy
- * @param tally counts of events, queries, push/pulls and round trips
+ * @param userEvents the user events delivered to listeners
+ * @param queriesReceived the queries passed to the application
+ * @param queriesSent the queries that the application sent
+ * @param pushPullsMerged the push/pulls that this node started and merged
+ * @param pushPullsFailed the push/pulls that this node started and that failed
+ * @param roundTrips the round trips of the direct pings that were acked
  */
 public record EngineMetrics(
     Map<SwimCounter, Long> swim,
@@ -25,25 +30,12 @@ public record EngineMetrics(
     Freshness rejected,
     Map<String, Integer> queued,
     int healthScore,
-    Tally tally) {
-
-  /**
-   * Counts of events, queries, push/pulls and round trips.
-   *
-   * @param userEvents the user events delivered to listeners
-   * @param queriesReceived the queries passed to the application
-   * @param queriesAsked the queries that the application sent
-   * @param pushPullsMerged the push/pulls that this node started and merged
-   * @param pushPullsFailed the push/pulls that this node started and that failed
-   * @param roundTrips the round trips of the direct pings that were acked
-   */
-  public record Tally(
-      long userEvents,
-      long queriesReceived,
-      long queriesAsked,
-      long pushPullsMerged,
-      long pushPullsFailed,
-      RoundTrips roundTrips) {}
+    long userEvents,
+    long queriesReceived,
+    long queriesSent,
+    long pushPullsMerged,
+    long pushPullsFailed,
+    RoundTrips roundTrips) {
 
   /**
    * A histogram of the round-trip times of direct pings.

@@ -9,15 +9,16 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.CloseReason;
 import io.paceline.gossip.swim.StreamId;
 import io.paceline.gossip.swim.SuspicionRecord;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
  * One node's gossip: membership, failure detection, events and the service catalog. It is passive:
  * inputs carry the time, and output goes to an {@link Outbox}. It is confined to one thread.
+ *
+ * <p>The same inputs must give the same output, so that the simulator can replay a seed. No layer
+ * may depend on an iteration order that differs between runs.
  *
  * <p>After a pause, the owner must drain its sockets before it calls {@link #onDeadline}. Acks that
  * have already arrived are then read before any member is suspected.
@@ -80,9 +81,4 @@ public interface GossipEngine {
 
   /** Returns the keys of {@link #coordinates}. The same instance is returned until they change. */
   Set<String> membersWithCoordinate();
-
-  /**
-   * Returns the estimated round trip between two members, or empty if one has never acked a ping.
-   */
-  Optional<Duration> rtt(String a, String b);
 }

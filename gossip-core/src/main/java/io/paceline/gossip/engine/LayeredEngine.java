@@ -35,12 +35,10 @@ import io.paceline.gossip.swim.SwimDelegate;
 import io.paceline.gossip.swim.SwimMember;
 import io.paceline.gossip.swim.SwimProtocol;
 import io.paceline.gossip.wire.SerfCodec;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
@@ -80,7 +78,7 @@ public final class LayeredEngine implements GossipEngine {
   // Metrics.
   private long userEvents;
   private long queriesReceived;
-  private long queriesAsked;
+  private long queriesSent;
   private long pushPullsMerged;
   private long pushPullsFailed;
   private final RoundTripHistogram roundTrips = new RoundTripHistogram();
@@ -337,7 +335,7 @@ public final class LayeredEngine implements GossipEngine {
       serf.fireEvent(nowNanos, fire.name(), fire.payload(), fire.coalesce());
     } else if (command instanceof Command.Ask ask) {
       serf.ask(nowNanos, ask.token(), ask.request());
-      queriesAsked++;
+      queriesSent++;
     } else if (command instanceof Command.Respond respond) {
       if (!serf.respond(nowNanos, respond.query(), respond.payload())) {
         throw new IllegalStateException("the query was already answered or has timed out");
@@ -395,13 +393,12 @@ public final class LayeredEngine implements GossipEngine {
         catalog.rejectedFreshness(),
         queued,
         swim.healthScore(),
-        new EngineMetrics.Tally(
-            userEvents,
-            queriesReceived,
-            queriesAsked,
-            pushPullsMerged,
-            pushPullsFailed,
-            roundTrips.metrics()));
+        userEvents,
+        queriesReceived,
+        queriesSent,
+        pushPullsMerged,
+        pushPullsFailed,
+        roundTrips.metrics());
   }
 
   @Override
@@ -412,11 +409,6 @@ public final class LayeredEngine implements GossipEngine {
   @Override
   public Set<String> membersWithCoordinate() {
     return serf.membersWithCoordinate();
-  }
-
-  @Override
-  public Optional<Duration> rtt(String a, String b) {
-    return serf.rtt(a, b);
   }
 
   // ---- the output of the layers ----
@@ -542,7 +534,11 @@ public final class LayeredEngine implements GossipEngine {
 
     @Override
     public void onTransportBlocked(long nowNanos, SwimMember member, Transport transport) {
-      reportBlocked(nowNanos, member.name(), member.address(), transport);
+      blockedReportedNanos.values().removeIf(last -> nowNanos - last >= BLOCKED_REPORT_NANOS);
+      if (blockedReportedNanos.size() < BLOCKED_PEERS_MAX
+          && blockedReportedNanos.putIfAbsent(member.name(), nowNanos) == null) {
+        out.event(new EngineEvent.TransportBlocked(member.name(), member.address(), transport));
+      }
     }
 
     @Override
@@ -637,15 +633,6 @@ public final class LayeredEngine implements GossipEngine {
     @Override
     public void epochChosen(long epoch) {
       out.event(new EngineEvent.EpochChosen(epoch));
-    }
-  }
-
-  /** Reports that UDP or TCP is blocked between the local member and a peer, at a limited rate. */
-  private void reportBlocked(long nowNanos, String peer, PeerAddress to, Transport blocked) {
-    blockedReportedNanos.values().removeIf(named -> nowNanos - named >= BLOCKED_REPORT_NANOS);
-    if (blockedReportedNanos.size() < BLOCKED_PEERS_MAX
-        && blockedReportedNanos.putIfAbsent(peer, nowNanos) == null) {
-      out.event(new EngineEvent.TransportBlocked(peer, to, blocked));
     }
   }
 }

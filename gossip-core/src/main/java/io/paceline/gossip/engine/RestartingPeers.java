@@ -14,7 +14,7 @@ public final class RestartingPeers {
   /** Limits how long a forged or mistaken tag can hide a crash. */
   public static final Duration GRACE_MAX = Duration.ofMinutes(1);
 
-  private final Map<String, Long> deadlinesNanos = new HashMap<>(); // looked up, never iterated
+  private final Map<String, Long> deadlinesNanos = new HashMap<>();
 
   RestartingPeers() {}
 

@@ -124,7 +124,7 @@ final class SeedDialer {
   private final SerfProtocol serf;
   private final SwimProtocol swim;
   private final BiConsumer<PeerAddress, Optional<String>> tried;
-  private final Map<PeerAddress, Target> targets = new HashMap<>(); // looked up, never iterated
+  private final Map<PeerAddress, Target> targets = new HashMap<>();
 
   /**
    * Creates a dialer. {@code tried} receives each dialed address with the error, which is empty if
@@ -255,10 +255,10 @@ final class SeedDialer {
                     (failure, then) -> onFailed(target, failure));
               } else {
                 Finding finding = result.refused() ? Finding.VACANCY : Finding.SILENCE;
-                fail(target, finding, former.name() + " does not answer there");
+                fail(target, finding, former.name() + " no longer responds at this address");
               }
             });
-    if (!pinged) { // another ping of that name is under way: the next dial will tell
+    if (!pinged) { // a ping for that name is already in progress, so leave it to the next dial
       target.inProgress--;
     }
   }

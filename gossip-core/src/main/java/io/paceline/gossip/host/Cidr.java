@@ -1,53 +1,34 @@
 package io.paceline.gossip.host;
 
-import static java.util.Objects.requireNonNull;
-
 import io.netty.util.NetUtil;
 import io.paceline.common.validation.DisplayText;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.util.Objects;
+import java.util.Arrays;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A block of IP addresses, {@code 10.0.0.0/8} or {@code fd00::/8} (RFC 4632). An IPv4 address
  * matches only IPv4 blocks, even in its IPv4-mapped IPv6 form. Immutable.
+ *
+ * @param network the first address of the block
+ * @param prefix the prefix length in bits
  */
-public final class Cidr {
+public record Cidr(InetAddress network, int prefix) {
   private static final int MAPPED_PREFIX = 96;
   private static final Pattern PREFIX = Pattern.compile("[0-9]{1,3}");
 
-  private final InetAddress network;
-  private final int prefix;
-
-  private Cidr(InetAddress network, int prefix) {
-    byte[] address = network.getAddress();
-    if (prefix < 0 || prefix > 8 * address.length) {
+  public Cidr {
+    int bits = 8 * network.getAddress().length;
+    if (prefix < 0 || prefix > bits) {
       throw new IllegalArgumentException(
-          "prefix ("
-              + prefix
-              + ") of "
-              + DisplayText.of(network)
-              + " must be 0 to "
-              + 8 * address.length);
+          "prefix (%s) of %s must be 0 to %s".formatted(prefix, DisplayText.of(network), bits));
     }
-    if (!matches(address, masked(address, prefix), 8 * address.length)) {
+    if (!Arrays.equals(network.getAddress(), masked(network, prefix))) {
       throw new IllegalArgumentException(
           DisplayText.of(network) + "/" + prefix + " must not have bits set after its prefix");
     }
-    this.network = requireNonNull(network, "network");
-    this.prefix = prefix;
-  }
-
-  /** Returns the first address of the block. */
-  public InetAddress network() {
-    return network;
-  }
-
-  /** Returns the prefix length in bits. */
-  public int prefix() {
-    return prefix;
   }
 
   /**
@@ -95,23 +76,11 @@ public final class Cidr {
 
   /** Returns whether an address is in this block. */
   public boolean contains(InetAddress address) {
-    byte[] first = network.getAddress();
-    byte[] other = address.getAddress();
-    return first.length == other.length && matches(first, other, prefix);
+    return Arrays.equals(network.getAddress(), masked(address, prefix));
   }
 
-  private static boolean matches(byte[] a, byte[] b, int bits) {
-    for (int bit = 0; bit < bits; bit += 8) {
-      int mask = bits - bit >= 8 ? 0xff : 0xff << (8 - (bits - bit));
-      if (((a[bit / 8] ^ b[bit / 8]) & mask) != 0) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private static byte[] masked(byte[] address, int prefix) {
-    byte[] masked = address.clone();
+  private static byte[] masked(InetAddress address, int prefix) {
+    byte[] masked = address.getAddress();
     for (int bit = prefix; bit < 8 * masked.length; bit++) {
       masked[bit / 8] &= (byte) ~(0x80 >> (bit % 8));
     }
@@ -122,15 +91,5 @@ public final class Cidr {
   @Override
   public String toString() {
     return DisplayText.of(network) + "/" + prefix;
-  }
-
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof Cidr that && network.equals(that.network) && prefix == that.prefix;
-  }
-
-  @Override
-  public int hashCode() {
-    return Objects.hash(network, prefix);
   }
 }

@@ -26,16 +26,6 @@ public final class Vector {
     return components[index];
   }
 
-  /** Returns whether no component is NaN or infinite. */
-  public boolean isFinite() {
-    for (double component : components) {
-      if (!Double.isFinite(component)) {
-        return false;
-      }
-    }
-    return true;
-  }
-
   public double[] toArray() {
     return components.clone();
   }

@@ -31,18 +31,12 @@ public final class AddressMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AddressMonitor.class);
   private static final long INTERVAL_SECONDS = 5;
 
-  /** Rebinds the node's other listening sockets. A failed call is retried. */
-  @FunctionalInterface
-  public interface OtherListeners {
-    void onAddressReplaced(InetAddress lost, InetAddress next) throws IOException;
-  }
-
   private final Optional<InetSocketAddress> advertise;
   private final Optional<String> network;
   private final Predicate<InetAddress> allowed;
   private final NettyDriver driver;
   private final NodeEvents events;
-  private final OtherListeners others;
+  private final DatacenterLinks links;
   private final OwnedThreads thread;
   private final LoggingScheduler executor;
 
@@ -63,13 +57,13 @@ public final class AddressMonitor implements AutoCloseable {
       Predicate<InetAddress> allowed,
       NettyDriver driver,
       NodeEvents events,
-      OtherListeners others) {
+      DatacenterLinks links) {
     this.advertise = advertise;
     this.network = network;
     this.allowed = allowed;
     this.driver = driver;
     this.events = events;
-    this.others = others;
+    this.links = links;
     this.thread = new OwnedThreads("paceline-" + nodeName + "-addresses");
     this.executor = new LoggingScheduler(thread);
   }
@@ -124,7 +118,7 @@ public final class AddressMonitor implements AutoCloseable {
     InetAddress next = found.get();
     LOG.info(
         "this host has lost the address {}; using {}", DisplayText.of(lost), DisplayText.of(next));
-    others.onAddressReplaced(lost, next);
+    links.onAddressReplaced(lost, next);
     if (!isWildcard()) {
       driver.rebind(next);
     }

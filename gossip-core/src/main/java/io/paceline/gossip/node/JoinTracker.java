@@ -36,12 +36,16 @@ public final class JoinTracker {
     }
 
     /** Completes the join off the engine's thread, because the future may run user callbacks. */
-    void finish() {
+    boolean finishIfSettled() {
+      if (!open.isEmpty()) {
+        return false;
+      }
       if (reached > 0 || lastError.isEmpty()) {
         SharedThreads.complete(result, reached);
       } else {
         fail(new IOException("no seed was reached; last error: " + lastError.get()));
       }
+      return true;
     }
 
     void fail(Exception cause) {
@@ -52,7 +56,7 @@ public final class JoinTracker {
   /** Waits for seeds that the engine is about to try. */
   public void add(CompletableFuture<Integer> result, List<String> seeds) {
     joins.add(new Join(result, seeds));
-    finishSettled();
+    joins.removeIf(Join::finishIfSettled);
   }
 
   void onTried(SeedTried tried) {
@@ -73,18 +77,7 @@ public final class JoinTracker {
 
   private void settle(String seed, boolean success, Optional<String> error) {
     joins.forEach(join -> join.settle(seed, success, error));
-    finishSettled();
-  }
-
-  private void finishSettled() {
-    joins.removeIf(
-        join -> {
-          boolean settled = join.open.isEmpty();
-          if (settled) {
-            join.finish();
-          }
-          return settled;
-        });
+    joins.removeIf(Join::finishIfSettled);
   }
 
   void close() {

@@ -21,9 +21,7 @@ import io.paceline.gossip.transport.NettyDriver;
 import io.paceline.gossip.transport.TrafficCounters;
 import java.math.BigDecimal;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 
 /** Declares and collects a node's metrics. Not thread-safe. */
 public final class NodeMetrics {
@@ -140,21 +138,17 @@ public final class NodeMetrics {
 
     engine.queued().forEach((queue, size) -> add(QUEUED, size, queue));
     add(HEALTH, engine.healthScore());
-    addTally(engine.tally());
+    add(USER_EVENTS, engine.userEvents());
+    add(QUERIES, engine.queriesReceived(), "in");
+    add(QUERIES, engine.queriesSent(), "out");
+    add(PUSH_PULLS, engine.pushPullsMerged(), "merged");
+    add(PUSH_PULLS, engine.pushPullsFailed(), "failed");
+    addRoundTrips(engine.roundTrips());
   }
 
   private void addHeap(HeapUsage usage) {
     add(HEAP_BYTES, usage.bytes(), word(usage.share()));
     add(HEAP_UTILIZATION, usage.utilizationPercent(), word(usage.share()));
-  }
-
-  private void addTally(EngineMetrics.Tally tally) {
-    add(USER_EVENTS, tally.userEvents());
-    add(QUERIES, tally.queriesReceived(), "in");
-    add(QUERIES, tally.queriesAsked(), "out");
-    add(PUSH_PULLS, tally.pushPullsMerged(), "merged");
-    add(PUSH_PULLS, tally.pushPullsFailed(), "failed");
-    addRoundTrips(tally.roundTrips());
   }
 
   private void addRoundTrips(EngineMetrics.RoundTrips trips) {
@@ -168,17 +162,10 @@ public final class NodeMetrics {
   }
 
   private void addMembers(List<Member> members) {
-    Map<MemberStatus, Integer> counts = new EnumMap<>(MemberStatus.class);
     for (MemberStatus status : MemberStatus.values()) {
-      counts.put(status, 0);
+      add(MEMBERS, members.stream().filter(each -> each.status() == status).count(), word(status));
     }
-    int suspect = 0;
-    for (Member member : members) {
-      counts.merge(member.status(), 1, Integer::sum);
-      suspect += member.suspect() ? 1 : 0;
-    }
-    counts.forEach((status, count) -> add(MEMBERS, count, word(status)));
-    add(SUSPECTS, suspect);
+    add(SUSPECTS, members.stream().filter(Member::suspect).count());
   }
 
   private void addFreshness(Freshness catalog) {

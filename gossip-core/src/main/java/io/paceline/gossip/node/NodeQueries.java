@@ -64,28 +64,29 @@ public final class NodeQueries {
       QueryRequest request, @Nullable Consumer<QueryProgress> listener) {
     rules.requireQuery(request, PeerAddress.of(events.state().localMember().address()));
     long token = tokens.incrementAndGet();
-    CompletableFuture<Finished> result = new CompletableFuture<>();
-    return driver
-        .command(
-            new Command.Ask(token, request),
-            () -> {
-              events.queries().addQuery(token, result, listener);
-              return result;
-            })
-        .thenCompose(asked -> asked);
+    return run(
+        new Command.Ask(token, request),
+        result -> events.queries().addQuery(token, result, listener));
   }
 
   public CompletableFuture<KeyringReport> operateKeys(KeyOperation operation, Bytes key) {
     long token = tokens.incrementAndGet();
-    CompletableFuture<KeyringReport> result = new CompletableFuture<>();
+    return run(
+        new Command.OperateKeys(token, operation, key),
+        result -> events.queries().addKeyOperation(token, result));
+  }
+
+  /** Executes a command, and has its result tracked as soon as the engine has accepted it. */
+  private <T> CompletableFuture<T> run(Command command, Consumer<CompletableFuture<T>> track) {
+    CompletableFuture<T> result = new CompletableFuture<>();
     return driver
         .command(
-            new Command.OperateKeys(token, operation, key),
+            command,
             () -> {
-              events.queries().addKeyOperation(token, result);
+              track.accept(result);
               return result;
             })
-        .thenCompose(begun -> begun);
+        .thenCompose(tracked -> tracked);
   }
 
   public Subscription handle(String name, Consumer<? super Query> handler) {

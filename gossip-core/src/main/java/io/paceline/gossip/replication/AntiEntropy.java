@@ -46,7 +46,7 @@ final class AntiEntropy {
   private final CatalogTransmitter transmitter;
   private final PageFetches fetches;
 
-  private final TokenBucket answers = new TokenBucket(CatalogLimits.ANSWER_BYTES);
+  private final TokenBucket responses = new TokenBucket(CatalogLimits.RESPONSE_BYTES);
 
   private @Nullable List<Long> encodedFolds;
   private Bytes encodedDigest = Bytes.EMPTY;
@@ -245,7 +245,7 @@ final class AntiEntropy {
         bytes += CatalogCodec.stateBytes(log.owner());
       }
     }
-    boolean few = bytes <= CatalogLimits.PACKETS_PER_ANSWER * CatalogLimits.PACKET_BYTES;
+    boolean few = bytes <= CatalogLimits.PACKETS_PER_RESPONSE * CatalogLimits.PACKET_BYTES;
     int bodyBytes = few ? CatalogLimits.PACKET_BYTES : CatalogLimits.STREAM_BYTES;
     SummaryPacker packer = new SummaryPacker(localName, bodyBytes);
     for (HashRange range : ranges) {
@@ -338,9 +338,9 @@ final class AntiEntropy {
   void onRequest(long nowNanos, CatalogPeer sender, Request request) {
     List<LogBlock> page = page(nowNanos, request.logs());
     if (transmitter.fitInDatagrams(page)) {
-      answers.charge(nowNanos, transmitter.send(List.of(sender), page, false));
+      responses.charge(nowNanos, transmitter.send(List.of(sender), page, false));
     } else {
-      answers.charge(nowNanos, page.stream().mapToLong(BlockPacker::bytes).sum()); // for the work
+      responses.charge(nowNanos, page.stream().mapToLong(BlockPacker::bytes).sum()); // for the work
       transmitter.send(sender, new Truncated(localName, request.logs()));
     }
   }
@@ -362,13 +362,13 @@ final class AntiEntropy {
     if (bodies.isEmpty()) {
       return Bytes.EMPTY;
     }
-    answers.charge(nowNanos, bodies.get(0).size());
+    responses.charge(nowNanos, bodies.get(0).size());
     return transmitter.countedForStream(bodies.get(0));
   }
 
   /** Returns the changes of the first of the requested logs, and of as many others as fit. */
   private List<LogBlock> page(long nowNanos, List<LogState> requested) {
-    if (!answers.hasCredit(nowNanos)) {
+    if (!responses.hasCredit(nowNanos)) {
       return List.of(); // prevents amplification by forged requests; the next digest retries
     }
     List<LogBlock> blocks = new ArrayList<>();

@@ -43,7 +43,6 @@ final class CatalogCodec {
   static final int TRUNCATED = 8;
   static final int FETCH = 9;
 
-
   private static final int HEADER_BYTES = 3;
   private static final int FOLD_BYTES = 8;
 
@@ -215,7 +214,8 @@ final class CatalogCodec {
       for (int fields = in.mapHeader(); fields > 0; fields--) {
         switch (in.fieldName()) {
           case "s" -> sender = in.string();
-          case "r" -> ranges = kind == DIGEST ? List.of(readRange(in)) : in.list(CatalogCodec::readRange);
+          case "r" ->
+              ranges = kind == DIGEST ? List.of(readRange(in)) : in.list(CatalogCodec::readRange);
           case "f" -> folds = readFolds(in);
           case "a" -> asks = in.bool();
           case "c" -> completeness = in.bool() ? Completeness.COMPLETE : Completeness.PARTIAL;
@@ -248,7 +248,6 @@ final class CatalogCodec {
     }
   }
 
-
   private static HashRange readRange(MsgpackReader in) throws WireFormatException {
     ByteBuffer ends = readFixed(in, 2 * Long.BYTES, "range");
     HashRange range = new HashRange(ends.getLong(), ends.getLong());
@@ -267,26 +266,31 @@ final class CatalogCodec {
     return folds;
   }
 
-  private static LogState readState(MsgpackReader in) throws WireFormatException { int extra = in.tupleHeader(6);
-      String owner = readName(in);
-      LogId logId = readLogId(in);
-      long upTo = in.uint(CatalogLimits.NUMBER);
-      long floor = in.uint(CatalogLimits.NUMBER);
-      long checksum = readFixed(in, Long.BYTES, "checksum").getLong(); in.skipFields(extra); return new LogState(owner, logId, upTo, floor, checksum);
+  private static LogState readState(MsgpackReader in) throws WireFormatException {
+    int extra = in.tupleHeader(6);
+    String owner = readName(in);
+    LogId logId = readLogId(in);
+    long upTo = in.uint(CatalogLimits.NUMBER);
+    long floor = in.uint(CatalogLimits.NUMBER);
+    long checksum = readFixed(in, Long.BYTES, "checksum").getLong();
+    in.skipFields(extra);
+    return new LogState(owner, logId, upTo, floor, checksum);
   }
 
-  private static LogBlock readBlock(MsgpackReader in) throws WireFormatException { int extra = in.tupleHeader(8);
-      String owner = readName(in);
-      LogId logId = readLogId(in);
-      long floor = in.uint(CatalogLimits.NUMBER);
-      long from = in.uint(CatalogLimits.NUMBER);
-      long to = in.uint(CatalogLimits.NUMBER);
-      boolean whole = in.bool();
-      if (from > to || (whole && (from != 0 || floor > to))) {
-        throw invalid("versions of a block out of order");
-      }
-      List<CatalogRecord> records = readRecords(in, from, whole ? CatalogLimits.NUMBER : to);
-      in.skipFields(extra); return new LogBlock(owner, logId, floor, from, to, whole, records);
+  private static LogBlock readBlock(MsgpackReader in) throws WireFormatException {
+    int extra = in.tupleHeader(8);
+    String owner = readName(in);
+    LogId logId = readLogId(in);
+    long floor = in.uint(CatalogLimits.NUMBER);
+    long from = in.uint(CatalogLimits.NUMBER);
+    long to = in.uint(CatalogLimits.NUMBER);
+    boolean whole = in.bool();
+    if (from > to || (whole && (from != 0 || floor > to))) {
+      throw invalid("versions of a block out of order");
+    }
+    List<CatalogRecord> records = readRecords(in, from, whole ? CatalogLimits.NUMBER : to);
+    in.skipFields(extra);
+    return new LogBlock(owner, logId, floor, from, to, whole, records);
   }
 
   private static List<CatalogRecord> readRecords(MsgpackReader in, long from, long to)
@@ -333,9 +337,6 @@ final class CatalogCodec {
     }
     return bytes.asByteBuffer();
   }
-
-
-
 
   private static WireFormatException invalid(String rule) {
     return new WireFormatException(Reason.INVALID_VALUE, rule);

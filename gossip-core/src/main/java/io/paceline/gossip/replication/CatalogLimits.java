@@ -45,7 +45,7 @@ final class CatalogLimits {
   static final int PIGGYBACK_BYTES = 512;
 
   /** How many datagrams a response may take. A larger one is sent on a stream. */
-  static final int PACKETS_PER_ANSWER = 4;
+  static final int PACKETS_PER_RESPONSE = 4;
 
   /** The maximum size of a message on a stream, unless a single log is larger. */
   static final int STREAM_BYTES = 1 << 20;
@@ -60,7 +60,7 @@ final class CatalogLimits {
   static final int OVERSIZED_RESPONSES = 5;
 
   /** The limit on response bytes per second. The next digest fetches whatever exceeds it. */
-  static final int ANSWER_BYTES = 32 << 20;
+  static final int RESPONSE_BYTES = 32 << 20;
 
   /**
    * The limit on array elements in one message. It allows 60,000 records, which take 8 MB while the

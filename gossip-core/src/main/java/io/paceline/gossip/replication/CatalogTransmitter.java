@@ -63,10 +63,7 @@ final class CatalogTransmitter {
   }
 
   boolean fitInDatagrams(List<LogBlock> blocks) {
-    long bytes = 0;
-    for (LogBlock block : blocks) {
-      bytes += BlockPacker.bytes(block);
-    }
-    return bytes <= (long) CatalogLimits.PACKETS_PER_ANSWER * CatalogLimits.PACKET_BYTES;
+    long bytes = blocks.stream().mapToLong(BlockPacker::bytes).sum();
+    return bytes <= (long) CatalogLimits.PACKETS_PER_RESPONSE * CatalogLimits.PACKET_BYTES;
   }
 }

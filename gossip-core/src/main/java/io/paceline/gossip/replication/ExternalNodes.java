@@ -29,8 +29,7 @@ final class ExternalNodes {
 
   private final SnapshotBuilder builder;
   private final Predicate<String> isMember;
-  private final Map<String, NavigableMap<Claim, ServiceEntry>> byNode =
-      new HashMap<>(); // looked up, never iterated
+  private final Map<String, NavigableMap<Claim, ServiceEntry>> byNode = new HashMap<>();
 
   ExternalNodes(SnapshotBuilder builder, Predicate<String> isMember) {
     this.builder = builder;

@@ -58,7 +58,7 @@ final class OwnerLog {
    * The IDs of the hidden instances, each with the version of the rejected change that made it
    * outdated.
    */
-  private final Map<String, Long> withheld = new HashMap<>(); // never iterated
+  private final Map<String, Long> withheld = new HashMap<>();
 
   private LogId logId;
   private VersionRanges seen = new VersionRanges();
@@ -68,10 +68,6 @@ final class OwnerLog {
   private int tombstones;
   private long recordHashes;
 
-  /** Cached for digests. Every change of the log resets it. */
-  private long fold;
-
-  private boolean foldIsCurrent;
   private Runnable foldWatcher = () -> {};
   private ChangeListener listener = NO_LISTENER;
 
@@ -175,11 +171,6 @@ final class OwnerLog {
     foldWatcher = newWatcher;
   }
 
-  private void forgetFold() {
-    foldWatcher.run();
-    foldIsCurrent = false;
-  }
-
   /**
    * Returns a checksum of all records and versions, so that a forged record makes copies differ.
    */
@@ -192,15 +183,11 @@ final class OwnerLog {
    * records.
    */
   long fold() {
-    if (!foldIsCurrent) {
-      long sum = StableHash.with(hash, logId.epoch());
-      sum = StableHash.with(sum, logId.bootId());
-      sum = StableHash.with(sum, upTo());
-      sum = StableHash.with(sum, floor);
-      fold = StableHash.with(sum, checksum());
-      foldIsCurrent = true;
-    }
-    return fold;
+    long sum = StableHash.with(hash, logId.epoch());
+    sum = StableHash.with(sum, logId.bootId());
+    sum = StableHash.with(sum, upTo());
+    sum = StableHash.with(sum, floor);
+    return StableHash.with(sum, checksum());
   }
 
   // The owner's own changes.
@@ -216,7 +203,7 @@ final class OwnerLog {
   }
 
   private long nextVersion() {
-    forgetFold();
+    foldWatcher.run();
     long version = seen.upTo() + 1;
     seen.add(version - 1, version);
     return version;
@@ -224,14 +211,14 @@ final class OwnerLog {
 
   /** Starts a new generation with the same records. */
   void beginLog(LogId newLogId) {
-    forgetFold();
+    foldWatcher.run();
     logId = newLogId;
   }
 
   /** Forgets tombstones up to a version. */
   void raiseFloor(long newFloor) {
     if (newFloor > floor) {
-      forgetFold();
+      foldWatcher.run();
       floor = newFloor;
       for (CatalogRecord record : List.copyOf(byVersion.headMap(newFloor, true).values())) {
         if (record.isTombstone()) {
@@ -260,7 +247,7 @@ final class OwnerLog {
 
   /** Resets this copy to an empty log of a later generation. */
   void restart(LogId newLogId) {
-    forgetFold();
+    foldWatcher.run();
     for (CatalogRecord record : List.copyOf(byId.values())) {
       forget(record);
     }
@@ -275,7 +262,7 @@ final class OwnerLog {
    * @return whether it held anything new
    */
   boolean merge(LogBlock block) {
-    forgetFold();
+    foldWatcher.run();
     return block.whole() ? mergeWhole(block) : mergePart(block);
   }
 
@@ -379,14 +366,14 @@ final class OwnerLog {
    */
   void withholdOutdated(LogBlock block) {
     boolean later = block.logId().isAfter(logId);
-    Map<String, CatalogRecord> news = new LinkedHashMap<>();
+    Map<String, CatalogRecord> changes = new LinkedHashMap<>();
     if (block.whole()) {
       for (CatalogRecord held : byId.values()) {
-        news.put(held.id(), CatalogRecord.tombstone(held.id(), block.to()));
+        changes.put(held.id(), CatalogRecord.tombstone(held.id(), block.to()));
       }
     }
-    block.records().forEach(record -> news.put(record.id(), record));
-    for (CatalogRecord record : news.values()) {
+    block.records().forEach(record -> changes.put(record.id(), record));
+    for (CatalogRecord record : changes.values()) {
       CatalogRecord held = byId.get(record.id());
       ServiceInstance old = held == null ? null : held.instance();
       if (held == null

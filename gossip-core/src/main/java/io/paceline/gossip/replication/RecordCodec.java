@@ -93,7 +93,6 @@ public final class RecordCodec {
     node.id().ifPresent(out::string);
   }
 
-
   private static long millis(Duration warmUp) {
     try {
       return warmUp.toMillis();
@@ -171,7 +170,6 @@ public final class RecordCodec {
     }
   }
 
-
   private static TxtAttributes readAttributes(MsgpackReader in) throws WireFormatException {
     List<Attribute> attributes = new ArrayList<>();
     for (int left = in.arrayHeader(); left > 0; left -= 2) {
@@ -197,8 +195,6 @@ public final class RecordCodec {
     in.skipFields(extra - 1);
   }
 
-
-
   private static Map<String, HostAndPort> readTaggedAddresses(MsgpackReader in)
       throws WireFormatException {
     Map<String, HostAndPort> addresses = new LinkedHashMap<>();
@@ -217,7 +213,6 @@ public final class RecordCodec {
     in.skipFields(extra);
     return weights;
   }
-
 
   private static CheckReport readCheck(MsgpackReader in) throws WireFormatException {
     String id = "";

@@ -50,7 +50,7 @@ final class RefusedLogs {
   }
 
   /** The last attempt for each owner that has a refusal. */
-  private final Map<String, Attempt> attempts = new HashMap<>(); // never iterated
+  private final Map<String, Attempt> attempts = new HashMap<>();
 
   /** The refusals of alive and suspect owners, in the order of their next report. */
   private final Map<String, Refusal> byOwner = new LinkedHashMap<>();
@@ -58,10 +58,10 @@ final class RefusedLogs {
   /**
    * The owners whose rejected services are not tracked by name, so that any service may be missing.
    */
-  private final Set<String> unnamed = new HashSet<>(); // never iterated
+  private final Set<String> unnamed = new HashSet<>();
 
   /** For each owner, the responses that were too large since its log was last merged. */
-  private final Map<String, Integer> oversized = new HashMap<>(); // never iterated
+  private final Map<String, Integer> oversized = new HashMap<>();
 
   /** The first log of the last request, until it is merged or its response was too large. */
   private @Nullable LogState requested;

@@ -4,6 +4,7 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.snapshot.Cause;
 import io.paceline.gossip.swim.DeadlineQueue;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the catalog stale while members are being rejected because of a limit, since they could own
@@ -19,8 +20,7 @@ final class RefusedMembers {
   private final CatalogView view;
   private final DeadlineQueue timers;
 
-  private boolean stale;
-  private long lastNanos;
+  private DeadlineQueue.@Nullable Timer expiry;
 
   RefusedMembers(CatalogView view, DeadlineQueue timers) {
     this.view = view;
@@ -28,21 +28,12 @@ final class RefusedMembers {
   }
 
   void onRefused(long nowNanos) {
-    lastNanos = nowNanos;
-    if (!stale) {
-      stale = true;
+    if (expiry != null && expiry.isPending()) {
+      expiry.cancel();
+    } else {
       view.membersFreshness(
           Cause.LIMIT.partial(nowNanos, "the members exceed a limit of this node"));
-      onTimer(nowNanos);
     }
-  }
-
-  private void onTimer(long nowNanos) {
-    if (nowNanos - lastNanos < QUIET_NANOS) {
-      timers.at(lastNanos + QUIET_NANOS, this::onTimer);
-    } else {
-      stale = false;
-      view.membersFreshness(Freshness.CURRENT);
-    }
+    expiry = timers.at(nowNanos + QUIET_NANOS, now -> view.membersFreshness(Freshness.CURRENT));
   }
 }

@@ -216,7 +216,7 @@ final class Replicas {
   }
 
   /** Hides a shown log until it is confirmed. */
-  void onDoubted(OwnerLog log) {
+  void onUnconfirmed(OwnerLog log) {
     view.hideServices(log.owner(), log.instances());
     hide(log);
   }

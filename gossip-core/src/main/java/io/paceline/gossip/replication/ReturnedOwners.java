@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The owners get a short time to respond first. Meanwhile, a peer that only repeats the kept
  * state confirms nothing, because it may have missed the same changes. Nor does this member call
- * its own catalog complete, because a starting peer would then deny the services of the hidden
- * logs.
+ * its own catalog complete, because a starting peer would then report that the services of the
+ * hidden logs don't exist.
  */
 final class ReturnedOwners {
   private static final int OWNERS_PER_ROUND = 16;
@@ -95,14 +95,14 @@ final class ReturnedOwners {
   /**
    * Handles a complete summary while this member catches up. A log that the peer does not show may
    * belong to an owner whose death this member has missed. It is hidden like a kept log, so that
-   * this member never confirms to others what it doubts itself.
+   * this member never confirms a log that may be stale.
    */
   void onCatchUp(long nowNanos, Summary complete) {
     Set<String> listed = complete.logs().stream().map(LogState::owner).collect(Collectors.toSet());
     for (HashRange range : complete.ranges()) {
       for (OwnerLog log : replicas.shownIn(range)) {
         if (!listed.contains(log.owner()) && peers.capable(log.owner()) != null) {
-          replicas.onDoubted(log);
+          replicas.onUnconfirmed(log);
           onReturned(nowNanos, log);
         }
       }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class RunningFolds {
   private final long[] sums = new long[HashRange.PARTS];
 
-  /** The sums for each part that has ever contained a log. The map is never iterated. */
+  /** The sums for each part that has ever contained a log. */
   private final Map<HashRange, long[]> sumsOfParts = new HashMap<>();
 
   /** The included logs whose folds are currently missing from the sums. */

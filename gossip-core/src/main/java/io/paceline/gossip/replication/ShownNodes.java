@@ -22,7 +22,7 @@ final class ShownNodes {
   private final SnapshotBuilder builder;
   private final Predicate<String> isMember;
 
-  /** The nodes whose names differ only in case, by lower-case name; looked up, never iterated. */
+  /** The nodes whose names differ only in case, by lower-case name. */
   private final Map<String, NavigableMap<String, NodeEntry>> spellings = new HashMap<>();
 
   ShownNodes(SnapshotBuilder builder, Predicate<String> isMember) {

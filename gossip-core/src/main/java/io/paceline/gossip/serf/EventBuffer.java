@@ -4,17 +4,19 @@ import io.paceline.gossip.message.SerfMessage.SerfState.Event;
 import io.paceline.gossip.message.SerfMessage.SerfState.EventsAt;
 import io.paceline.gossip.message.SerfMessage.UserEventMessage;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the user events of the last 512 Lamport times, to detect duplicates and to send the
  * events to peers in a push/pull. Not thread-safe.
  *
- * <p>The buffer is a ring, indexed by the Lamport time modulo its size. It limits both the number
- * of events and their bytes, and evicts the oldest events at a limit. Events as old as the evicted
- * ones are rejected from then on, because duplicates could no longer be detected.
+ * <p>The buffer limits both the number of events and their bytes, and evicts the oldest events at a
+ * limit. Events as old as the evicted ones are rejected from then on, because duplicates could no
+ * longer be detected.
  */
 final class EventBuffer {
   static final int SLOTS = 512;
@@ -33,17 +35,7 @@ final class EventBuffer {
     EXCESS
   }
 
-  private static final class Slot {
-    final long lTime;
-    final List<Event> events = new ArrayList<>(1);
-    int bytes;
-
-    Slot(long lTime) {
-      this.lTime = lTime;
-    }
-  }
-
-  private final @Nullable Slot[] ring = new @Nullable Slot[SLOTS];
+  private final NavigableMap<Long, List<Event>> byTime = new TreeMap<>();
   private @Nullable List<EventsAt> view;
   private long floor;
   private int bytes;
@@ -57,47 +49,27 @@ final class EventBuffer {
     if (message.lTime() < floor || message.lTime() < clock - SLOTS) {
       return Verdict.OLD;
     }
-    Slot slot = slot(message.lTime());
+    List<Event> slot = byTime.computeIfAbsent(message.lTime(), first -> new ArrayList<>(1));
     Event event = new Event(message.name(), message.payload());
-    if (slot.events.contains(event)) {
+    if (slot.contains(event)) {
       return Verdict.DUPLICATE;
     }
-    if (slot.events.size() == EVENTS_PER_SLOT_MAX) {
+    if (slot.size() == EVENTS_PER_SLOT_MAX) {
       return Verdict.EXCESS;
     }
-    remember(slot, event);
+    view = null;
+    slot.add(event);
+    bytes += size(event);
+    while (bytes > BYTES_MAX || byTime.firstKey() < clock - SLOTS) {
+      Map.Entry<Long, List<Event>> oldest = byTime.pollFirstEntry();
+      bytes -= oldest.getValue().stream().mapToInt(EventBuffer::size).sum();
+      raiseFloor(oldest.getKey() + 1);
+    }
     return Verdict.NEW;
   }
 
-  private Slot slot(long lTime) {
-    int index = (int) (lTime % SLOTS);
-    Slot slot = ring[index];
-    if (slot == null || slot.lTime != lTime) {
-      drop(slot);
-      slot = new Slot(lTime);
-      ring[index] = slot;
-    }
-    return slot;
-  }
-
-  private void remember(Slot slot, Event event) {
-    view = null;
-    int size = event.name().length() + event.payload().size();
-    slot.events.add(event);
-    slot.bytes += size;
-    bytes += size;
-    while (bytes > BYTES_MAX) {
-      Slot oldest = slots().get(0);
-      ring[(int) (oldest.lTime % SLOTS)] = null;
-      drop(oldest);
-      raiseFloor(oldest.lTime + 1);
-    }
-  }
-
-  private void drop(@Nullable Slot slot) {
-    if (slot != null) {
-      bytes -= slot.bytes;
-    }
+  private static int size(Event event) {
+    return event.name().length() + event.payload().size();
   }
 
   /** Treats all events before the given Lamport time as old from now on. */
@@ -111,20 +83,11 @@ final class EventBuffer {
   List<EventsAt> events() {
     if (view == null) {
       view =
-          slots().stream().map(slot -> new EventsAt(slot.lTime, List.copyOf(slot.events))).toList();
+          byTime.entrySet().stream()
+              .map(slot -> new EventsAt(slot.getKey(), List.copyOf(slot.getValue())))
+              .toList();
     }
     return view;
-  }
-
-  private List<Slot> slots() {
-    List<Slot> slots = new ArrayList<>();
-    for (Slot slot : ring) {
-      if (slot != null) {
-        slots.add(slot);
-      }
-    }
-    slots.sort(Comparator.comparingLong(slot -> slot.lTime));
-    return slots;
   }
 
   int bytes() {

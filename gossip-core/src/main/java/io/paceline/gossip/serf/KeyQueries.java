@@ -1,8 +1,7 @@
 package io.paceline.gossip.serf;
 
-import io.paceline.gossip.cluster.KeyringReport;
-import java.util.TreeMap;
 import io.paceline.catalog.Bytes;
+import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.cluster.QueryProgress;
 import io.paceline.gossip.cluster.QueryProgress.Finished;
 import io.paceline.gossip.cluster.QueryProgress.Responded;
@@ -13,10 +12,10 @@ import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import java.util.Base64;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -94,7 +93,8 @@ final class KeyQueries {
 
     @Override
     public void onProgress(long nowNanos, QueryProgress progress) {
-      if (progress instanceof Responded) { responses++;
+      if (progress instanceof Responded) {
+        responses++;
         finishIfAll(nowNanos);
       } else if (progress instanceof Finished finished) {
         out.accept(report(finished.responses()));
@@ -116,17 +116,24 @@ final class KeyQueries {
         .toList();
   }
 
-private KeyringReport report(Map<String, Bytes> responses) {
-Map<String, String> errors = new LinkedHashMap<>();
-Map<String, Integer> keyCounts = new TreeMap<>();
-Map<String, Integer> primaryCounts = new TreeMap<>();
-for (Map.Entry<String, Bytes> each : responses.entrySet()) {
-KeyResponse response = response(each.getValue());
-response.keys().forEach(key -> keyCounts.merge(key, 1, Integer::sum));
-if (!response.primaryKey().isEmpty()) { primaryCounts.merge(response.primaryKey(), 1, Integer::sum); }
-if (!response.result()) { errors.put(each.getKey(), response.message()); } }
-Set<String> responded = responses.keySet();
-return KeyringReport.of(List.copyOf(responded), unresponsive(responded), errors, keyCounts, primaryCounts); }
+  private KeyringReport report(Map<String, Bytes> responses) {
+    Map<String, String> errors = new LinkedHashMap<>();
+    Map<String, Integer> keyCounts = new TreeMap<>();
+    Map<String, Integer> primaryCounts = new TreeMap<>();
+    for (Map.Entry<String, Bytes> each : responses.entrySet()) {
+      KeyResponse response = response(each.getValue());
+      response.keys().forEach(key -> keyCounts.merge(key, 1, Integer::sum));
+      if (!response.primaryKey().isEmpty()) {
+        primaryCounts.merge(response.primaryKey(), 1, Integer::sum);
+      }
+      if (!response.result()) {
+        errors.put(each.getKey(), response.message());
+      }
+    }
+    Set<String> responded = responses.keySet();
+    return KeyringReport.of(
+        List.copyOf(responded), unresponsive(responded), errors, keyCounts, primaryCounts);
+  }
 
   private static KeyResponse response(Bytes payload) {
     try {

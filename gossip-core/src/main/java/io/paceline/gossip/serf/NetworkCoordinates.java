@@ -6,19 +6,17 @@ import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
-import java.time.Duration;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.Iterator;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries the local member's coordinate to peers in acks, learns theirs from the acks that come
- * back, and estimates the round trip between any two members that are known.
+ * Carries the local member's coordinate to peers in acks, and learns their coordinates from the
+ * acks that they send.
  */
 final class NetworkCoordinates {
   private final String localName;
@@ -76,20 +74,6 @@ final class NetworkCoordinates {
   /** Returns the coordinates of this member and of all peers that acked its pings, by name. */
   Map<String, Coordinate> all() {
     return peers.with(localName, vivaldi.coordinate());
-  }
-
-  /** Returns the coordinate of a member, if it has acked a local ping. */
-  private Optional<Coordinate> coordinate(String name) {
-    return name.equals(localName)
-        ? Optional.of(vivaldi.coordinate())
-        : Optional.ofNullable(peers.get(name));
-  }
-
-  /** Returns the estimated round trip between two members. */
-  Optional<Duration> rtt(String a, String b) {
-    return coordinate(a)
-        .flatMap(first -> coordinate(b).map(second -> Vivaldi.distanceSeconds(first, second)))
-        .map(seconds -> Duration.ofNanos((long) (seconds * 1e9)));
   }
 
   /** Coordinates, ordered by the names of their members. Persistent, so readers need no copy. */

@@ -149,7 +149,7 @@ final class Queries {
     final Listener listener;
     final Timer timeout;
     final Set<String> acknowledged = new LinkedHashSet<>();
-    final Map<String, Bytes> answers = new LinkedHashMap<>();
+    final Map<String, Bytes> responses = new LinkedHashMap<>();
 
     Running(long nowNanos, QueryMessage query, Listener listener) {
       this.query = query;
@@ -161,8 +161,8 @@ final class Queries {
       boolean ack = (response.flags() & QueryResponse.FLAG_ACK) != 0;
       if (ack && acknowledged.add(response.from())) {
         listener.onProgress(nowNanos, QueryProgress.Acknowledged.of(response.from()));
-      } else if (!ack && !answers.containsKey(response.from())) {
-        answers.put(response.from(), response.payload());
+      } else if (!ack && !responses.containsKey(response.from())) {
+        responses.put(response.from(), response.payload());
         listener.onProgress(
             nowNanos, QueryProgress.Responded.of(response.from(), response.payload()));
       }
@@ -171,7 +171,7 @@ final class Queries {
     void finish(long nowNanos) {
       timeout.cancel();
       if (running.remove(query.lTime()) != null) {
-        listener.onProgress(nowNanos, QueryProgress.Finished.of(acknowledged, answers));
+        listener.onProgress(nowNanos, QueryProgress.Finished.of(acknowledged, responses));
       }
     }
   }
@@ -347,7 +347,7 @@ final class Queries {
     QueryResponse response =
         new QueryResponse(query.lTime(), query.id(), local.name(), flags, payload);
     Bytes body = SerfCodec.encode(response);
-    requireSize(body);
+    RequestRules.requireSize("query response", body, BYTES_MAX);
     if (query.source().equals(local.address())) {
       onResponse(nowNanos, response);
     } else if (isMember(query.sourceNode(), query.source())) {
@@ -360,16 +360,9 @@ final class Queries {
 
   /** Returns whether a response with this payload is within the size limit. */
   boolean fits(QueryMessage query, Bytes payload) {
-    return bytes(query, payload) <= BYTES_MAX;
-  }
-
-  private int bytes(QueryMessage query, Bytes payload) {
-    String from = swim.local().name();
-    return SerfCodec.encode(new QueryResponse(query.lTime(), query.id(), from, 0, payload)).size();
-  }
-
-  private void requireSize(Bytes body) {
-    RequestRules.requireSize("query response", body, BYTES_MAX);
+    QueryResponse response =
+        new QueryResponse(query.lTime(), query.id(), swim.local().name(), 0, payload);
+    return SerfCodec.encode(response).size() <= BYTES_MAX;
   }
 
   private void relay(QueryMessage query, Bytes body) {

@@ -1,6 +1,5 @@
 package io.paceline.gossip.serf;
 
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -50,11 +49,7 @@ final class RecentIntents {
 
   /** Drops intents received before the given time. */
   void expire(long beforeNanos) {
-    for (Iterator<Recent> it = byName.values().iterator(); it.hasNext(); ) {
-      if (it.next().receivedNanos - beforeNanos < 0) {
-        it.remove();
-      }
-    }
+    byName.values().removeIf(recent -> recent.receivedNanos - beforeNanos < 0);
   }
 
   int size() {

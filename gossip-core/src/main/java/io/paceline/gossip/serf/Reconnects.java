@@ -1,7 +1,6 @@
 package io.paceline.gossip.serf;
 
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.swim.SwimMember;
 import io.paceline.gossip.swim.SwimView;
 import io.paceline.gossip.swim.SwimView.PushPullOutcome;
@@ -39,20 +38,11 @@ final class Reconnects {
   }
 
   void start(long nowNanos) {
-    arm(nowNanos + random.nextLong(intervalNanos));
-  }
-
-  private void arm(long atNanos) {
-    DeadlineQueue timers = swim.timers();
-    timers.at(
-        atNanos,
-        now -> {
-          tick(now);
-          arm(now + intervalNanos);
-        });
+    swim.timers().at(nowNanos + random.nextLong(intervalNanos), this::tick);
   }
 
   private void tick(long nowNanos) {
+    swim.timers().at(nowNanos + intervalNanos, this::tick);
     int failed = directory.failed().size();
     if (failed == 0) {
       return;

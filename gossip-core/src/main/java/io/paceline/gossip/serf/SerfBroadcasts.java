@@ -22,9 +22,6 @@ final class SerfBroadcasts {
   private final BroadcastQueue queries;
   private final BroadcastQueue events;
 
-  /** The total of all three queues. Read after every input of the engine, and usually 0. */
-  private int waiting;
-
   SerfBroadcasts(MessageSizer sizer) {
     this.sizer = sizer;
     this.intents = new BroadcastQueue(sizer, LENGTH_MAX);
@@ -34,19 +31,15 @@ final class SerfBroadcasts {
 
   /** Broadcasts an intent, which replaces any older one about the same member. */
   Broadcast intent(String node, Bytes body) {
-    Broadcast broadcast = intents.add(node, new UserMessage(body));
-    count();
-    return broadcast;
+    return intents.add(node, new UserMessage(body));
   }
 
   void query(Bytes body) {
     queries.add(null, new UserMessage(body));
-    count();
   }
 
   void event(Bytes body) {
     events.add(null, new UserMessage(body));
-    count();
   }
 
   /**
@@ -61,11 +54,6 @@ final class SerfBroadcasts {
     intents.fill(packet, transmitsMax);
     queries.fill(packet, transmitsMax);
     events.fill(packet, transmitsMax);
-    count();
-  }
-
-  private void count() {
-    waiting = intents.size() + queries.size() + events.size();
   }
 
   /** Returns the length of each queue, by name. */
@@ -78,6 +66,6 @@ final class SerfBroadcasts {
   }
 
   boolean isEmpty() {
-    return waiting == 0;
+    return intents.isEmpty() && queries.isEmpty() && events.isEmpty();
   }
 }

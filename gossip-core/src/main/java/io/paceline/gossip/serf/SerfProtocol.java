@@ -1,8 +1,8 @@
 package io.paceline.gossip.serf;
 
-import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.catalog.Bytes;
 import io.paceline.common.memory.HeapAccount;
+import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.QueryRequest;
@@ -34,7 +34,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -161,7 +160,7 @@ public final class SerfProtocol {
   public void start(long nowNanos, Instant wallClock) {
     limit.start(nowNanos, wallClock);
     queries.start(nowNanos);
-    scheduleReaping(nowNanos);
+    swim.timers().at(nowNanos + REAP_INTERVAL.toNanos(), this::reap);
     reconnects.start(nowNanos);
   }
 
@@ -273,14 +272,6 @@ public final class SerfProtocol {
   /** Decodes a member's tags. The result is empty if they are malformed. */
   public Map<String, String> tags(Bytes meta) {
     return tags.of(meta);
-  }
-
-  /**
-   * Returns the estimated round trip between two members, or empty if one has never acked a local
-   * ping.
-   */
-  public Optional<Duration> rtt(String a, String b) {
-    return coordinates.rtt(a, b);
   }
 
   /** Returns the coordinates of this member and of all peers that acked its pings, by name. */
@@ -461,21 +452,12 @@ public final class SerfProtocol {
 
   // Failed and left members are removed after their timeouts, as are intents about unknown members.
 
-  private void scheduleReaping(long nowNanos) {
-    swim.timers()
-        .at(
-            nowNanos + REAP_INTERVAL.toNanos(),
-            now -> {
-              reap(now);
-              scheduleReaping(now);
-            });
-  }
-
   private void reap(long nowNanos) {
     intents.expireLeaving(nowNanos);
     recent.expire(nowNanos - INTENT_TIMEOUT.toNanos());
     reap(directory.failed(), nowNanos - config.reconnectTimeout().toNanos());
     reap(directory.left(), nowNanos - config.tombstoneTimeout().toNanos());
+    swim.timers().at(nowNanos + REAP_INTERVAL.toNanos(), this::reap);
   }
 
   private void reap(NavigableSet<MemberEntry> departed, long beforeNanos) {

@@ -2,11 +2,12 @@ package io.paceline.gossip.serf;
 
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.Vector;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The local member's network coordinate, moved a little by each round trip that was measured, until
@@ -34,7 +35,7 @@ public final class Vivaldi {
   private static final double ZERO = 1e-6;
   private static final double RTT_SECONDS_MAX = 10;
   private static final int ADJUSTMENT_WINDOW = 20;
-  private static final double[] NO_VECTOR = new double[DIMENSIONS];
+  private static final int FILTER_SAMPLES = 3;
 
   /** The initial coordinate of every member, and the point that gravity pulls toward. */
   static final Coordinate ORIGIN =
@@ -44,48 +45,16 @@ public final class Vivaldi {
   private final double[] adjustments = new double[ADJUSTMENT_WINDOW];
   private int adjustmentIndex;
 
-  /** The latest round trips to one peer. */
-  private static final class Peer {
-    private int samples;
-    private double last;
-    private double second;
-    private double third;
+  /** The latest round trips to each peer, in seconds, oldest first. */
+  private final Map<String, double[]> peers = new HashMap<>();
 
-    /** Records a round trip, and returns the median of the last three. */
-    double measured(double rtt) {
-      third = second;
-      second = last;
-      last = rtt;
-      samples++;
-      return switch (samples) {
-        case 1 -> last;
-        case 2 -> Math.max(last, second);
-        default -> {
-          samples = 3;
-          double lower = Math.min(last, second);
-          yield Math.max(lower, Math.min(Math.max(last, second), third));
-        }
-      };
-    }
-  }
-
-  private final Map<String, Peer> peers = new HashMap<>();
-
-  // The components of the local coordinate, which changes with every ack and is rarely read.
-  private final double[] vector = new double[DIMENSIONS];
-  private double error = ERROR_MAX;
-  private double adjustment;
-  private double height = HEIGHT_MIN;
-  private @Nullable Coordinate coordinate;
+  private Coordinate coordinate = ORIGIN;
 
   Vivaldi(RandomGenerator random) {
     this.random = random;
   }
 
   Coordinate coordinate() {
-    if (coordinate == null) {
-      coordinate = new Coordinate(Vector.of(vector), error, adjustment, height);
-    }
     return coordinate;
   }
 
@@ -104,11 +73,9 @@ public final class Vivaldi {
     if (!isPlausible(other) || measured < 0 || measured > RTT_SECONDS_MAX) {
       return false;
     }
-    Peer known = peers.computeIfAbsent(peer, name -> new Peer());
-    double rtt = known.measured(measured);
-    coordinate = null;
+    double rtt = median(peer, measured);
     updateVivaldi(other, Math.max(rtt, ZERO));
-    updateAdjustment(rtt - rawDistanceSeconds(other));
+    updateAdjustment(rtt - rawDistanceSeconds(coordinate, other));
     updateGravity();
     if (!isPlausible(coordinate())) {
       reset(); // peers would ignore it
@@ -116,15 +83,27 @@ public final class Vivaldi {
     return true;
   }
 
+  /** Records a round trip, and returns the median of the latest ones to this peer. */
+  private double median(String peer, double rtt) {
+    double[] earlier = peers.getOrDefault(peer, new double[0]);
+    double[] samples =
+        Arrays.copyOfRange(earlier, earlier.length == FILTER_SAMPLES ? 1 : 0, earlier.length + 1);
+    samples[samples.length - 1] = rtt;
+    peers.put(peer, samples.clone());
+    Arrays.sort(samples);
+    return samples[samples.length / 2];
+  }
+
   /**
    * Applies the spring force between this node and the peer, in proportion to the estimation error.
    */
   private void updateVivaldi(Coordinate other, double rtt) {
-    double distance = distanceSeconds(other);
+    double error = coordinate.error();
+    double distance = distanceSeconds(coordinate, other);
     double wrongness = Math.abs(distance - rtt) / rtt;
     double weight = error / Math.max(error + other.error(), ZERO);
     error = Math.min(ERROR_MAX, CE * weight * wrongness + error * (1 - CE * weight));
-    move(CC * weight * (rtt - distance), other);
+    move(CC * weight * (rtt - distance), other, error);
   }
 
   private void updateAdjustment(double wrongBySeconds) {
@@ -134,18 +113,22 @@ public final class Vivaldi {
     for (double each : adjustments) {
       sum += each;
     }
-    adjustment = sum / (2.0 * ADJUSTMENT_WINDOW);
+    double adjustment = sum / (2.0 * ADJUSTMENT_WINDOW);
+    coordinate =
+        new Coordinate(coordinate.vector(), coordinate.error(), adjustment, coordinate.height());
   }
 
   /** Keeps the whole cluster from drifting away; negligible near the origin. */
   private void updateGravity() {
-    double share = distanceSeconds(ORIGIN) / GRAVITY_RHO;
-    move(-share * share, ORIGIN);
+    double share = distanceSeconds(coordinate, ORIGIN) / GRAVITY_RHO;
+    move(-share * share, ORIGIN, coordinate.error());
   }
 
-  /** Applies a force that pushes the local coordinate away from another one. */
-  private void move(double force, Coordinate other) {
-    double distance = euclidean(vector, other.vector());
+  /** Applies a force that pushes the local coordinate away from another one, and sets its error. */
+  private void move(double force, Coordinate other, double error) {
+    double[] vector = coordinate.vector().toArray();
+    double height = coordinate.height();
+    double distance = euclidean(coordinate.vector(), other.vector());
     if (distance > ZERO) {
       height = Math.max(HEIGHT_MIN, (height + other.height()) * force / distance + height);
       double share = force / distance;
@@ -153,94 +136,69 @@ public final class Vivaldi {
         vector[i] += (vector[i] - other.vector().at(i)) * share;
       }
     } else {
-      moveAnywhere(force);
+      double[] direction = randomDirection();
+      Arrays.setAll(vector, i -> vector[i] + direction[i] * force);
     }
-  }
-
-  private void moveAnywhere(double force) {
-    double[] direction = randomDirection();
-    for (int i = 0; i < DIMENSIONS; i++) {
-      vector[i] += direction[i] * force;
-    }
+    coordinate = new Coordinate(Vector.of(vector), error, coordinate.adjustment(), height);
   }
 
   /** Returns a random direction, so that two members at the same point move apart. */
   private double[] randomDirection() {
     double[] direction = new double[DIMENSIONS];
-    for (int i = 0; i < DIMENSIONS; i++) {
-      direction[i] = random.nextDouble() - 0.5;
-    }
-    double magnitude = euclidean(direction, ORIGIN.vector());
+    Arrays.setAll(direction, i -> random.nextDouble() - 0.5);
+    double magnitude = euclidean(Vector.of(direction), ORIGIN.vector());
     if (magnitude <= ZERO) {
       Arrays.fill(direction, 0);
       direction[0] = 1;
       return direction;
     }
-    for (int i = 0; i < DIMENSIONS; i++) {
-      direction[i] *= 1 / magnitude;
-    }
+    Arrays.setAll(direction, i -> direction[i] * (1 / magnitude));
     return direction;
   }
 
   private void reset() {
-    Arrays.fill(vector, 0);
-    error = ERROR_MAX;
-    adjustment = 0;
-    height = HEIGHT_MIN;
-    coordinate = null;
+    coordinate = ORIGIN;
     Arrays.fill(adjustments, 0);
     adjustmentIndex = 0;
   }
 
-  private double distanceSeconds(Coordinate other) {
-    return distanceSeconds(vector, height, adjustment, other);
-  }
-
-  private double rawDistanceSeconds(Coordinate other) {
-    return rawDistanceSeconds(vector, height, other);
+  /** Returns the estimated round trip between two members, or empty if one has no coordinate. */
+  public static Optional<Duration> rtt(Map<String, Coordinate> coordinates, String a, String b) {
+    Coordinate from = coordinates.get(a);
+    Coordinate to = coordinates.get(b);
+    return from == null || to == null
+        ? Optional.empty()
+        : Optional.of(Duration.ofNanos((long) (distanceSeconds(from, to) * 1e9)));
   }
 
   /** Returns the estimated round trip between two valid coordinates, in seconds. */
   public static double distanceSeconds(Coordinate a, Coordinate b) {
-    return distanceSeconds(a.vector().toArray(), a.height(), a.adjustment(), b);
-  }
-
-  private static double distanceSeconds(
-      double[] vector, double height, double adjustment, Coordinate other) {
-    double raw = rawDistanceSeconds(vector, height, other);
-    double adjusted = raw + adjustment + other.adjustment();
+    double raw = rawDistanceSeconds(a, b);
+    double adjusted = raw + a.adjustment() + b.adjustment();
     return adjusted > 0 ? adjusted : raw;
   }
 
-  private static double rawDistanceSeconds(double[] vector, double height, Coordinate other) {
-    return euclidean(vector, other.vector()) + height + other.height();
+  private static double rawDistanceSeconds(Coordinate a, Coordinate b) {
+    return euclidean(a.vector(), b.vector()) + a.height() + b.height();
   }
 
   /**
    * Returns whether real round trips can explain a coordinate. An implausible one would displace
-   * the local coordinate for hours.
+   * the local coordinate for hours. NaN fails each comparison.
    */
   private static boolean isPlausible(Coordinate coordinate) {
-    return isValid(coordinate)
+    return coordinate.vector().size() == DIMENSIONS
+        && Double.isFinite(coordinate.error())
         && coordinate.error() >= 0
         && coordinate.height() >= 0
         && Math.abs(coordinate.adjustment()) <= RTT_SECONDS_MAX
-        && rawDistanceSeconds(NO_VECTOR, 0, coordinate) <= RTT_SECONDS_MAX;
+        && euclidean(ORIGIN.vector(), coordinate.vector()) + coordinate.height() <= RTT_SECONDS_MAX;
   }
 
-  /** Returns whether a coordinate has our dimensions and only finite numbers. */
-  static boolean isValid(Coordinate coordinate) {
-    return coordinate.vector().size() == DIMENSIONS
-        && coordinate.vector().isFinite()
-        && Double.isFinite(coordinate.error())
-        && Double.isFinite(coordinate.adjustment())
-        && Double.isFinite(coordinate.height());
-  }
-
-  private static double euclidean(double[] a, Vector b) {
+  private static double euclidean(Vector a, Vector b) {
     double squares = 0;
     for (int i = 0; i < DIMENSIONS; i++) {
-      double difference = a[i] - b.at(i);
+      double difference = a.at(i) - b.at(i);
       squares += difference * difference;
     }
     return Math.sqrt(squares);

@@ -11,7 +11,6 @@ import io.paceline.gossip.wire.KeyringFile;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
@@ -31,7 +30,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -138,8 +136,7 @@ final class DataDirectory implements AutoCloseable {
 
   private static boolean isLocked(FileChannel channel) throws IOException {
     try {
-      @Nullable FileLock lock = channel.tryLock(); // released when the channel is closed
-      return lock != null;
+      return channel.tryLock() != null; // released when the channel is closed
     } catch (OverlappingFileLockException e) {
       return false; // locked by a node of another class loader
     }
@@ -392,13 +389,9 @@ final class DataDirectory implements AutoCloseable {
    * the file in it that has failed.
    */
   private static DataDirectoryException unusable(Path directory, Path file, IOException cause) {
+    String where = file.equals(directory) ? "" : file.getFileName() + ": ";
     DataDirectoryException failure =
-        new DataDirectoryException(
-            "could not use data directory "
-                + directory
-                + (file.equals(directory) ? ": " : ": " + file.getFileName() + ": ")
-                + FileProblem.describe(file, directory, cause),
-            false);
+        refused(directory, where + FileProblem.describe(file, directory, cause));
     failure.initCause(cause);
     return failure;
   }

@@ -1,5 +1,7 @@
 package io.paceline.gossip.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.registry.local.StoredService;
 import io.paceline.common.concurrent.LoggingScheduler;
@@ -60,9 +62,15 @@ public final class NodeStore implements AutoCloseable {
     writer.allowCoreThreadTimeOut(true);
     writer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false); // close() flushes instead
     this.peersWriter = new LatestWriter(writer, "peers", this::peersDelayMillis, this::writePeers);
-    this.epochWriter = new LatestWriter(writer, "the epoch", () -> 0, this::writeEpoch);
+    this.epochWriter =
+        new LatestWriter(
+            writer, "the epoch", () -> 0, () -> requireNonNull(directory).writeEpoch(epoch));
     this.datacentersWriter =
-        new LatestWriter(writer, "the datacenters", () -> 0, this::writeDatacenters);
+        new LatestWriter(
+            writer,
+            "the datacenters",
+            () -> 0,
+            () -> requireNonNull(directory).writeDatacenters(datacenters));
   }
 
   public static NodeStore open(String nodeName, Optional<Path> directory, boolean agent)
@@ -126,12 +134,6 @@ public final class NodeStore implements AutoCloseable {
     }
   }
 
-  private void writeEpoch() throws IOException {
-    if (directory != null) {
-      directory.writeEpoch(epoch);
-    }
-  }
-
   /**
    * Writes those services of this node that outlive its process.
    *
@@ -190,12 +192,6 @@ public final class NodeStore implements AutoCloseable {
     datacenters = lines;
     if (directory != null) {
       datacentersWriter.touch();
-    }
-  }
-
-  private void writeDatacenters() throws IOException {
-    if (directory != null) {
-      directory.writeDatacenters(datacenters);
     }
   }
 

@@ -11,7 +11,6 @@ import io.paceline.gossip.replication.RecordCodec;
 import io.paceline.gossip.wire.MsgpackReader;
 import io.paceline.gossip.wire.MsgpackWriter;
 import io.paceline.gossip.wire.WireFormatException;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -76,7 +75,9 @@ final class RegistrationLine {
   }
 
   private static List<HealthCheck> checks(MsgpackReader in) throws WireFormatException {
-    return in.list(MsgpackReader::stringMap).stream().flatMap(each -> check(each).stream()).toList();
+    return in.list(MsgpackReader::stringMap).stream()
+        .flatMap(each -> check(each).stream())
+        .toList();
   }
 
   private static Map<String, CheckTimes> times(MsgpackReader in) throws WireFormatException {

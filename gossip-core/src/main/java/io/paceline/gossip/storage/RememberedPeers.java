@@ -88,14 +88,12 @@ final class RememberedPeers {
     failedSince.clear();
     failedSince.putAll(failed);
     all.addAll(unseen.values());
-    all.sort(Comparator.comparing(peer -> peer.lastSeen().orElse(Instant.MAX), latestFirst()));
+    all.sort(
+        Comparator.comparing(
+            peer -> peer.lastSeen().orElse(Instant.MAX), Comparator.reverseOrder()));
     return new StoredPeers(
         List.copyOf(all.subList(0, Math.min(PEERS_MAX, all.size()))),
         hadPeer && all.stream().noneMatch(RememberedPeer::mayRun),
         left || hasLeft);
-  }
-
-  private static Comparator<Instant> latestFirst() {
-    return Comparator.reverseOrder();
   }
 }

@@ -21,7 +21,7 @@ final class AddressChallenges {
   private static final int CHALLENGES_MAX = 256;
 
   private final PendingPings pings;
-  private final Set<String> challenged = new HashSet<>(); // looked up, never iterated
+  private final Set<String> challenged = new HashSet<>();
 
   AddressChallenges(PendingPings pings) {
     this.pings = pings;

@@ -64,7 +64,7 @@ final class CrashReports {
   private final Membership membership;
   private final PendingPings pings;
   private final Supplier<WatchRing> ring;
-  private final Map<String, Check> checks = new HashMap<>(); // looked up, never iterated
+  private final Map<String, Check> checks = new HashMap<>();
   private final TokenBucket reportedChecks =
       new TokenBucket(SwimLimits.CRASH_CHECKS_PER_SECOND, SwimLimits.CRASH_CHECKS_BURST);
 

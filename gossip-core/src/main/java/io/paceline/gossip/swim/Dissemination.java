@@ -4,7 +4,6 @@ import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -37,13 +36,9 @@ final class Dissemination {
 
   Dissemination(SwimCore core) {
     this.core = core;
-    this.queue = new BroadcastQueue(core.sizer, broadcastsMax(core));
-    Duration interval = core.config.gossip().interval();
-    this.intervalNanos = interval.toNanos();
-  }
-
-  private static int broadcastsMax(SwimCore core) {
-    return SwimLimits.BROADCASTS_PER_MEMBER_MAX * core.config.membersMax();
+    int lengthMax = SwimLimits.BROADCASTS_PER_MEMBER_MAX * core.config.membersMax();
+    this.queue = new BroadcastQueue(core.sizer, lengthMax);
+    this.intervalNanos = core.config.gossip().interval().toNanos();
   }
 
   void start(long nowNanos) {

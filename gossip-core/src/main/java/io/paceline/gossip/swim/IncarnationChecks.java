@@ -23,7 +23,7 @@ final class IncarnationChecks {
 
   private final SwimCore core;
 
-  /** The remaining attempts, by member; looked up, never iterated. */
+  /** The remaining attempts, by member. */
   private final Map<String, Integer> attempts = new HashMap<>();
 
   IncarnationChecks(SwimCore core) {

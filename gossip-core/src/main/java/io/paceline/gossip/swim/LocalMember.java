@@ -5,6 +5,7 @@ import io.paceline.gossip.message.Message.Dead;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
+import io.paceline.gossip.swim.SuspicionEvent.Kind;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,17 +37,9 @@ final class LocalMember {
     core.delegate.onJoined(nowNanos, local);
   }
 
-  SwimMember member() {
-    SwimMember local = core.table.get(core.localName);
-    if (local == null) {
-      throw new IllegalStateException("not started");
-    }
-    return local;
-  }
-
   /** Broadcasts new encoded tags. */
   void updateMeta(long nowNanos, Bytes meta) {
-    SwimMember before = member();
+    SwimMember before = core.localMember();
     SwimMember local = announce(nextIncarnation(0), before.address(), meta);
     core.delegate.onUpdated(nowNanos, before, local);
   }
@@ -64,7 +57,7 @@ final class LocalMember {
    * acks at the old address.
    */
   void moveTo(long nowNanos, PeerAddress address) {
-    SwimMember before = member();
+    SwimMember before = core.localMember();
     if (isLeaving() || before.address().equals(address)) {
       return;
     }
@@ -77,7 +70,8 @@ final class LocalMember {
     if (isLeaving()) {
       return;
     }
-    SwimMember left = member().withState(SwimState.LEFT, member().incarnation(), nowNanos);
+    SwimMember left =
+        core.localMember().withState(SwimState.LEFT, core.localMember().incarnation(), nowNanos);
     core.table.put(left);
     leaveBroadcast =
         gossip.broadcast(left.name(), new Dead(left.incarnation(), left.name(), left.name()));
@@ -103,9 +97,9 @@ final class LocalMember {
    */
   void refute(long nowNanos, long claimedIncarnation, String by, String what) {
     if (raiseIncarnationAbove(claimedIncarnation)) {
-      SwimMember local = member();
-      note(nowNanos, SuspicionEvent.Kind.SUSPECTED, claimedIncarnation, by, what);
-      note(nowNanos, SuspicionEvent.Kind.REFUTED, local.incarnation(), local.name(), "");
+      SwimMember local = core.localMember();
+      core.note(nowNanos, local.name(), Kind.SUSPECTED, claimedIncarnation, by, what);
+      core.note(nowNanos, local.name(), Kind.REFUTED, local.incarnation(), local.name(), "");
       core.health.apply(1);
       core.counters.increment(SwimCounter.REFUTATIONS);
     }
@@ -116,7 +110,7 @@ final class LocalMember {
     if (isLeaving()) {
       return false;
     }
-    SwimMember before = member();
+    SwimMember before = core.localMember();
     announce(nextIncarnation(claimedIncarnation), before.address(), before.meta());
     return true;
   }
@@ -127,7 +121,7 @@ final class LocalMember {
    * IncarnationChecks}.
    */
   private long nextIncarnation(long claimed) {
-    long own = member().incarnation();
+    long own = core.localMember().incarnation();
     long above = Math.max(own, claimed) + 1;
     if (above <= SwimLimits.ACCUSED_INCARNATION_MAX) {
       return above;
@@ -135,15 +129,9 @@ final class LocalMember {
     return SwimLimits.isInUpperHalf(own + 1) ? 1 : own + 1;
   }
 
-  private void note(
-      long nowNanos, SuspicionEvent.Kind kind, long incarnation, String by, String detail) {
-    core.suspicionHistory.add(
-        core.localName, new SuspicionRecord(nowNanos, kind, incarnation, by, detail));
-  }
-
   /** Stores and broadcasts a new incarnation of the local member, and returns it. */
   private SwimMember announce(long incarnation, PeerAddress address, Bytes meta) {
-    SwimMember before = member();
+    SwimMember before = core.localMember();
     SwimMember local =
         new SwimMember(
             before.name(),

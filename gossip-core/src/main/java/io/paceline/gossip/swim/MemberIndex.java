@@ -62,7 +62,7 @@ final class MemberIndex {
   }
 
   /** Returns the members whose names differ from this one only in case. */
-  List<SwimMember> namesakes(String name) {
+  List<SwimMember> caseVariants(String name) {
     String lower = Names.lowerCase(name);
     if (spellings.size() == 0 && lower.equals(name)) {
       return List.of();

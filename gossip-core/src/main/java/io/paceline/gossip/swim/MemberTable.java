@@ -90,8 +90,8 @@ final class MemberTable {
   }
 
   /** Returns the members in any state whose names differ from this one, but only in case. */
-  List<SwimMember> namesakes(String name) {
-    return index.namesakes(name);
+  List<SwimMember> caseVariants(String name) {
+    return index.caseVariants(name);
   }
 
   /** Returns whether a member of that name is known and alive or suspect. */

@@ -92,16 +92,13 @@ final class Membership {
   /**
    * Handles an alive message from a peer that is trusted because this node contacted it. A joining
    * node accepts the members that its seed lists.
+   *
+   * @param quiet whether to skip the broadcast of a new member, because the peers already know it
    */
-  void onTrustedAlive(long nowNanos, Alive claim) {
-    onAlive(nowNanos, null, claim, true);
-  }
-
-  /** Like {@link #onTrustedAlive}, but a new member is not broadcast: the peers know it. */
-  void onEstablishedAlive(long nowNanos, Alive claim) {
+  void onTrustedAlive(long nowNanos, Alive claim, boolean quiet) {
     boolean isNew = core.table.get(claim.node()) == null;
-    onTrustedAlive(nowNanos, claim);
-    if (isNew) {
+    onAlive(nowNanos, null, claim, true);
+    if (quiet && isNew) {
       gossip.cancel(claim.node());
     }
   }
@@ -130,7 +127,7 @@ final class Membership {
       return;
     }
     if (isLocal && !moves) {
-      if (needsRefutation(alive, local.member())) {
+      if (needsRefutation(alive, core.localMember())) {
         local.refute(nowNanos, alive.incarnation(), "", "a conflicting alive message");
       }
       return;
@@ -141,10 +138,10 @@ final class Membership {
     }
 
     // The claim is new and valid. It is accepted now, or after a ping.
-    SwimMember namesake = isLocal ? known : namesakeOf(alive, null);
+    SwimMember nameHolder = isLocal ? known : caseConflictOf(alive, null);
     boolean joins = known == null || known.state().isDown();
-    if (namesake != null) {
-      challenge(nowNanos, namesake, alive);
+    if (nameHolder != null) {
+      challenge(nowNanos, nameHolder, alive);
     } else if (joins && unverified.acceptsForwarded(nowNanos, sender, alive)) {
       accept(nowNanos, known, alive);
     } else if (known != null && moves) {
@@ -152,7 +149,7 @@ final class Membership {
     } else if (!needsVerification(known, alive, trusted)) {
       accept(nowNanos, known, alive);
     } else if (known != null || makeRoom(alive)) {
-      unverified.verify(nowNanos, alive, (now, verified) -> onVerified(now, verified, null));
+      unverified.verify(nowNanos, alive, (verified, now) -> onVerified(now, verified, null));
     } else {
       refuse(nowNanos, alive);
     }
@@ -226,7 +223,7 @@ final class Membership {
             || (known.address().equals(alive.address())
                 ? aliveOverrides(alive.incarnation(), known)
                 : known.state().isDown());
-    if (displaces || (overrides && namesakeOf(alive, displaced) == null)) {
+    if (displaces || (overrides && caseConflictOf(alive, displaced) == null)) {
       accept(nowNanos, known, alive);
     }
   }
@@ -275,16 +272,11 @@ final class Membership {
   private void noteAlive(long nowNanos, @Nullable SwimMember known, Alive alive) {
     if (known != null && known.state() == SwimState.SUSPECT) {
       core.counters.increment(SwimCounter.SUSPICIONS_REFUTED);
-      note(nowNanos, alive.node(), Kind.REFUTED, alive.incarnation(), alive.node(), "");
+      core.note(nowNanos, alive.node(), Kind.REFUTED, alive.incarnation(), alive.node(), "");
     } else if (known != null && known.state().isDown()) {
       String where = "at " + alive.address();
-      note(nowNanos, alive.node(), Kind.BACK, alive.incarnation(), alive.node(), where);
+      core.note(nowNanos, alive.node(), Kind.BACK, alive.incarnation(), alive.node(), where);
     }
-  }
-
-  private void note(
-      long nowNanos, String member, Kind kind, long incarnation, String by, String detail) {
-    core.suspicionHistory.add(member, new SuspicionRecord(nowNanos, kind, incarnation, by, detail));
   }
 
   // ---- claims that only the member can decide ----
@@ -341,12 +333,11 @@ final class Membership {
   // ---- a known name at another address ----
 
   /*
-   * Either the member has moved, or two processes have one name. A ping to the old address tells.
+   * Either the member has moved, or two processes have one name. A ping to the old address decides.
    * If the name is the local member's, LocalNameConflict decides.
    *
    * "N1" and "n1" are one name in DNS, so between two Paceline members they conflict in the same
-   * way. A Serf agent would never give up its name for that reason. It is admitted beside its
-   * namesake, and the catalog decides which of them has the name in DNS (rule M11).
+   * way. A Serf agent would never give up its name for that reason. It is admitted beside the other member, and the catalog decides which of them has the name in DNS (rule M11).
    */
 
   /**
@@ -354,8 +345,8 @@ final class Membership {
    *
    * @param ignored a member that does not count
    */
-  private @Nullable SwimMember namesakeOf(Alive alive, @Nullable SwimMember ignored) {
-    for (SwimMember other : core.table.namesakes(alive.node())) {
+  private @Nullable SwimMember caseConflictOf(Alive alive, @Nullable SwimMember ignored) {
+    for (SwimMember other : core.table.caseVariants(alive.node())) {
       if (other.state().isUp()
           && (ignored == null || !other.name().equals(ignored.name()))
           && core.delegate.kindOf(other.meta()).isPaceline()
@@ -401,7 +392,7 @@ final class Membership {
             alive.address());
       }
     } else { // verified like a new name, or like any return from the dead (rule M9)
-      unverified.verify(nowNanos, alive, (now, claim) -> onVerified(now, claim, pinged));
+      unverified.verify(nowNanos, alive, (claim, now) -> onVerified(now, claim, pinged));
     }
   }
 
@@ -461,7 +452,7 @@ final class Membership {
     gossip.broadcast(suspect.node(), suspect);
     suspicions.begin(nowNanos, suspect);
     core.counters.increment(SwimCounter.SUSPICIONS_RAISED);
-    note(nowNanos, suspect.node(), Kind.SUSPECTED, suspect.incarnation(), suspect.from(), "");
+    core.note(nowNanos, suspect.node(), Kind.SUSPECTED, suspect.incarnation(), suspect.from(), "");
     core.delegate.onUpdated(nowNanos, known, member);
     if (!core.isLocal(suspect.from())) {
       early.onSuspected(suspect.node());
@@ -479,7 +470,7 @@ final class Membership {
     if (counts || firstConfirmation) {
       gossip.broadcast(node, suspect);
       String count = counts ? running.progress() : "";
-      note(nowNanos, node, Kind.CONFIRMED, suspect.incarnation(), suspect.from(), count);
+      core.note(nowNanos, node, Kind.CONFIRMED, suspect.incarnation(), suspect.from(), count);
     }
     if (firstConfirmation) {
       core.delegate.onSuspicionConfirmed(nowNanos, known);
@@ -493,7 +484,7 @@ final class Membership {
     SwimMember member = new SwimMember(known.shown(), known.stateSinceNanos(), true);
     core.table.put(member);
     core.counters.increment(SwimCounter.CRASHES);
-    note(
+    core.note(
         nowNanos,
         known.name(),
         Kind.CRASHED,
@@ -552,7 +543,7 @@ final class Membership {
   private void replyToDeadAccuser(long nowNanos, @Nullable PeerAddress sender, Suspect suspect) {
     SwimMember peer = core.table.get(suspect.from());
     if (peer != null && peer.state() == SwimState.DEAD && peer.address().equals(sender)) {
-      sendEntry(nowNanos, peer, local.member());
+      sendEntry(nowNanos, peer, core.localMember());
     }
   }
 
@@ -629,7 +620,7 @@ final class Membership {
   private void noteDown(long nowNanos, Dead dead) {
     core.counters.increment(dead.left() ? SwimCounter.LEAVES : SwimCounter.DEATHS);
     Kind kind = dead.left() ? Kind.LEFT : Kind.DECLARED_DEAD;
-    note(nowNanos, dead.node(), kind, dead.incarnation(), dead.from(), "");
+    core.note(nowNanos, dead.node(), kind, dead.incarnation(), dead.from(), "");
   }
 
   /** Removes members that have been dead or left for long enough. */

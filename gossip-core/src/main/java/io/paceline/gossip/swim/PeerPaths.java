@@ -67,7 +67,7 @@ final class PeerPaths {
   /**
    * The alive or suspect peers that are being checked, were checked a moment ago, or are blocked.
    */
-  private final Set<PeerAddress> known = new HashSet<>(); // its order has no effect
+  private final Set<PeerAddress> known = new HashSet<>();
 
   PeerPaths(SwimCore core, PendingPings pings, TcpFallbackOutbox fallback) {
     this.core = core;

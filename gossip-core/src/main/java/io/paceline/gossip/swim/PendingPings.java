@@ -29,7 +29,7 @@ final class PendingPings {
 
   private final SwimCore core;
   private final OutgoingStreams streams;
-  private final Map<Long, PendingPing> bySeqNo = new HashMap<>(); // looked up, never iterated
+  private final Map<Long, PendingPing> bySeqNo = new HashMap<>();
   private final PeerRoundTrips roundTrips;
   private int lastSeqNo;
 

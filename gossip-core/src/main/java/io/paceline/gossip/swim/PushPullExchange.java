@@ -11,6 +11,7 @@ import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.swim.SwimView.PushPullOutcome;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,12 +43,6 @@ final class PushPullExchange {
   private DeadlineQueue.@Nullable Timer catchUp;
   private long lastCatchUpNanos;
   private int running;
-
-  /** Handles an alive entry. Whether it is trusted depends on which side opened the push/pull. */
-  @FunctionalInterface
-  private interface OnAlive {
-    void accept(long nowNanos, Alive alive);
-  }
 
   PushPullExchange(
       SwimCore core,
@@ -181,7 +176,7 @@ final class PushPullExchange {
   /** Handles a push/pull that a peer has opened. It gets the local state from before the merge. */
   void onRequest(long nowNanos, StreamId stream, PushPull state) {
     core.out.reply(stream, localState(nowNanos, state.join()));
-    merge(nowNanos, state, (now, alive) -> membership.onAlive(now, null, alive));
+    merge(nowNanos, state, alive -> membership.onAlive(nowNanos, null, alive));
   }
 
   private void mergeResponse(long nowNanos, PushPull state, boolean join) {
@@ -189,7 +184,7 @@ final class PushPullExchange {
     if (join) {
       addSuspects(nowNanos, state);
     }
-    merge(nowNanos, state, quiet ? membership::onEstablishedAlive : membership::onTrustedAlive);
+    merge(nowNanos, state, alive -> membership.onTrustedAlive(nowNanos, alive, quiet));
   }
 
   /**
@@ -199,12 +194,12 @@ final class PushPullExchange {
   private void addSuspects(long nowNanos, PushPull state) {
     for (PushPullNode node : state.nodes()) {
       if (node.state() == SwimState.SUSPECT && core.table.get(node.name()) == null) {
-        membership.onTrustedAlive(nowNanos, alive(node));
+        membership.onTrustedAlive(nowNanos, alive(node), false);
       }
     }
   }
 
-  private void merge(long nowNanos, PushPull state, OnAlive onAlive) {
+  private void merge(long nowNanos, PushPull state, Consumer<Alive> onAlive) {
     if (!isKnown(state.nodes())) {
       state.nodes().forEach(node -> mergeNode(nowNanos, node, onAlive));
     }
@@ -227,9 +222,9 @@ final class PushPullExchange {
    * Merges one member of a peer's state. A report that it is dead only starts a suspicion, so that
    * the member can refute.
    */
-  private void mergeNode(long nowNanos, PushPullNode node, OnAlive onAlive) {
+  private void mergeNode(long nowNanos, PushPullNode node, Consumer<Alive> onAlive) {
     switch (node.state()) {
-      case ALIVE -> onAlive.accept(nowNanos, alive(node));
+      case ALIVE -> onAlive.accept(alive(node));
       case LEFT -> membership.onDead(nowNanos, null, left(node));
       case SUSPECT, DEAD ->
           membership.onSuspect(

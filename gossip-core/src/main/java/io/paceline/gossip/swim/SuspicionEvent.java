@@ -1,6 +1,5 @@
 package io.paceline.gossip.swim;
 
-import com.google.auto.value.AutoValue;
 import io.paceline.common.validation.Arguments;
 import io.paceline.common.validation.DisplayText;
 import java.time.Instant;
@@ -8,37 +7,26 @@ import java.util.Optional;
 
 /**
  * One entry in a member's suspicion history, which explains why it was suspected or declared dead.
- * It records a peer's message or a local observation. Immutable.
+ * It records a peer's message or a local observation.
+ *
+ * @param at when the local node recorded the event, by this host's clock
+ * @param incarnation the member's incarnation that the event refers to
+ * @param by the member that reported the event, or empty for a local observation
+ * @param detail human-readable details, such as the missing acks or the number of confirmations
  */
-@AutoValue
-public abstract class SuspicionEvent {
-
-  SuspicionEvent() {}
+public record SuspicionEvent(
+    Instant at, Kind kind, long incarnation, Optional<String> by, Optional<String> detail) {
 
   /** Creates an event. Pass an empty string for an absent {@code by} or {@code detail}. */
   public static SuspicionEvent of(
       Instant at, Kind kind, long incarnation, String by, String detail) {
-    return new AutoValue_SuspicionEvent(
+    return new SuspicionEvent(
         at,
         kind,
         incarnation,
         Arguments.unlessEmpty("by", by),
         Arguments.unlessEmpty("detail", detail));
   }
-
-  /** Returns when the local node recorded the event, by this host's clock. */
-  public abstract Instant at();
-
-  public abstract Kind kind();
-
-  /** Returns the member's incarnation that the event refers to. */
-  public abstract long incarnation();
-
-  /** Returns the member that reported the event, or empty for a local observation. */
-  public abstract Optional<String> by();
-
-  /** Returns human-readable details, such as the missing acks or the number of confirmations. */
-  public abstract Optional<String> detail();
 
   /** What happened to the member. */
   public enum Kind {
@@ -65,7 +53,7 @@ public abstract class SuspicionEvent {
 
   /** Returns a one-line summary for logs. */
   @Override
-  public final String toString() {
+  public String toString() {
     return "%s %s%s (incarnation %s)%s"
         .formatted(
             at(),

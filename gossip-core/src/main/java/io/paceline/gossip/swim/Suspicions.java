@@ -39,7 +39,7 @@ final class Suspicions {
   private final SwimCore core;
   private final ObjLongConsumer<String> onExpired;
   private final long reminderIntervalNanos;
-  private final Map<String, Timer> running = new HashMap<>(); // looked up, never iterated
+  private final Map<String, Timer> running = new HashMap<>();
 
   /** Creates the timers. {@code onExpired} receives the suspect and the time. */
   Suspicions(SwimCore core, ObjLongConsumer<String> onExpired) {

@@ -3,6 +3,7 @@ package io.paceline.gossip.swim;
 import io.paceline.common.memory.HeapAccount;
 import io.paceline.common.ratelimit.TokenBucket;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.swim.SuspicionEvent.Kind;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -90,10 +91,19 @@ final class SwimCore {
 
   /** Returns the address that the local member currently advertises. */
   PeerAddress localAddress() {
+    return localMember().address();
+  }
+
+  SwimMember localMember() {
     SwimMember local = table.get(localName);
     if (local == null) {
       throw new IllegalStateException("not started");
     }
-    return local.address();
+    return local;
+  }
+
+  /** Adds an entry to a member's suspicion history. */
+  void note(long nowNanos, String member, Kind kind, long incarnation, String by, String detail) {
+    suspicionHistory.add(member, new SuspicionRecord(nowNanos, kind, incarnation, by, detail));
   }
 }

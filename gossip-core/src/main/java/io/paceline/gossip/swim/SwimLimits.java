@@ -1,17 +1,15 @@
 package io.paceline.gossip.swim;
 
+import io.paceline.common.validation.Names;
 import io.paceline.gossip.message.Message.Alive;
 import io.paceline.gossip.message.Versions;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
+import java.util.Arrays;
 
 /** Limits on the state that remote parties can create, and plausibility checks for their claims. */
 final class SwimLimits {
   /** The size limit of a member's encoded tags, as in memberlist. */
   static final int META_BYTES_MAX = 512;
-
-  /** The size limit of a member's name in UTF-8. */
-  static final int NAME_BYTES_MAX = 255;
 
   /** Queued SWIM broadcasts per allowed member; beyond that, the most transmitted are dropped. */
   static final int BROADCASTS_PER_MEMBER_MAX = 2;
@@ -62,31 +60,13 @@ final class SwimLimits {
    */
   static final long ACCUSED_INCARNATION_MAX = INCARNATION_MAX - 1;
 
-  private static final InetAddress BROADCAST = broadcast();
+  private static final byte[] BROADCAST = {-1, -1, -1, -1};
 
   private SwimLimits() {}
 
-  private static InetAddress broadcast() {
-    byte[] ones = {-1, -1, -1, -1};
-    try {
-      return InetAddress.getByAddress(ones);
-    } catch (UnknownHostException e) {
-      throw new AssertionError(e); // four bytes are always an address
-    }
-  }
-
   /** Returns whether a name is 1 to 255 bytes of UTF-8 without control characters. */
   static boolean isName(String name) {
-    int bytes = 0;
-    for (int i = 0; i < name.length(); ) {
-      int c = name.codePointAt(i);
-      if (Character.isISOControl(c) || c == 0xfffd) {
-        return false;
-      }
-      bytes += c < 0x80 ? 1 : c < 0x800 ? 2 : c < 0x1_0000 ? 3 : 4;
-      i += Character.charCount(c);
-    }
-    return bytes >= 1 && bytes <= NAME_BYTES_MAX;
+    return Names.isValid(name) && name.indexOf(0xfffd) < 0; // U+FFFD replaces malformed UTF-8
   }
 
   /** See {@link IncarnationChecks}. */
@@ -109,7 +89,9 @@ final class SwimLimits {
    * once.
    */
   static boolean isHost(InetAddress ip) {
-    return !ip.isAnyLocalAddress() && !ip.isMulticastAddress() && !ip.equals(BROADCAST);
+    return !ip.isAnyLocalAddress()
+        && !ip.isMulticastAddress()
+        && !Arrays.equals(ip.getAddress(), BROADCAST);
   }
 
   /**

@@ -344,7 +344,7 @@ public final class SwimProtocol implements SwimView {
 
   @Override
   public SwimMember local() {
-    return local.member();
+    return core.localMember();
   }
 
   public @Nullable SwimMember member(String name) {

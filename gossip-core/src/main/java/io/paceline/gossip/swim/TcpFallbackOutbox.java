@@ -29,8 +29,8 @@ final class TcpFallbackOutbox implements SwimOutbox {
 
   private final SwimOutbox out;
   private final OutgoingStreams streams;
-  private final Map<PeerAddress, Transport> blocked = new HashMap<>(); // its order has no effect
-  private final Set<PeerAddress> diverted = new HashSet<>(); // looked up, never iterated
+  private final Map<PeerAddress, Transport> blocked = new HashMap<>();
+  private final Set<PeerAddress> diverted = new HashSet<>();
   private final Set<PeerAddress> behind = new LinkedHashSet<>();
 
   TcpFallbackOutbox(SwimOutbox out, OutgoingStreams streams) {

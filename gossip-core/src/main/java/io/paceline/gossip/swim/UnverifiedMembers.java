@@ -33,22 +33,16 @@ import org.jspecify.annotations.Nullable;
 final class UnverifiedMembers {
   private static final int ATTEMPTS_MAX = 3;
 
-  /** Receives an alive message once the member has acked the verification ping. */
-  @FunctionalInterface
-  interface Confirmed {
-    void accept(long nowNanos, Alive claim);
-  }
-
   private record Key(String name, PeerAddress address) {}
 
   private static final class Candidate {
     private final Key key;
     private final PendingPing ping;
-    private final Confirmed onConfirmed;
+    private final ObjLongConsumer<Alive> onConfirmed;
     private Alive claim;
     private int attempts;
 
-    Candidate(Key key, PendingPing ping, Confirmed onConfirmed, Alive claim) {
+    Candidate(Key key, PendingPing ping, ObjLongConsumer<Alive> onConfirmed, Alive claim) {
       this.key = key;
       this.ping = ping;
       this.onConfirmed = onConfirmed;
@@ -68,8 +62,8 @@ final class UnverifiedMembers {
   private final TokenBucket names = new TokenBucket(SwimLimits.UNVERIFIED_MEMBERS_PER_SECOND);
   private final TokenBucket forwarded = new TokenBucket(SwimLimits.FORWARDED_MEMBERS_PER_SECOND);
   private final TokenBucket fallbacks = new TokenBucket(SwimLimits.UNVERIFIED_FALLBACKS_PER_SECOND);
-  private final Map<Key, Candidate> asked = new HashMap<>(); // looked up, never iterated
-  private final Map<String, Name> byName = new HashMap<>(); // looked up, never iterated
+  private final Map<Key, Candidate> asked = new HashMap<>();
+  private final Map<String, Name> byName = new HashMap<>();
 
   /**
    * Creates an empty set. The callback {@code onLeave} receives each leave that was held back, and
@@ -113,7 +107,7 @@ final class UnverifiedMembers {
   }
 
   /** Pings the claimed name at its address, unless it is being verified already or too many are. */
-  void verify(long nowNanos, Alive claim, Confirmed onConfirmed) {
+  void verify(long nowNanos, Alive claim, ObjLongConsumer<Alive> onConfirmed) {
     Key key = new Key(claim.node(), claim.address());
     Candidate known = asked.get(key);
     if (known != null) {
@@ -175,7 +169,7 @@ final class UnverifiedMembers {
 
   private void onAck(long nowNanos, Candidate of) {
     end(of);
-    of.onConfirmed.accept(nowNanos, of.claim);
+    of.onConfirmed.accept(of.claim, nowNanos);
     releaseLeave(nowNanos, of.key.name);
   }
 

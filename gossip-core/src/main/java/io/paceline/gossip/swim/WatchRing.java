@@ -40,12 +40,12 @@ final class WatchRing {
 
   /** Returns the members that this one watches. */
   List<String> successors(String name) {
-    return neighbours(name, position(name) + (contains(name) ? 1 : 0), 1);
+    return neighbors(name, position(name) + (contains(name) ? 1 : 0), 1);
   }
 
   /** Returns the members that watch this one. */
   List<String> predecessors(String name) {
-    return neighbours(name, position(name) - 1, -1);
+    return neighbors(name, position(name) - 1, -1);
   }
 
   /** Returns up to {@code count} different members, chosen at random. */
@@ -57,7 +57,7 @@ final class WatchRing {
     return names.range(Long.MIN_VALUE, StableHash.of(name)).size();
   }
 
-  private List<String> neighbours(String name, int first, int step) {
+  private List<String> neighbors(String name, int first, int step) {
     List<String> all = names.values();
     int count = Math.min(WATCHERS, all.size() - (contains(name) ? 1 : 0));
     List<String> found = new ArrayList<>(count);

@@ -138,8 +138,8 @@ final class EngineLoop {
    *
    * @throws IllegalStateException if there is no engine any more
    */
-  <T> T read(Function<GossipEngine, T> question) {
-    return question.apply(running());
+  <T> T read(Function<GossipEngine, T> reader) {
+    return reader.apply(running());
   }
 
   /** Returns the last published state, or null before the start. Thread-safe. */

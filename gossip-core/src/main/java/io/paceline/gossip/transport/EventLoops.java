@@ -1,9 +1,12 @@
 package io.paceline.gossip.transport;
 
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.ServerChannel;
 import io.netty.channel.SingleThreadEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollDatagramChannel;
@@ -24,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -119,24 +123,43 @@ public final class EventLoops implements AutoCloseable {
     return streamGroup.next();
   }
 
-  EventLoopGroup engineGroup() {
-    return engineGroup;
-  }
-
-  public EventLoopGroup streamGroup() {
-    return streamGroup;
-  }
-
   Class<? extends DatagramChannel> datagramChannel() {
     return io == Io.EPOLL ? EpollDatagramChannel.class : NioDatagramChannel.class;
   }
 
-  public Class<? extends ServerChannel> serverChannel() {
-    return io == Io.EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+  Class<? extends Channel> streamChannel() {
+    return io == Io.EPOLL ? EpollSocketChannel.class : NioSocketChannel.class;
   }
 
-  public Class<? extends Channel> streamChannel() {
-    return io == Io.EPOLL ? EpollSocketChannel.class : NioSocketChannel.class;
+  /**
+   * Returns a bootstrap for a TCP server, which accepts nothing until auto-read is turned on.
+   *
+   * @param acceptor the loop of the listening socket
+   * @param onStream configures each accepted stream, on the stream loop
+   */
+  public ServerBootstrap server(EventLoop acceptor, int backlog, Consumer<Channel> onStream) {
+    return new ServerBootstrap()
+        .group(acceptor, streamGroup)
+        .channel(io == Io.EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
+        .option(ChannelOption.AUTO_READ, false)
+        .option(ChannelOption.SO_BACKLOG, backlog)
+        .childOption(ChannelOption.TCP_NODELAY, true)
+        .childHandler(
+            new ChannelInitializer<Channel>() {
+              @Override
+              protected void initChannel(Channel channel) {
+                onStream.accept(channel);
+              }
+            });
+  }
+
+  /** Returns a bootstrap for an outgoing TCP connection on the stream loop. */
+  public Bootstrap client(int connectTimeoutMillis) {
+    return new Bootstrap()
+        .group(streamGroup)
+        .channel(streamChannel())
+        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectTimeoutMillis)
+        .option(ChannelOption.TCP_NODELAY, true);
   }
 
   /**

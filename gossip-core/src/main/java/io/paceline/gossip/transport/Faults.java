@@ -82,8 +82,7 @@ public final class Faults {
    * @param detail may contain text from the peer
    */
   public void count(String kind, Object peer, String detail) {
-    Kind counted = kinds.computeIfAbsent(kind, k -> new Kind());
-    counted.increment();
+    Kind counted = countOnly(kind);
     long since = expected.contains(kind) ? 0 : counted.toReport(System.nanoTime());
     if (since == 0) {
       return;
@@ -107,8 +106,10 @@ public final class Faults {
   }
 
   /** Counts a fault that the caller logs. */
-  void countOnly(String kind) {
-    kinds.computeIfAbsent(kind, k -> new Kind()).increment();
+  Kind countOnly(String kind) {
+    Kind counted = kinds.computeIfAbsent(kind, k -> new Kind());
+    counted.increment();
+    return counted;
   }
 
   /** Suppresses logging for a kind of fault. It is still counted. */
@@ -122,9 +123,7 @@ public final class Faults {
    * @param where a constant string
    */
   public void bug(String where, Throwable thrown) {
-    Kind counted = kinds.computeIfAbsent("bug: " + where, k -> new Kind());
-    counted.increment();
-    long since = counted.toReport(System.nanoTime());
+    long since = countOnly("bug: " + where).toReport(System.nanoTime());
     if (since > 0 || thrown instanceof OutOfMemoryError) {
       log.error(
           "internal error in the {} ({} times); dropping the input and continuing",

@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * datagram -> PacketHandler -> EngineLoop -> engine -> PacketSender -> one flush per batch
- * stream   -> PeerStream, which decodes on the stream loop -> Streams -> EngineLoop -> engine
+ * stream   -> PeerStream, which decodes on the stream loop -> PeerStreams -> EngineLoop -> engine
  * </pre>
  */
 public final class NettyDriver implements AutoCloseable {
@@ -187,7 +187,7 @@ public final class NettyDriver implements AutoCloseable {
     sender = started;
     GossipEngine engine =
         factory.engine(new LoopOutbox(started), new WireSizer(packetCodec.overheadBytes()));
-    packets.pipeline().addLast(sources, packetHandler());
+    packets.pipeline().addLast(packetHandler());
     loops.engine().submit(() -> engineLoop.start(engine, started::flush)).syncUninterruptibly();
   }
 
@@ -197,7 +197,7 @@ public final class NettyDriver implements AutoCloseable {
   }
 
   private PacketHandler packetHandler() {
-    return new PacketHandler(engineLoop, packetCodec, faults, traffic.received());
+    return new PacketHandler(engineLoop, sources, packetCodec, faults, traffic.received());
   }
 
   /**
@@ -214,7 +214,7 @@ public final class NettyDriver implements AutoCloseable {
     Sockets next =
         Sockets.bind(
             loops, new InetSocketAddress(ip, old.address().getPort()), streams::onAccepted);
-    next.packets().pipeline().addLast(sources, packetHandler());
+    next.packets().pipeline().addLast(packetHandler());
     loops.engine().submit(() -> started.use(next.packets())).syncUninterruptibly();
     sockets = next;
     next.read();
@@ -245,10 +245,10 @@ public final class NettyDriver implements AutoCloseable {
   /**
    * Reads from the engine without changing it, between two inputs.
    *
-   * @param question runs on the engine's thread; what it returns must be immutable
+   * @param reader runs on the engine's thread; what it returns must be immutable
    */
-  public <T> CompletableFuture<T> read(Function<GossipEngine, T> question) {
-    return call(() -> engineLoop.read(question));
+  public <T> CompletableFuture<T> read(Function<GossipEngine, T> reader) {
+    return call(() -> engineLoop.read(reader));
   }
 
   /** Runs a task on the engine's thread, between two inputs; it must not block. */

@@ -19,13 +19,20 @@ import java.util.List;
 final class PacketHandler extends ChannelInboundHandlerAdapter {
 
   private final EngineLoop engineLoop;
+  private final SourceFilter sources;
   private final PacketCodec codec;
   private final Faults faults;
   private final TrafficCounters received;
-  private final byte[] bytes = new byte[WireLimits.DATAGRAM_BYTES]; // the datagram at hand
+  private final byte[] bytes = new byte[WireLimits.DATAGRAM_BYTES]; // reused for each datagram
 
-  PacketHandler(EngineLoop engineLoop, PacketCodec codec, Faults faults, TrafficCounters received) {
+  PacketHandler(
+      EngineLoop engineLoop,
+      SourceFilter sources,
+      PacketCodec codec,
+      Faults faults,
+      TrafficCounters received) {
     this.engineLoop = engineLoop;
+    this.sources = sources;
     this.codec = codec;
     this.faults = faults;
     this.received = received;
@@ -34,9 +41,11 @@ final class PacketHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object received) {
     DatagramPacket packet = (DatagramPacket) received;
-    engineLoop.onSocketActivity();
     try {
-      onPacket(PeerAddress.of(packet.sender()), packet.content());
+      if (sources.allows("packet", packet.sender())) {
+        engineLoop.onSocketActivity();
+        onPacket(PeerAddress.of(packet.sender()), packet.content());
+      }
     } finally {
       packet.release();
     }

@@ -8,22 +8,15 @@ import io.paceline.gossip.message.PeerAddress;
  */
 public interface PeerRouting {
   /** The routing that sends everything directly to the peer. */
-  PeerRouting DIRECT =
-      new PeerRouting() {
-        @Override
-        public boolean deliversPacket(PeerAddress peer) {
-          return true;
-        }
-
-        @Override
-        public PeerAddress streamAddress(PeerAddress peer) {
-          return peer;
-        }
-      };
+  PeerRouting DIRECT = new PeerRouting() {};
 
   /** Returns whether a datagram for this peer is sent, or dropped. */
-  boolean deliversPacket(PeerAddress peer);
+  default boolean deliversPacket(PeerAddress peer) {
+    return true;
+  }
 
   /** Returns the address to connect to for a stream with this peer. */
-  PeerAddress streamAddress(PeerAddress peer);
+  default PeerAddress streamAddress(PeerAddress peer) {
+    return peer;
+  }
 }

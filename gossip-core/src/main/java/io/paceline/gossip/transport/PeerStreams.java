@@ -1,9 +1,7 @@
 package io.paceline.gossip.transport;
 
-import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelOption;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.CloseReason;
@@ -41,11 +39,8 @@ final class PeerStreams implements PeerStream.Listener {
     shared.traffic().sent().message(first.type());
     PeerStream stream = PeerStream.outgoing(id, to, first, shared, this);
     open.put(id, stream);
-    new Bootstrap()
-        .group(loops.streamGroup())
-        .channel(loops.streamChannel())
-        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, shared.timeoutMillis())
-        .option(ChannelOption.TCP_NODELAY, true)
+    loops
+        .client(shared.timeoutMillis())
         .handler(stream)
         .connect(to.toSocketAddress())
         .addListener(
@@ -84,7 +79,7 @@ final class PeerStreams implements PeerStream.Listener {
   /** A peer opened a stream. Called on the stream loop. */
   void onAccepted(Channel channel) {
     InetSocketAddress remote = (InetSocketAddress) channel.remoteAddress();
-    if (remote == null || !sources.allowsStream(remote)) { // null: already closed
+    if (remote == null || !sources.allows("stream", remote)) { // null: already closed
       channel.close();
       return;
     }

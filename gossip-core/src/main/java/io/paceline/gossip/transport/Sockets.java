@@ -1,7 +1,6 @@
 package io.paceline.gossip.transport;
 
 import io.netty.bootstrap.Bootstrap;
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -9,7 +8,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import io.netty.channel.FixedRecvByteBufAllocator;
@@ -59,8 +57,8 @@ record Sockets(Channel packets, Channel server, InetSocketAddress address) {
       int port = ((InetSocketAddress) packets.localAddress()).getPort();
       InetSocketAddress bound = new InetSocketAddress(address.getAddress(), port);
       try {
-        return new Sockets(
-            packets, await(bindServer(loops, bound, onStream), bound, Transport.TCP), bound);
+        ChannelFuture server = loops.server(loops.engine(), BACKLOG, onStream).bind(bound);
+        return new Sockets(packets, await(server, bound, Transport.TCP), bound);
       } catch (BindException e) {
         packets.close().awaitUninterruptibly();
         if (address.getPort() != 0 || attempt == ATTEMPTS) {
@@ -73,34 +71,16 @@ record Sockets(Channel packets, Channel server, InetSocketAddress address) {
   @SuppressWarnings("deprecation") // RECVBUF_ALLOCATOR is its new name, which Netty 4.1 lacks
   private static ChannelFuture bindPackets(EventLoops loops, InetSocketAddress address) {
     return new Bootstrap()
-        .group(loops.engineGroup())
+        .group(loops.engine())
         .channel(loops.datagramChannel())
-        .option(ChannelOption.AUTO_READ, false) // until the engine is there
-        .option(ChannelOption.SO_RCVBUF, RECEIVE_SOCKET_BYTES) // the system cuts it to its maximum
+        .option(ChannelOption.AUTO_READ, false) // until the engine has started
+        .option(ChannelOption.SO_RCVBUF, RECEIVE_SOCKET_BYTES) // the kernel may cap it
         .option(ChannelOption.RCVBUF_ALLOCATOR, ReceiveBuffer.of(loops.io()))
         .option(ChannelOption.ALLOCATOR, BUFFERS)
         .option(
             ChannelOption.WRITE_BUFFER_WATER_MARK,
             new WriteBufferWaterMark(SEND_QUEUE_BYTES / 2, SEND_QUEUE_BYTES))
         .handler(new ChannelInboundHandlerAdapter())
-        .bind(address);
-  }
-
-  private static ChannelFuture bindServer(
-      EventLoops loops, InetSocketAddress address, Consumer<Channel> onStream) {
-    return new ServerBootstrap()
-        .group(loops.engineGroup(), loops.streamGroup())
-        .channel(loops.serverChannel())
-        .option(ChannelOption.AUTO_READ, false)
-        .option(ChannelOption.SO_BACKLOG, BACKLOG)
-        .childOption(ChannelOption.TCP_NODELAY, true)
-        .childHandler(
-            new ChannelInitializer<Channel>() {
-              @Override
-              protected void initChannel(Channel channel) {
-                onStream.accept(channel);
-              }
-            })
         .bind(address);
   }
 

@@ -1,10 +1,8 @@
 package io.paceline.gossip.wire;
 
-import java.util.stream.Stream;
 import io.paceline.catalog.Bytes;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A cluster's encryption keys, held in memory. The first is the primary key, which always exists
@@ -46,7 +44,9 @@ public final class Keyring {
    *
    * @throws IllegalArgumentException if its length is bad or the ring is full; nothing has changed
    */
-public synchronized void add(Bytes key) { keys = ring(Stream.concat(keys().stream(), Stream.of(key))); }
+  public synchronized void add(Bytes key) {
+    keys = ring(Stream.concat(keys().stream(), Stream.of(key)));
+  }
 
   /**
    * Makes an installed key the primary key.
@@ -54,8 +54,10 @@ public synchronized void add(Bytes key) { keys = ring(Stream.concat(keys().strea
    * @throws IllegalArgumentException if the ring does not have it; nothing has changed
    */
   public synchronized void use(Bytes key) {
-    if (!keys().contains(key)) { throw new IllegalArgumentException("the key is not in the keyring"); }
-keys = ring(Stream.concat(Stream.of(key), keys().stream()));
+    if (!keys().contains(key)) {
+      throw new IllegalArgumentException("the key is not in the keyring");
+    }
+    keys = ring(Stream.concat(Stream.of(key), keys().stream()));
   }
 
   /**
@@ -63,20 +65,26 @@ keys = ring(Stream.concat(Stream.of(key), keys().stream()));
    *
    * @throws IllegalArgumentException if it is the primary; nothing has changed
    */
-public synchronized void remove(Bytes key) {
-if (key.equals(primary())) { throw new IllegalArgumentException("the primary key must not be removed"); }
-keys = ring(keys().stream().filter(other -> !other.equals(key))); }
+  public synchronized void remove(Bytes key) {
+    if (key.equals(primary())) {
+      throw new IllegalArgumentException("the primary key must not be removed");
+    }
+    keys = ring(keys().stream().filter(other -> !other.equals(key)));
+  }
 
   /** Returns the keys as they are now, the primary first. */
   List<GossipKey> snapshot() {
     return keys;
   }
 
-
-private static List<GossipKey> ring(Stream<Bytes> keys) {
-List<GossipKey> ring = keys.distinct().map(GossipKey::of).toList();
-if (ring.size() > WireLimits.KEYRING_KEYS) { throw new IllegalArgumentException("keyring (" + ring.size() + " keys) must have at most " + WireLimits.KEYRING_KEYS); }
-return ring; }
+  private static List<GossipKey> ring(Stream<Bytes> keys) {
+    List<GossipKey> ring = keys.distinct().map(GossipKey::of).toList();
+    if (ring.size() > WireLimits.KEYRING_KEYS) {
+      throw new IllegalArgumentException(
+          "keyring (" + ring.size() + " keys) must have at most " + WireLimits.KEYRING_KEYS);
+    }
+    return ring;
+  }
 
   /** Returns a text that shows the number of keys, but never the keys themselves. */
   @Override

@@ -1,12 +1,12 @@
 package io.paceline.gossip.wire;
 
-import java.util.stream.Collectors;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import io.paceline.catalog.Bytes;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Parses and formats Serf's keyring file, a JSON array of base64 keys with the primary first. A
@@ -15,9 +15,9 @@ import java.util.List;
  */
 public final class KeyringFile {
   private static final Pattern STRING = Pattern.compile("\\s*\"([^\"]*)\"\\s*");
-private static final Pattern UNICODE_ESCAPE = Pattern.compile("\\\\u(\\p{XDigit}{4})");
+  private static final Pattern UNICODE_ESCAPE = Pattern.compile("\\\\u(\\p{XDigit}{4})");
 
-private KeyringFile() {}
+  private KeyringFile() {}
 
   /**
    * Reads a keyring.
@@ -31,22 +31,35 @@ private KeyringFile() {}
 
   /** Writes a keyring the way Serf does. */
   public static String format(Keyring keyring) {
-    return keyring.keys().stream().map(key -> Base64.getEncoder().encodeToString(key.toByteArray())).collect(Collectors.joining("\",\n  \"", "[\n  \"", "\"\n]\n"));
+    return keyring.keys().stream()
+        .map(key -> Base64.getEncoder().encodeToString(key.toByteArray()))
+        .collect(Collectors.joining("\",\n  \"", "[\n  \"", "\"\n]\n"));
   }
 
-private static List<Bytes> array(String json) {
-if (!json.startsWith("[") || !json.endsWith("]")) { throw new IllegalArgumentException("expected a JSON array of keys"); }
-String elements = json.substring(1, json.length() - 1);
-List<Bytes> keys = new ArrayList<>();
-for (String element : elements.isBlank() ? new String[0] : elements.split(",", -1)) {
-Matcher string = STRING.matcher(element);
-if (!string.matches()) { throw invalidKey(keys.size() + 1, "is not a JSON string"); }
-keys.add(decode(keys.size() + 1, unescape(string.group(1)))); }
-return keys; }
+  private static List<Bytes> array(String json) {
+    if (!json.startsWith("[") || !json.endsWith("]")) {
+      throw new IllegalArgumentException("expected a JSON array of keys");
+    }
+    String elements = json.substring(1, json.length() - 1);
+    List<Bytes> keys = new ArrayList<>();
+    for (String element : elements.isBlank() ? new String[0] : elements.split(",", -1)) {
+      Matcher string = STRING.matcher(element);
+      if (!string.matches()) {
+        throw invalidKey(keys.size() + 1, "is not a JSON string");
+      }
+      keys.add(decode(keys.size() + 1, unescape(string.group(1))));
+    }
+    return keys;
+  }
 
-/** Replaces the escapes that JSON writers use in Base64: escaped slashes and Unicode escapes. */
-private static String unescape(String text) {
-return UNICODE_ESCAPE.matcher(text.replace("\\/", "/")).replaceAll(hex -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(hex.group(1), 16)))); }
+  /** Replaces the escapes that JSON writers use in Base64: escaped slashes and Unicode escapes. */
+  private static String unescape(String text) {
+    return UNICODE_ESCAPE
+        .matcher(text.replace("\\/", "/"))
+        .replaceAll(
+            hex ->
+                Matcher.quoteReplacement(Character.toString(Integer.parseInt(hex.group(1), 16))));
+  }
 
   /** Decodes a key. The number is its position in the file, counted from 1. */
   private static Bytes decode(int number, String base64) {
@@ -68,10 +81,4 @@ return UNICODE_ESCAPE.matcher(text.replace("\\/", "/")).replaceAll(hex -> Matche
         "key %s %s: a key is 16, 24 or 32 random bytes in Base64".formatted(number, problem)
             + " (create one with `paceline keygen` or `openssl rand -base64 32`)");
   }
-
-
-
-
-
-
 }

@@ -1,11 +1,11 @@
 package io.paceline.gossip.wire;
 
-import java.nio.ByteBuffer;
-import io.paceline.common.validation.Names;
-import io.paceline.gossip.wire.WireFormatException.Reason;
-import java.nio.charset.CharacterCodingException;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static io.paceline.gossip.wire.SharedFields.invalid;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.paceline.common.validation.Names;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 
 /**
  * Reads member names and validates them against {@link Names#isValidMember}. The Go peers accept
@@ -60,5 +60,4 @@ final class MemberNames {
     }
     return true;
   }
-
 }

@@ -1,6 +1,5 @@
 package io.paceline.gossip.wire;
 
-import java.util.List;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.Message.Ack;
@@ -16,6 +15,7 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.wire.WireFormatException.Reason;
 import java.net.InetAddress;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,9 +25,7 @@ import org.jspecify.annotations.Nullable;
  * and it is rejected here. Keys are written in order. Stateless.
  */
 public final class MessageCodec {
-private static final List<MessageType> TYPES = List.of(MessageType.values());
-
-
+  private static final List<MessageType> TYPES = List.of(MessageType.values());
 
   private MessageCodec() {}
 
@@ -38,9 +36,9 @@ private static final List<MessageType> TYPES = List.of(MessageType.values());
    * @throws IllegalArgumentException for messages that only streams carry
    */
   public static int encodedBytes(Message message) {
-    MsgpackWriter counter = MsgpackWriter.counting();
-    write(counter, message);
-    return counter.size();
+    MsgpackWriter out = new MsgpackWriter();
+    write(out, message);
+    return out.size();
   }
 
   static void write(MsgpackWriter out, Message message) {
@@ -64,7 +62,10 @@ private static final List<MessageType> TYPES = List.of(MessageType.values());
     int code = in.rawByte();
     MessageType type = type(code);
     return switch (type) {
-      case PING -> new ProbeFields(in).ping(); case INDIRECT_PING -> new ProbeFields(in).indirectPing(); case ACK -> new ProbeFields(in).ack(); case NACK -> new Nack(new ProbeFields(in).seqNo);
+      case PING -> new ProbeFields(in).ping();
+      case INDIRECT_PING -> new ProbeFields(in).indirectPing();
+      case ACK -> new ProbeFields(in).ack();
+      case NACK -> new Nack(new ProbeFields(in).seqNo);
       case SUSPECT -> readSuspect(in);
       case ALIVE -> readAlive(in);
       case DEAD -> readDead(in);
@@ -74,10 +75,14 @@ private static final List<MessageType> TYPES = List.of(MessageType.values());
     };
   }
 
-static MessageType type(int code) throws WireFormatException {
-for (MessageType type : TYPES) { if (type.code() == code) { return type; } }
-throw new WireFormatException(Reason.UNKNOWN_TYPE, "message type " + code); }
-
+  static MessageType type(int code) throws WireFormatException {
+    for (MessageType type : TYPES) {
+      if (type.code() == code) {
+        return type;
+      }
+    }
+    throw new WireFormatException(Reason.UNKNOWN_TYPE, "message type " + code);
+  }
 
   // ---- probes ----
 
@@ -99,7 +104,6 @@ throw new WireFormatException(Reason.UNKNOWN_TYPE, "message type " + code); }
     }
   }
 
-
   private static void writeBody(MsgpackWriter out, IndirectPing ping) {
     out.mapHeader(5 + SharedFields.sourceFields(ping.sourceNode(), ping.source()));
     out.string("Nack").bool(ping.nack());
@@ -109,7 +113,6 @@ throw new WireFormatException(Reason.UNKNOWN_TYPE, "message type " + code); }
     SharedFields.writeSource(out, ping.sourceNode(), ping.source());
     SharedFields.writeIp(out, "Target", ping.target());
   }
-
 
   static void writeBody(MsgpackWriter out, Ack ack) {
     boolean timed = ack.uptimeMillis() > 0;
@@ -122,34 +125,62 @@ throw new WireFormatException(Reason.UNKNOWN_TYPE, "message type " + code); }
     }
   }
 
-
   private static void writeBody(MsgpackWriter out, Nack nack) {
     out.mapHeader(1);
     out.string("SeqNo").uint64(nack.seqNo());
   }
 
-/** The decoded fields of a ping, an indirect ping, an ack or a nack, which share their names. */
-static final class ProbeFields {
-private long seqNo; private String node = ""; private String sourceNode = "";
-private @Nullable InetAddress sourceIp; private int sourcePort; private @Nullable InetAddress targetIp; private int targetPort;
-private boolean watch; private boolean nack; private Bytes payload = Bytes.EMPTY; private long uptimeMillis;
+  /** The decoded fields of a ping, an indirect ping, an ack or a nack, which share their names. */
+  static final class ProbeFields {
+    private long seqNo;
+    private String node = "";
+    private String sourceNode = "";
+    private @Nullable InetAddress sourceIp;
+    private int sourcePort;
+    private @Nullable InetAddress targetIp;
+    private int targetPort;
+    private boolean watch;
+    private boolean nack;
+    private Bytes payload = Bytes.EMPTY;
+    private long uptimeMillis;
 
-ProbeFields(MsgpackReader in) throws WireFormatException {
-for (int entries = in.mapHeader(); entries > 0; entries--) { switch (in.fieldName()) {
-case "SeqNo" -> seqNo = in.uint32(); case "Node" -> node = MemberNames.readOptional(in);
-case "SourceNode" -> sourceNode = MemberNames.readOptional(in); case "SourceAddr" -> sourceIp = SharedFields.ip(in);
-case "SourcePort" -> sourcePort = in.uint16(); case "Target" -> targetIp = SharedFields.ip(in); case "Port" -> targetPort = in.uint16();
-case "Watch" -> watch = in.bool(); case "Nack" -> nack = in.bool(); case "Payload" -> payload = in.bytes();
-case "Uptime" -> uptimeMillis = in.uint(Long.MAX_VALUE); default -> in.skip(); } } }
+    ProbeFields(MsgpackReader in) throws WireFormatException {
+      for (int entries = in.mapHeader(); entries > 0; entries--) {
+        switch (in.fieldName()) {
+          case "SeqNo" -> seqNo = in.uint32();
+          case "Node" -> node = MemberNames.readOptional(in);
+          case "SourceNode" -> sourceNode = MemberNames.readOptional(in);
+          case "SourceAddr" -> sourceIp = SharedFields.ip(in);
+          case "SourcePort" -> sourcePort = in.uint16();
+          case "Target" -> targetIp = SharedFields.ip(in);
+          case "Port" -> targetPort = in.uint16();
+          case "Watch" -> watch = in.bool();
+          case "Nack" -> nack = in.bool();
+          case "Payload" -> payload = in.bytes();
+          case "Uptime" -> uptimeMillis = in.uint(Long.MAX_VALUE);
+          default -> in.skip();
+        }
+      }
+    }
 
-Ping ping() { PeerAddress target = SharedFields.source(targetIp, targetPort); return new Ping(seqNo, node, sourceNode, source(), target, watch); }
+    Ping ping() {
+      PeerAddress target = SharedFields.source(targetIp, targetPort);
+      return new Ping(seqNo, node, sourceNode, source(), target, watch);
+    }
 
-IndirectPing indirectPing() throws WireFormatException { PeerAddress target = SharedFields.address(targetIp, targetPort); return new IndirectPing(seqNo, target, node, nack, sourceNode, source()); }
+    IndirectPing indirectPing() throws WireFormatException {
+      PeerAddress target = SharedFields.address(targetIp, targetPort);
+      return new IndirectPing(seqNo, target, node, nack, sourceNode, source());
+    }
 
-Ack ack() { return new Ack(seqNo, payload, source(), uptimeMillis); }
+    Ack ack() {
+      return new Ack(seqNo, payload, source(), uptimeMillis);
+    }
 
-private @Nullable PeerAddress source() { return SharedFields.source(sourceIp, sourcePort); }
-}
+    private @Nullable PeerAddress source() {
+      return SharedFields.source(sourceIp, sourcePort);
+    }
+  }
 
   // ---- the state of a member ----
 

@@ -1,15 +1,15 @@
 package io.paceline.gossip.wire;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import static io.paceline.gossip.wire.MsgpackFormat.*;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.wire.WireFormatException.Reason;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 
 /**
  * A cursor over received msgpack, supporting both the old and the new specification. It accepts any
@@ -21,11 +21,14 @@ import java.util.Arrays;
 public final class MsgpackReader {
   private static final long UINT32_MAX = 0xffff_ffffL;
 
-/** No protocol has a longer field name, so a longer one is not worth decoding. */
-private static final int FIELD_NAME_BYTES_MAX = 32;
+  /** No protocol has a longer field name, so a longer one is not worth decoding. */
+  private static final int FIELD_NAME_BYTES_MAX = 32;
 
-/** Reads one element of an array. */
-@FunctionalInterface public interface Element<T> { T read(MsgpackReader in) throws WireFormatException; }
+  /** Reads one element of an array. */
+  @FunctionalInterface
+  public interface Element<T> {
+    T read(MsgpackReader in) throws WireFormatException;
+  }
 
   private final byte[] in;
   private final int end;
@@ -197,38 +200,58 @@ private static final int FIELD_NAME_BYTES_MAX = 32;
     return in;
   }
 
-/** Reads the key of a map entry. Returns an empty string if it is too long to be a known field. */
-public String fieldName() throws WireFormatException {
-int length = skipBytes();
-return length > FIELD_NAME_BYTES_MAX ? "" : new String(in, at - length, length, StandardCharsets.ISO_8859_1); }
+  /**
+   * Reads the key of a map entry. Returns an empty string if it is too long to be a known field.
+   */
+  public String fieldName() throws WireFormatException {
+    int length = skipBytes();
+    return length > FIELD_NAME_BYTES_MAX
+        ? ""
+        : new String(in, at - length, length, StandardCharsets.ISO_8859_1);
+  }
 
-/** Reads an array. */
-public <T> List<T> list(Element<T> element) throws WireFormatException { return list(Integer.MAX_VALUE, element); }
+  /** Reads an array. */
+  public <T> List<T> list(Element<T> element) throws WireFormatException {
+    return list(Integer.MAX_VALUE, element);
+  }
 
-/** Reads an array of at most {@code max} elements. */
-public <T> List<T> list(int max, Element<T> element) throws WireFormatException {
-List<T> list = new ArrayList<>();
-for (int left = arrayHeader(max); left > 0; left--) { list.add(element.read(this)); }
-return list; }
+  /** Reads an array of at most {@code max} elements. */
+  public <T> List<T> list(int max, Element<T> element) throws WireFormatException {
+    List<T> list = new ArrayList<>();
+    for (int left = arrayHeader(max); left > 0; left--) {
+      list.add(element.read(this));
+    }
+    return list;
+  }
 
-/** Reads a map of strings, and keeps its order. */
-public Map<String, String> stringMap() throws WireFormatException {
-Map<String, String> map = new LinkedHashMap<>();
-for (int left = mapHeader(); left > 0; left--) { map.put(string(), string()); }
-return map; }
+  /** Reads a map of strings, and keeps its order. */
+  public Map<String, String> stringMap() throws WireFormatException {
+    Map<String, String> map = new LinkedHashMap<>();
+    for (int left = mapHeader(); left > 0; left--) {
+      map.put(string(), string());
+    }
+    return map;
+  }
 
-/**
- * Reads the header of an array with positional fields.
- *
- * @return how many more fields than the known ones it has; pass this to {@link #skipFields}
- */
-public int tupleHeader(int known) throws WireFormatException {
-int fields = arrayHeader();
-if (fields < known) { throw malformed("expected an array of " + known); }
-return fields - known; }
+  /**
+   * Reads the header of an array with positional fields.
+   *
+   * @return how many more fields than the known ones it has; pass this to {@link #skipFields}
+   */
+  public int tupleHeader(int known) throws WireFormatException {
+    int fields = arrayHeader();
+    if (fields < known) {
+      throw malformed("expected an array of " + known);
+    }
+    return fields - known;
+  }
 
-/** Skips the fields that a later release has appended to a tuple. */
-public void skipFields(int count) throws WireFormatException { for (int i = 0; i < count; i++) { skip(); } }
+  /** Skips the fields that a later release has appended to a tuple. */
+  public void skipFields(int count) throws WireFormatException {
+    for (int i = 0; i < count; i++) {
+      skip();
+    }
+  }
 
   /** Reads a map's entry count, and checks that at least two bytes remain per entry. */
   public int mapHeader() throws WireFormatException {
@@ -282,8 +305,14 @@ public void skipFields(int count) throws WireFormatException { for (int i = 0; i
 
   private void skip(int depthLeft) throws WireFormatException {
     long nested = skipHead();
-    if (nested > 0 && depthLeft == 0) { throw new WireFormatException(Reason.TOO_DEEP, "msgpack nested deeper than " + WireLimits.MSGPACK_DEPTH); }
-for (long i = 0; i < nested; i++) { skip(depthLeft - 1); } }
+    if (nested > 0 && depthLeft == 0) {
+      throw new WireFormatException(
+          Reason.TOO_DEEP, "msgpack nested deeper than " + WireLimits.MSGPACK_DEPTH);
+    }
+    for (long i = 0; i < nested; i++) {
+      skip(depthLeft - 1);
+    }
+  }
 
   /**
    * Skips a value, or the head of an array or map, and returns how many values are directly inside
@@ -300,7 +329,6 @@ for (long i = 0; i < nested; i++) { skip(depthLeft - 1); } }
     require(isRaw(first) ? rawLength(first) : scalarBytes(first));
     return 0;
   }
-
 
   /** Returns how many bytes follow the first byte of a number, bool or nil. */
   private int scalarBytes(int first) throws WireFormatException {

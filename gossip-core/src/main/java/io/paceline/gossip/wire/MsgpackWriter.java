@@ -1,12 +1,12 @@
 package io.paceline.gossip.wire;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Map;
-import java.util.Collection;
 import static io.paceline.gossip.wire.MsgpackFormat.*;
 
 import io.paceline.catalog.Bytes;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.Map;
 
 /**
  * Writes msgpack in the form of the old specification, which is what every Go peer understands:
@@ -17,10 +17,7 @@ public final class MsgpackWriter {
   private static final int FIXRAW_LENGTH_MAX = 31;
   private static final int FIXCOUNT_MAX = 15;
 
-  /** Always empty in a writer that only counts. */
   private byte[] out;
-
-  private final boolean counting;
   private int size;
 
   public MsgpackWriter() {
@@ -28,17 +25,7 @@ public final class MsgpackWriter {
   }
 
   public MsgpackWriter(int capacity) {
-    this(new byte[capacity], false);
-  }
-
-  private MsgpackWriter(byte[] out, boolean counting) {
-    this.out = out;
-    this.counting = counting;
-  }
-
-  /** Creates a writer that discards its output and only measures the encoded size. */
-  static MsgpackWriter counting() {
-    return new MsgpackWriter(new byte[0], true);
+    out = new byte[capacity];
   }
 
   public int size() {
@@ -67,27 +54,21 @@ public final class MsgpackWriter {
 
   /** Writes a raw, non-msgpack byte, such as a type or version prefix. */
   public MsgpackWriter rawByte(int value) {
-    int start = grow(1);
-    if (!counting) {
-      out[start] = (byte) value;
-    }
+    int start = reserve(1);
+    out[start] = (byte) value;
     return this;
   }
 
   /** Writes raw, non-msgpack bytes, such as a body that follows a header. */
   public MsgpackWriter rawBytes(Bytes value) {
-    int start = grow(value.size());
-    if (!counting) {
-      value.copyTo(out, start);
-    }
+    int start = reserve(value.size());
+    value.copyTo(out, start);
     return this;
   }
 
   MsgpackWriter rawBytes(byte[] value, int offset, int length) {
-    int start = grow(length);
-    if (!counting) {
-      System.arraycopy(value, offset, out, start, length);
-    }
+    int start = reserve(length);
+    System.arraycopy(value, offset, out, start, length);
     return this;
   }
 
@@ -126,13 +107,23 @@ public final class MsgpackWriter {
   }
 
   /** Writes text as a raw value in UTF-8. */
-public MsgpackWriter string(String value) { return bytes(value.getBytes(StandardCharsets.UTF_8)); }
+  public MsgpackWriter string(String value) {
+    return bytes(value.getBytes(StandardCharsets.UTF_8));
+  }
 
-/** Writes an array of strings. */
-public MsgpackWriter strings(Collection<String> values) { arrayHeader(values.size()); values.forEach(this::string); return this; }
+  /** Writes an array of strings. */
+  public MsgpackWriter strings(Collection<String> values) {
+    arrayHeader(values.size());
+    values.forEach(this::string);
+    return this;
+  }
 
-/** Writes a map of strings. */
-public MsgpackWriter stringMap(Map<String, String> map) { mapHeader(map.size()); map.forEach((key, value) -> string(key).string(value)); return this; }
+  /** Writes a map of strings. */
+  public MsgpackWriter stringMap(Map<String, String> map) {
+    mapHeader(map.size());
+    map.forEach((key, value) -> string(key).string(value));
+    return this;
+  }
 
   /** Writes a raw value. */
   public MsgpackWriter bytes(Bytes value) {
@@ -186,16 +177,9 @@ public MsgpackWriter stringMap(Map<String, String> map) { mapHeader(map.size());
 
   /** Writes the low bytes of the value in big-endian order, not as a msgpack value. */
   MsgpackWriter bigEndian(long value, int bytes) {
-    int start = grow(bytes);
-    if (!counting) {
-      put(start, value, bytes);
-    }
+    int start = reserve(bytes);
+    put(start, value, bytes);
     return this;
-  }
-
-  /** Reserves bytes for a later {@link #put} and returns their offset. */
-  int reserve(int bytes) {
-    return grow(bytes);
   }
 
   /** Writes a big-endian value into previously reserved bytes. */
@@ -205,10 +189,11 @@ public MsgpackWriter stringMap(Map<String, String> map) { mapHeader(map.size());
     }
   }
 
-  private int grow(int bytes) {
+  /** Appends room for bytes, which may replace the array, and returns their offset. */
+  int reserve(int bytes) {
     int start = size;
     size = Math.addExact(size, bytes);
-    if (!counting && size > out.length) {
+    if (size > out.length) {
       out = Arrays.copyOf(out, Math.max(size, Math.max(64, out.length << 1)));
     }
     return start;

@@ -101,15 +101,19 @@ final class SealedBlock {
       throws WireFormatException {
     GCMParameterSpec nonce = new GCMParameterSpec(8 * TAG_BYTES, in, offset + 1, NONCE_BYTES);
     for (GossipKey key : keys) {
-      try { Cipher aes = cipher(); aes.init(Cipher.DECRYPT_MODE, key.spec(), nonce); aes.updateAAD(associated);
-return aes.doFinal(in, offset + HEADER_BYTES, length - HEADER_BYTES);
-} catch (AEADBadTagException e) {
-// The key is wrong; try the next one.
-} catch (GeneralSecurityException e) { throw new IllegalStateException("this JVM cannot decrypt", e); }
+      try {
+        Cipher aes = cipher();
+        aes.init(Cipher.DECRYPT_MODE, key.spec(), nonce);
+        aes.updateAAD(associated);
+        return aes.doFinal(in, offset + HEADER_BYTES, length - HEADER_BYTES);
+      } catch (AEADBadTagException e) {
+        // The key is wrong; try the next one.
+      } catch (GeneralSecurityException e) {
+        throw new IllegalStateException("this JVM cannot decrypt", e);
+      }
     }
     throw undecryptable("none of " + keys.size() + " keys decrypts the message");
   }
-
 
   /** Validates and removes the padding. Each byte of the padding is its length, 1 to 16. */
   private static byte[] withoutPadding(byte[] plain) throws WireFormatException {

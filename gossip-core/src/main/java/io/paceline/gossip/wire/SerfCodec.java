@@ -51,18 +51,9 @@ public final class SerfCodec {
 
   private static final int FILTER_TAG = 1;
 
-private static final List<SerfMessageType> TYPES = List.of(SerfMessageType.values());
-
-
-
-
-
-
-
-
+  private static final List<SerfMessageType> TYPES = List.of(SerfMessageType.values());
 
   private static final String ROLE = "role";
-
 
   private static final Vector NO_VECTOR = Vector.of();
 
@@ -78,7 +69,9 @@ private static final List<SerfMessageType> TYPES = List.of(SerfMessageType.value
       case USER_EVENT -> writeBody(out, (UserEventMessage) message);
       case QUERY -> writeBody(out, (QueryMessage) message);
       case QUERY_RESPONSE -> writeBody(out, (QueryResponse) message);
-      case RELAY -> writeBody(out, (Relay) message); } return out.toBytes();
+      case RELAY -> writeBody(out, (Relay) message);
+    }
+    return out.toBytes();
   }
 
   /** Reads the body of a user message, or the user state of a push/pull. */
@@ -103,16 +96,24 @@ private static final List<SerfMessageType> TYPES = List.of(SerfMessageType.value
     return new MsgpackReader(bytes.toByteArray());
   }
 
-private static SerfMessageType type(int code) throws WireFormatException {
-for (SerfMessageType type : TYPES) { if (type.code() == code) { return type; } }
-throw new WireFormatException(Reason.UNKNOWN_TYPE, "Serf message type " + code); }
+  private static SerfMessageType type(int code) throws WireFormatException {
+    for (SerfMessageType type : TYPES) {
+      if (type.code() == code) {
+        return type;
+      }
+    }
+    throw new WireFormatException(Reason.UNKNOWN_TYPE, "Serf message type " + code);
+  }
 
-
-/** Checks a payload's first byte, and returns a reader for the rest. */
-static MsgpackReader after(int code, Bytes payload) throws WireFormatException {
-MsgpackReader in = reader(payload); int found = in.rawByte();
-if (found != code) { throw new WireFormatException(Reason.UNKNOWN_TYPE, "first byte " + found + ", not " + code); }
-return in; }
+  /** Checks a payload's first byte, and returns a reader for the rest. */
+  static MsgpackReader after(int code, Bytes payload) throws WireFormatException {
+    MsgpackReader in = reader(payload);
+    int found = in.rawByte();
+    if (found != code) {
+      throw new WireFormatException(Reason.UNKNOWN_TYPE, "first byte " + found + ", not " + code);
+    }
+    return in;
+  }
 
   // ---- intents ----
 
@@ -250,8 +251,10 @@ return in; }
    */
   private static List<Bytes> readFilters(MsgpackReader in) throws WireFormatException {
     List<Bytes> filters = in.list(WireLimits.QUERY_FILTERS, MsgpackReader::bytes);
-if (filters.contains(Bytes.EMPTY)) { throw SharedFields.invalid("empty filter"); }
-return filters;
+    if (filters.contains(Bytes.EMPTY)) {
+      throw SharedFields.invalid("empty filter");
+    }
+    return filters;
   }
 
   private static void writeBody(MsgpackWriter out, QueryResponse response) {
@@ -313,8 +316,10 @@ return filters;
     if (destination == null) {
       throw SharedFields.invalid("no address");
     }
-    if (in.remaining() == 0) { throw new WireFormatException(Reason.EMPTY, "nothing to relay"); }
-return new Relay(destination, name, in.rawBytes(in.remaining()));
+    if (in.remaining() == 0) {
+      throw new WireFormatException(Reason.EMPTY, "nothing to relay");
+    }
+    return new Relay(destination, name, in.rawBytes(in.remaining()));
   }
 
   private static PeerAddress readAddress(MsgpackReader in) throws WireFormatException {
@@ -329,7 +334,6 @@ return new Relay(destination, name, in.rawBytes(in.remaining()));
     }
     return SharedFields.address(ip, port);
   }
-
 
   // ---- the state in a push/pull ----
 
@@ -458,9 +462,11 @@ return new Relay(destination, name, in.rawBytes(in.remaining()));
     return new EventsAt(lTime, events);
   }
 
-/** Reads a remembered event, which has a subset of the fields of a gossiped one. */
-private static Event readEvent(MsgpackReader in) throws WireFormatException {
-UserEventMessage event = readUserEvent(in); return new Event(event.name(), event.payload()); }
+  /** Reads a remembered event, which has a subset of the fields of a gossiped one. */
+  private static Event readEvent(MsgpackReader in) throws WireFormatException {
+    UserEventMessage event = readUserEvent(in);
+    return new Event(event.name(), event.payload());
+  }
 
   // ---- filters of queries ----
 
@@ -492,7 +498,6 @@ UserEventMessage event = readUserEvent(in); return new Event(event.name(), event
     };
   }
 
-
   private static QueryFilter readTag(MsgpackReader in) throws WireFormatException {
     String tag = "";
     String expression = "";
@@ -515,7 +520,7 @@ UserEventMessage event = readUserEvent(in); return new Event(event.name(), event
    */
 
   /** Encodes the key to operate on, which is empty if keys are only listed. */
-public static Bytes encodeKeyRequest(Bytes key) {
+  public static Bytes encodeKeyRequest(Bytes key) {
     MsgpackWriter out = new MsgpackWriter();
     out.rawByte(KEY_REQUEST).mapHeader(1);
     out.string("Key").bytes(key);
@@ -537,13 +542,16 @@ public static Bytes encodeKeyRequest(Bytes key) {
   public static Bytes encodeKeyResponse(KeyResponse response) {
     MsgpackWriter out = new MsgpackWriter();
     out.rawByte(KEY_RESPONSE).mapHeader(4);
-    if (response.keys().isEmpty()) { out.string("Keys").nil(); } else { out.string("Keys").strings(response.keys()); }
+    if (response.keys().isEmpty()) {
+      out.string("Keys").nil();
+    } else {
+      out.string("Keys").strings(response.keys());
+    }
     out.string("Message").string(response.message());
     out.string("PrimaryKey").string(response.primaryKey());
     out.string("Result").bool(response.result());
     return out.toBytes();
   }
-
 
   public static KeyResponse decodeKeyResponse(Bytes payload) throws WireFormatException {
     MsgpackReader in = after(KEY_RESPONSE, payload);
@@ -562,7 +570,6 @@ public static Bytes encodeKeyRequest(Bytes key) {
     }
     return new KeyResponse(result, message, keys, primaryKey);
   }
-
 
   // ---- the conflict query ----
 
@@ -596,8 +603,6 @@ public static Bytes encodeKeyRequest(Bytes key) {
     out.string("Tags").stringMap(member.tags());
   }
 
-
-
   // ---- tags ----
 
   /*
@@ -608,8 +613,9 @@ public static Bytes encodeKeyRequest(Bytes key) {
    */
 
   /** Encodes a member's tags as its meta. */
-public static Bytes encodeTags(Map<String, String> tags) { return new MsgpackWriter().rawByte(TAGS).stringMap(tags).toBytes(); }
-
+  public static Bytes encodeTags(Map<String, String> tags) {
+    return new MsgpackWriter().rawByte(TAGS).stringMap(tags).toBytes();
+  }
 
   /**
    * Decodes a member's metadata into tags. Metadata without the tag marker is treated as a legacy
@@ -621,7 +627,6 @@ public static Bytes encodeTags(Map<String, String> tags) { return new MsgpackWri
     }
     return OrderedMap.copyOf(after(TAGS, meta).stringMap());
   }
-
 
   // ---- coordinates ----
 

@@ -1,9 +1,10 @@
 package io.paceline.gossip.wire;
 
-import java.nio.ByteBuffer;
 import static java.util.Objects.requireNonNull;
+
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.wire.WireFormatException.Reason;
+import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -90,7 +91,6 @@ public final class StreamCodec {
     return stream;
   }
 
-
   /** Returns the AES-GCM associated data: the five-byte block header followed by the label. */
   private byte[] associated(byte[] stream, int header) {
     byte[] text = label.associated();
@@ -132,7 +132,7 @@ public final class StreamCodec {
   /** Decrypts the complete sealed block whose header is at the given index. */
   byte[] open(byte[] in, int header, int length) throws WireFormatException {
     Keyring keyring = requireNonNull(options.keyring()); // isSealed has checked it
- 
+
     return sealedBlock.open(
         in, header + SEALED_HEADER_BYTES, length, keyring.snapshot(), associated(in, header));
   }

@@ -1,9 +1,9 @@
 package io.paceline.gossip.wire;
 
-import java.nio.ByteBuffer;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.MessageType;
 import io.paceline.gossip.wire.WireFormatException.Reason;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -186,23 +186,39 @@ public final class StreamDecoder {
    * It starts with one map. In a push/pull, the announced number of maps follows. A push/pull or
    * user message then has the announced number of bytes.
    */
-private static final class BodyScanner {
-private final int type; private final int headerStart; private final MsgpackScanner values = new MsgpackScanner();
-private boolean hasHeader; private int tailBytes;
+  private static final class BodyScanner {
+    private final int type;
+    private final int headerStart;
+    private final MsgpackScanner values = new MsgpackScanner();
+    private boolean hasHeader;
+    private int tailBytes;
 
-BodyScanner(int type, int headerStart) throws WireFormatException {
-this.type = type == Compression.TYPE ? type : StreamMessageCodec.type(type).code();
-this.headerStart = headerStart; values.await(1, headerStart); }
+    BodyScanner(int type, int headerStart) throws WireFormatException {
+      this.type = type == Compression.TYPE ? type : StreamMessageCodec.type(type).code();
+      this.headerStart = headerStart;
+      values.await(1, headerStart);
+    }
 
-/** Returns whether the message is complete. The array must still contain the bytes from earlier calls. */
-boolean isComplete(byte[] in, int end) throws WireFormatException {
-if (!hasHeader && values.pass(in, end)) { hasHeader = true; readHeader(new MsgpackReader(in, headerStart, values.position() - headerStart)); }
-return hasHeader && values.pass(in, end) && end - values.position() >= tailBytes; }
+    /**
+     * Returns whether the message is complete. The array must still contain the bytes from earlier
+     * calls.
+     */
+    boolean isComplete(byte[] in, int end) throws WireFormatException {
+      if (!hasHeader && values.pass(in, end)) {
+        hasHeader = true;
+        readHeader(new MsgpackReader(in, headerStart, values.position() - headerStart));
+      }
+      return hasHeader && values.pass(in, end) && end - values.position() >= tailBytes;
+    }
 
-private void readHeader(MsgpackReader header) throws WireFormatException {
-if (type == MessageType.PUSH_PULL.code()) {
-StreamMessageCodec.PushPullHeader counts = StreamMessageCodec.readPushPullHeader(header);
-values.await(counts.nodes(), values.position()); tailBytes = counts.userStateBytes();
-} else if (type == MessageType.USER.code()) { tailBytes = StreamMessageCodec.readUserHeader(header); } }
-}
+    private void readHeader(MsgpackReader header) throws WireFormatException {
+      if (type == MessageType.PUSH_PULL.code()) {
+        StreamMessageCodec.PushPullHeader counts = StreamMessageCodec.readPushPullHeader(header);
+        values.await(counts.nodes(), values.position());
+        tailBytes = counts.userStateBytes();
+      } else if (type == MessageType.USER.code()) {
+        tailBytes = StreamMessageCodec.readUserHeader(header);
+      }
+    }
+  }
 }

@@ -1,6 +1,7 @@
 package io.paceline.gossip.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.paceline.common.concurrent.Futures;
 import io.paceline.gossip.engine.LayeredEngine;
@@ -34,5 +35,19 @@ class AnnouncedTagsTest {
     assertThat(announced).containsKeys("own", CatalogProtocol.RESTART_TAG);
     assertThat(announced.get(CatalogProtocol.INCOMPLETE_TAG)).startsWith("s100,s101,");
     assertThat(LayeredEngine.meta(announced).size()).isBetween(500, WireLimits.META_BYTES);
+  }
+
+  @Test
+  void an_agent_with_the_largest_accepted_tags_can_still_announce_a_restart() {
+    GossipConfig agent = config.toBuilder().agent(true).build();
+    AnnouncedTags full =
+        new AnnouncedTags(Map.of(), own -> agent.announced(own, Map.of()), all -> Futures.DONE);
+    assertThatIllegalArgumentException()
+        .isThrownBy(
+            () ->
+                IntStream.range(400, 512)
+                    .forEach(size -> full.setOwn(Map.of("own", "x".repeat(size))).join()));
+
+    assertThat(full.setRestarting(Duration.ofSeconds(60))).isCompleted();
   }
 }

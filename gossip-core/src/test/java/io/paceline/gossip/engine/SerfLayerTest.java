@@ -1,9 +1,9 @@
 package io.paceline.gossip.engine;
 
-import io.paceline.gossip.cluster.KeyringReport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.QueryProgress.Finished;
 import io.paceline.gossip.cluster.QueryRequest;
@@ -12,7 +12,6 @@ import io.paceline.gossip.engine.EngineEvent.QueryProgressed;
 import io.paceline.gossip.engine.EngineEvent.QueryReceived;
 import io.paceline.gossip.engine.EngineEvent.UserEventReceived;
 import io.paceline.gossip.serf.KeyOperation;
-import io.paceline.gossip.serf.KeyResponses;
 import io.paceline.gossip.serf.ReceivedQuery;
 import java.util.List;
 import java.util.Map;

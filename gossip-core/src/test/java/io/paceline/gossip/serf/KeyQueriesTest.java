@@ -1,9 +1,9 @@
 package io.paceline.gossip.serf;
 
-import io.paceline.gossip.cluster.KeyringReport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.message.KeyResponse;
 import io.paceline.gossip.message.SerfMessage.QueryMessage;
 import io.paceline.gossip.message.SerfMessage.QueryResponse;

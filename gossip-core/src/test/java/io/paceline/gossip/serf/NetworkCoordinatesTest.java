@@ -40,12 +40,14 @@ class NetworkCoordinatesTest {
     for (int i = 0; i < 200; i++) {
       acked("b", SerfCodec.encodeCoordinate(Vivaldi.ORIGIN));
     }
-    assertThat(a.serf.rtt("a", "b").orElseThrow().toMillis()).isBetween(35L, 45L);
+    assertThat(Vivaldi.rtt(a.serf.coordinates(), "a", "b").orElseThrow().toMillis())
+        .isBetween(35L, 45L);
     Coordinate far = new Coordinate(Vector.of(0.3, 0.4, 0, 0, 0, 0, 0, 0), 1, 0, 0.001);
     acked("c", SerfCodec.encodeCoordinate(far));
-    assertThat(a.serf.rtt("b", "c").orElseThrow().toMillis()).isEqualTo(501);
-    assertThat(a.serf.rtt("b", "c")).isEqualTo(a.serf.rtt("c", "b"));
-    assertThat(a.serf.rtt("a", "x")).isEmpty();
+    assertThat(Vivaldi.rtt(a.serf.coordinates(), "b", "c").orElseThrow().toMillis()).isEqualTo(501);
+    assertThat(Vivaldi.rtt(a.serf.coordinates(), "b", "c"))
+        .isEqualTo(Vivaldi.rtt(a.serf.coordinates(), "c", "b"));
+    assertThat(Vivaldi.rtt(a.serf.coordinates(), "a", "x")).isEmpty();
   }
 
   @Test

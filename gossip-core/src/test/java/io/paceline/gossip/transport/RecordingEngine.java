@@ -18,10 +18,8 @@ import io.paceline.gossip.swim.CloseReason;
 import io.paceline.gossip.swim.StreamId;
 import io.paceline.gossip.swim.SuspicionRecord;
 import java.net.InetAddress;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
@@ -139,11 +137,6 @@ final class RecordingEngine implements GossipEngine {
   @Override
   public Set<String> membersWithCoordinate() {
     return Set.of();
-  }
-
-  @Override
-  public Optional<Duration> rtt(String a, String b) {
-    return Optional.empty();
   }
 
   private static final CatalogSnapshot EMPTY = new SnapshotBuilder().snapshot();

@@ -1,42 +1,21 @@
 package io.paceline.gossip.wire;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.common.collect.OrderedMap;
 import io.paceline.gossip.message.ConflictResponse;
-import io.paceline.gossip.message.Coordinate;
-import io.paceline.gossip.message.KeyRequest;
-import io.paceline.gossip.message.KeyResponse;
-import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.QueryFilter;
-import io.paceline.gossip.message.SerfMessage;
-import io.paceline.gossip.message.SerfMessage.JoinIntent;
-import io.paceline.gossip.message.SerfMessage.LeaveIntent;
-import io.paceline.gossip.message.SerfMessage.QueryMessage;
-import io.paceline.gossip.message.SerfMessage.QueryResponse;
-import io.paceline.gossip.message.SerfMessage.Relay;
-import io.paceline.gossip.message.SerfMessage.SerfState;
-import io.paceline.gossip.message.SerfMessage.SerfState.Event;
-import io.paceline.gossip.message.SerfMessage.SerfState.EventsAt;
-import io.paceline.gossip.message.SerfMessage.UserEventMessage;
-import io.paceline.gossip.message.SerfMessageType;
-import io.paceline.gossip.message.Vector;
 import io.paceline.gossip.message.Versions;
-import io.paceline.gossip.wire.WireFormatException.Reason;
 import java.net.InetAddress;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes conflict responses as a Serf agent does. Paceline only sends them. */
 public final class ConflictResponses {
-private ConflictResponses() {}
+  private ConflictResponses() {}
 
-public static Optional<ConflictResponse> decode(Bytes payload) throws WireFormatException {
-MsgpackReader in = SerfCodec.after(SerfCodec.CONFLICT_RESPONSE, payload);
-return in.tryNil() ? Optional.empty() : Optional.of(readMember(in)); }
+  public static Optional<ConflictResponse> decode(Bytes payload) throws WireFormatException {
+    MsgpackReader in = SerfCodec.after(SerfCodec.CONFLICT_RESPONSE, payload);
+    return in.tryNil() ? Optional.empty() : Optional.of(readMember(in));
+  }
 
   private static ConflictResponse readMember(MsgpackReader in) throws WireFormatException {
     String name = "";
@@ -68,5 +47,4 @@ return in.tryNil() ? Optional.empty() : Optional.of(readMember(in)); }
         status,
         new Versions(versions[0], versions[1], versions[2], versions[3], versions[4], versions[5]));
   }
-
 }

@@ -227,22 +227,22 @@ class MsgpackTest {
   }
 
   @Test
-void a_field_name_keeps_its_case_and_an_oversized_one_is_skipped() throws Exception {
-assertThat(reader("a55365714e6f").fieldName()).isEqualTo("SeqNo");
-assertThat(reader("a57365714e6f").fieldName()).isEqualTo("seqNo");
-MsgpackReader oversized = reader("d9ff" + "61".repeat(255));
-assertThat(oversized.fieldName()).isEmpty();
-assertThat(oversized.remaining()).isZero();
-assertFails(Reason.MALFORMED, () -> reader("01").fieldName()); }
+  void a_field_name_keeps_its_case_and_an_oversized_one_is_skipped() throws Exception {
+    assertThat(reader("a55365714e6f").fieldName()).isEqualTo("SeqNo");
+    assertThat(reader("a57365714e6f").fieldName()).isEqualTo("seqNo");
+    MsgpackReader oversized = reader("d9ff" + "61".repeat(255));
+    assertThat(oversized.fieldName()).isEmpty();
+    assertThat(oversized.remaining()).isZero();
+    assertFails(Reason.MALFORMED, () -> reader("01").fieldName());
+  }
 
   @ParameterizedTest
   @ValueSource(
       strings = {"", "a", "é", "€", "😀", "\ud83d", "\ude00", "\ud83d\ud83d\ude00", "aé€😀z"})
-  void a_counting_writer_knows_the_size_of_any_text(String text) {
-    MsgpackWriter counting =
-        MsgpackWriter.counting().string(text).uint64(300).float64(1).bytes(new byte[40]);
-    MsgpackWriter real =
-        new MsgpackWriter(0).string(text).uint64(300).float64(1).bytes(new byte[40]);
-    assertThat(counting.size()).isEqualTo(real.size()).isEqualTo(real.toByteArray().length);
+  void any_text_is_written_with_its_length_in_utf8(String text) throws Exception {
+    MsgpackReader in =
+        new MsgpackReader(new MsgpackWriter(0).string(text).uint64(300).toByteArray());
+    assertThat(in.bytes()).isEqualTo(Bytes.utf8(text));
+    assertThat(in.uint64()).isEqualTo(300);
   }
 }

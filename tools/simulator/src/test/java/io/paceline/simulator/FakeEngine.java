@@ -18,11 +18,9 @@ import io.paceline.gossip.swim.CloseReason;
 import io.paceline.gossip.swim.StreamId;
 import io.paceline.gossip.swim.SuspicionRecord;
 import java.net.InetAddress;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -136,10 +134,5 @@ final class FakeEngine implements GossipEngine {
   @Override
   public Set<String> membersWithCoordinate() {
     return Set.of();
-  }
-
-  @Override
-  public Optional<Duration> rtt(String a, String b) {
-    return Optional.empty();
   }
 }

@@ -105,7 +105,7 @@ final class Destination {
           ? Freshness.CURRENT
           : Cause.UNAVAILABLE.stale(
               clock.now() - route.ageNanos(),
-              "datacenter " + name + " has no current catalog at its gateways");
+              "the gateways of datacenter " + name + " have a stale catalog");
     }
     String reason = "datacenter " + name + " is unreachable";
     return lostNanos.isEmpty() || local.policy().hasExpired(clock, lostNanos.getAsLong())

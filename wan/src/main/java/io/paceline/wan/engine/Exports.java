@@ -145,7 +145,7 @@ final class Exports {
                     EntryPool.exportedBytes(each.after()) - EntryPool.exportedBytes(each.before()))
             .sum();
     if (!topic.charge(growth)) {
-      problems.reportLimit("not exporting " + topic.name.describe() + ": too little memory");
+      problems.reportLimit("not exporting " + topic.name.describe() + ": over the memory limit");
       topic.subscribers().forEach(Subscriber::suspend);
       topic.subscribers().forEach(each -> each.defer(Unavailable.Reason.LIMIT));
       return;

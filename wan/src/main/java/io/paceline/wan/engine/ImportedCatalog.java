@@ -193,7 +193,7 @@ final class ImportedCatalog {
   private Freshness byAge(Copy copy) {
     return copy.staleSinceNanos().stream().allMatch(this::isRecent)
         ? Freshness.CURRENT
-        : Cause.UNAVAILABLE.stale(copy.staleSinceNanos().getAsLong(), silence());
+        : Cause.UNAVAILABLE.stale(copy.staleSinceNanos().getAsLong(), unresponsiveReason());
   }
 
   /** Returns whether a message that the origin sent at this time may still be on its way. */
@@ -207,11 +207,11 @@ final class ImportedCatalog {
         ? Freshness.CURRENT
         : previous.and(
             Cause.INCOMPLETE.partial(
-                clock.now(), "datacenter " + destination.name() + " may lack instances"));
+                clock.now(), "datacenter " + destination.name() + " may be missing instances"));
   }
 
-  String silence() {
-    return "datacenter " + destination.name() + " does not respond";
+  String unresponsiveReason() {
+    return "datacenter " + destination.name() + " is not responding";
   }
 
   /**

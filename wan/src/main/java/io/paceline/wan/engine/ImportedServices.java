@@ -23,7 +23,7 @@ import java.util.function.Predicate;
  * subscribes to the wanted services that the directory lists.
  */
 final class ImportedServices {
-  static final Freshness AT_LIMIT = Cause.LIMIT.unknown("the limit of imports is reached");
+  static final Freshness AT_LIMIT = Cause.LIMIT.unknown("imports are over the memory limit");
 
   /**
    * The limit on services that stay subscribed after the directory has dropped them. They stay
@@ -226,7 +226,7 @@ final class ImportedServices {
               ? ofUnlisted
               : WanEngine.PENDING;
       case REJECTED -> AT_LIMIT;
-      case DEFERRED, FOLLOWING -> Cause.UNAVAILABLE.unknown(datacenter.silence());
+      case DEFERRED, FOLLOWING -> Cause.UNAVAILABLE.unknown(datacenter.unresponsiveReason());
     };
   }
 

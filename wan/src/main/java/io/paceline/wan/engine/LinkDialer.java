@@ -88,7 +88,7 @@ final class LinkDialer {
           attempt.backoffNanos == 0 || clock.hasPassed(attempt.startedNanos, attempt.backoffNanos);
       if (due
           && attempt.link == null
-          && (local.isGateway() || !target.inPool() || !isDiallingInPool())) {
+          && (local.isGateway() || !target.inPool() || !isDialingInPool())) {
         long doubled =
             Math.min(BACKOFF_NANOS_MAX, 2 * attempt.backoffNanos + WanLimits.REVIEW_NANOS);
         long longest = local.isGateway() || target.inPool() ? doubled : PROBE_NANOS;
@@ -104,7 +104,7 @@ final class LinkDialer {
     attempts.values().forEach(attempt -> attempt.backoffNanos = 0);
   }
 
-  private boolean isDiallingInPool() {
+  private boolean isDialingInPool() {
     return attempts.entrySet().stream()
         .anyMatch(each -> each.getKey().inPool() && each.getValue().link != null);
   }

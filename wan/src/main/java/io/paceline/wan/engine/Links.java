@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -69,8 +70,8 @@ final class Links {
     return Stream.concat(gatewayLinks.stream(), memberLinks.stream());
   }
 
-  @Nullable Link of(WanStream stream) {
-    return links.get(stream);
+  Optional<Link> of(WanStream stream) {
+    return Optional.ofNullable(links.get(stream));
   }
 
   // Opening.
@@ -164,7 +165,7 @@ final class Links {
     if (duplicate != null && duplicate.nonce <= link.nonce) {
       close(link, null);
     } else if (gatewayLinks.size() >= WanLimits.GATEWAY_LINKS) {
-      refuse(link, hello, "a gateway has at most " + WanLimits.GATEWAY_LINKS + " links");
+      refuse(link, hello, "the gateway is at its limit of " + WanLimits.GATEWAY_LINKS + " links");
     } else {
       link.open(hello);
       gatewayLinks.add(link);

@@ -126,7 +126,7 @@ final class Routes {
   void onRoute(Link link, Route route) {
     String name = route.datacenter();
     if (link.received.size() > WanLimits.DATACENTERS && !link.received.containsKey(name)) {
-      problems.reportLimit("ignoring further datacenters: the limit is " + WanLimits.DATACENTERS);
+      problems.reportLimit("ignoring new datacenters: the limit is " + WanLimits.DATACENTERS);
       return;
     }
     link.received.put(name, route);

@@ -56,7 +56,7 @@ final class Topics {
   @Nullable Upstream startImport(TopicName name, Runnable onChanged) {
     Topic topic = open(name, local.pool().localName());
     if (topic == null) {
-      problems.reportLimit("ignoring further imports: too little memory");
+      problems.reportLimit("could not import more services: over the memory limit");
       return null;
     }
     topic.setImporter(onChanged);
@@ -83,7 +83,7 @@ final class Topics {
     }
     Optional.ofNullable(topic).ifPresent(this::closeIfUnused);
     problems.reportLimit(
-        "rejecting further subscriptions of " + peer(link) + ": too little memory");
+        "rejecting new subscriptions from " + peer(link) + ": over the memory limit");
     link.send(new Unavailable(request.topic(), request.serial(), Unavailable.Reason.LIMIT));
   }
 
@@ -97,7 +97,7 @@ final class Topics {
     if (topic.name.datacenter().equals(local.datacenter())) {
       exports.serve(topic);
     } else {
-      upstream(topic).serve(subscriber, subscriber.needsFreshResponse());
+      upstream(topic).serve(subscriber);
     }
   }
 

@@ -126,14 +126,15 @@ final class Upstream {
     phase = next;
     for (Subscriber each : topic.subscribers()) {
       if (each.request() != Subscriber.Request.ANSWERED) {
-        serve(each, each.needsFreshResponse());
+        serve(each);
       }
     }
     topic.notifyImporter();
   }
 
   /** Answers a subscriber's request, passes it on, or says why neither is possible. */
-  void serve(Subscriber subscriber, boolean fresh) {
+  void serve(Subscriber subscriber) {
+    boolean fresh = subscriber.needsFreshResponse();
     if (!fresh && topic.hasCopy() && (hasReceivedCopy || phase != Phase.REQUESTED)) {
       subscriber.respond(topic.copy());
     } else if (phase == Phase.FOLLOWING) {
@@ -154,7 +155,7 @@ final class Upstream {
 
   void onUnavailable(Unavailable.Reason reason) {
     if (reason == Unavailable.Reason.LIMIT) {
-      reject("too little memory at a gateway");
+      reject("over the memory limit at a gateway");
     } else if (phase == Phase.REQUESTED) {
       enter(Phase.DEFERRED);
     }
@@ -170,7 +171,7 @@ final class Upstream {
     }
     incoming = next;
     if (!pool.get().settle()) {
-      reject("too little memory");
+      reject("over the memory limit");
     } else if (!part.more()) {
       incoming = null;
       hasReceivedCopy = true;
@@ -210,7 +211,8 @@ final class Upstream {
       return next.with(
           unchanged ? requireNonNull(known) : pool.get().acquire(topic.name, key, value));
     } catch (WireFormatException e) {
-      problems.report("ignoring an entry of " + topic.name.describe() + ": " + e.getMessage());
+      problems.report(
+          "ignoring an invalid entry in " + topic.name.describe() + ": " + e.getMessage());
       return next;
     }
   }

@@ -23,7 +23,6 @@ import io.paceline.wan.engine.WanMessage.Unavailable;
 import io.paceline.wan.engine.WanMessage.Unsubscribe;
 import io.paceline.wan.engine.WanMessage.Update;
 import io.paceline.wan.engine.WanMessage.Withdrawal;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +53,6 @@ final class WanCodec {
   private static final List<Purpose> PURPOSES = List.of(Purpose.LOOKUP, Purpose.SCAN);
   private static final List<Unavailable.Reason> REASONS =
       List.of(Unavailable.Reason.NOT_YET, Unavailable.Reason.LIMIT);
-
 
   private WanCodec() {}
 
@@ -92,7 +90,7 @@ final class WanCodec {
     out.string(hello.name()).int64(hello.nonce()).bool(hello.serving());
     writeRoute(out, hello.self());
     writeNanos(out, hello.policy().staleNanos());
-    out.strings( hello.policy().order());
+    out.strings(hello.policy().order());
   }
 
   private static void writeRoute(MsgpackWriter out, Route route) {
@@ -107,14 +105,13 @@ final class WanCodec {
     out.bool(pool.alone());
   }
 
-
   private static void writeUpdate(MsgpackWriter out, Update update) {
     writeTopic(out, update.topic());
     out.int64(update.serial()).bool(update.whole()).bool(update.more());
     writeAge(out.bool(update.complete()), update.ageNanos());
     out.mapHeader(update.entries().size());
     update.entries().forEach((key, value) -> out.string(key).bytes(value));
-    out.strings( update.removed());
+    out.strings(update.removed());
   }
 
   private static void writeGateways(MsgpackWriter out, List<Gateway> gateways) {
@@ -163,7 +160,7 @@ final class WanCodec {
               in.bool(),
               age(in),
               entries(in),
-              in.list( WanLimits.PART_BYTES, MsgpackReader::string));
+              in.list(WanLimits.PART_BYTES, MsgpackReader::string));
       case POOL_ID -> new PoolId(in.int64());
       default -> null;
     };
@@ -178,7 +175,7 @@ final class WanCodec {
   }
 
   private static Route route(MsgpackReader in) throws WireFormatException {
-    List<Hop> path = in.list( WanLimits.HOPS, WanCodec::hop);
+    List<Hop> path = in.list(WanLimits.HOPS, WanCodec::hop);
     require(!path.isEmpty(), "a route needs a hop");
     return new Route(path, nanos(in), oneOf(in, STATES), nanos(in), pool(in));
   }
@@ -187,12 +184,12 @@ final class WanCodec {
     return new PoolInfo(
         in.int64(),
         (int) in.uint(Integer.MAX_VALUE),
-        in.list( WanLimits.LISTED_GATEWAYS, WanCodec::gateway),
+        in.list(WanLimits.LISTED_GATEWAYS, WanCodec::gateway),
         in.bool());
   }
 
   private static List<String> names(MsgpackReader in) throws WireFormatException {
-    return in.list( WanLimits.DATACENTERS, WanCodec::lowerCaseName);
+    return in.list(WanLimits.DATACENTERS, WanCodec::lowerCaseName);
   }
 
   private static Gateway gateway(MsgpackReader in) throws WireFormatException {
@@ -228,7 +225,6 @@ final class WanCodec {
     }
     return entries;
   }
-
 
   private static <T> T oneOf(MsgpackReader in, List<T> constants) throws WireFormatException {
     return constants.get((int) in.uint(constants.size() - 1));

@@ -209,34 +209,22 @@ public final class WanEngine {
 
   /** Handles one message. An invalid message closes its stream. */
   public void onMessage(long nowNanos, WanStream stream, Bytes message) {
-    Link link = links.of(stream);
-    if (link != null) {
-      run(nowNanos, () -> receive(link, message));
-    }
+    links.of(stream).ifPresent(link -> run(nowNanos, () -> receive(link, message)));
   }
 
   /** Signals that a stream has connected or read bytes, even if they complete no message. */
   public void onProgress(long nowNanos, WanStream stream) {
-    Link link = links.of(stream);
-    if (link != null) {
-      run(nowNanos, link::onProgress);
-    }
+    links.of(stream).ifPresent(link -> run(nowNanos, link::onProgress));
   }
 
   /** Signals that a stream {@linkplain WanStream#isWritable is writable} again. */
   public void onWritable(long nowNanos, WanStream stream) {
-    Link link = links.of(stream);
-    if (link != null) {
-      run(nowNanos, link::sendParts);
-    }
+    links.of(stream).ifPresent(link -> run(nowNanos, link::sendParts));
   }
 
   /** Handles a stream that has ended, or could not be opened. */
   public void onClosed(long nowNanos, WanStream stream, String reason) {
-    Link link = links.of(stream);
-    if (link != null) {
-      input(nowNanos, () -> links.close(link, reason));
-    }
+    links.of(stream).ifPresent(link -> input(nowNanos, () -> links.close(link, reason)));
   }
 
   // Results.
@@ -443,11 +431,11 @@ public final class WanEngine {
     routes.destinations().forEach(Destination::onRoleChanged);
     clock.schedule(LINKING_NANOS, this::onStarted);
     out.info(
-        (serves ? "now" : "no longer")
+        (serves ? "this node is now" : "this node is no longer")
             + " a gateway of datacenter "
             + pool.datacenter()
             + (standby.isActive()
-                ? ": it reaches a datacenter that the elected gateways do not"
+                ? ": it can reach a datacenter that the elected gateways cannot"
                 : ""));
     onTopologyChanged();
   }

@@ -19,7 +19,7 @@ import javax.net.ssl.SSLException;
 final class LinkFailure {
   /** The message for a peer that responds in a different protocol. */
   static final String WRONG_PORT =
-      "the peer speaks another protocol; a link needs the WAN port (default %s), not the gossip port"
+      "the peer uses a different protocol; a link needs the WAN port (default %s), not the gossip port"
           .formatted(WanConfig.DEFAULT_PORT);
 
   static final String CLOSED = "closed by the peer; its log may have the reason";
@@ -54,7 +54,7 @@ final class LinkFailure {
     } else if (root instanceof CertPathBuilderException
         || root instanceof CertPathValidatorException
         || message.matches("(?i).*empty client certificate.*")) {
-      return "the peer has no valid certificate of a CA in this node's CA file";
+      return "the peer has no valid certificate from a CA in this node's CA file";
     } else if (message.matches(".*Received fatal alert: (.*certificate.*|unknown_ca)")) {
       return "the peer rejected this node's certificate; its log has the reason";
     } else if (message.contains("AEAD cipher fragment (2)")) {

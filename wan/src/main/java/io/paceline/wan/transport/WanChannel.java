@@ -203,7 +203,9 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
 
   private void requireAllowed(int kind, InetAddress source) throws WireFormatException {
     require(kind != TLS_HANDSHAKE, "the peer uses TLS, but this node has no certificate");
-    require(kind != POOL || transport.mayBeMember(source), "not the address of a member");
+    require(
+        kind != POOL || transport.mayBeMember(source),
+        "the source address does not belong to a member");
     require(
         kind != REMOTE || tlsEngine != null || transport.allowsPlaintext(source),
         "TLS is required");

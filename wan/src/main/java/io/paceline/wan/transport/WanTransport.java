@@ -1,12 +1,8 @@
 package io.paceline.wan.transport;
 
-import io.netty.bootstrap.Bootstrap;
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.HostAndPort;
@@ -80,21 +76,7 @@ final class WanTransport {
   /** Binds the port without accepting connections yet. Must not be called on the loop. */
   Channel bind(InetSocketAddress address) throws ListenException {
     ChannelFuture binding =
-        new ServerBootstrap()
-            .group(node.loops().streamGroup())
-            .channel(node.loops().serverChannel())
-            .option(ChannelOption.AUTO_READ, false)
-            .option(ChannelOption.SO_BACKLOG, BACKLOG)
-            .childOption(ChannelOption.TCP_NODELAY, true)
-            .childHandler(
-                new ChannelInitializer<Channel>() {
-                  @Override
-                  protected void initChannel(Channel channel) {
-                    accept(channel);
-                  }
-                })
-            .bind(address)
-            .awaitUninterruptibly();
+        node.loops().server(loop(), BACKLOG, this::accept).bind(address).awaitUninterruptibly();
     if (!binding.isSuccess()) {
       throw new ListenException(
           ListenException.Protocol.WAN, Transport.TCP, address, binding.cause());
@@ -149,7 +131,7 @@ final class WanTransport {
 
   private void dialAny(WanChannel dialed, boolean inPool, List<PeerAddress> addresses) {
     if (addresses.isEmpty()) {
-      dialed.fail("the name does not resolve");
+      dialed.fail("could not resolve the host name");
     } else {
       List<PeerAddress> shuffled = new ArrayList<>(addresses);
       Collections.shuffle(shuffled);
@@ -161,17 +143,12 @@ final class WanTransport {
   private void dial(WanChannel dialed, boolean inPool, List<InetSocketAddress> addresses) {
     InetSocketAddress to = addresses.get(0);
     if (!inPool && tls.isEmpty() && (to.isUnresolved() || !allowsPlaintext(to.getAddress()))) {
-      dialed.fail("a link beyond loopback needs a CA, a certificate and a key");
+      dialed.fail("a link to another host needs a CA, a certificate and a key");
       return;
     }
     ChannelFuture connecting =
-        new Bootstrap()
-            .group(node.loops().streamGroup())
-            .channel(node.loops().streamChannel())
-            .option(ChannelOption.TCP_NODELAY, true)
-            .option(
-                ChannelOption.CONNECT_TIMEOUT_MILLIS,
-                (int) TimeUnit.NANOSECONDS.toMillis(WanLimits.TIMEOUT_NANOS))
+        node.loops()
+            .client((int) TimeUnit.NANOSECONDS.toMillis(WanLimits.TIMEOUT_NANOS))
             .handler(new ChannelInboundHandlerAdapter())
             .connect(to, inPool ? sourceFor(to) : null);
     connecting.addListener(
@@ -262,10 +239,10 @@ final class WanTransport {
   void onQueued(long bytes) {
     queued.resize(queued.bytes() + bytes);
     while (bytes > 0 && queued.bytes() > queued.limit()) {
-      boolean strangers = unverified.stream().anyMatch(each -> each.queuedBytes() > 0);
+      boolean anyUnverified = unverified.stream().anyMatch(each -> each.queuedBytes() > 0);
       WanChannel slowest =
           Collections.max(
-              strangers ? unverified : connections,
+              anyUnverified ? unverified : connections,
               Comparator.comparingLong(WanChannel::queuedBytes));
       node.faults()
           .count(

@@ -256,7 +256,7 @@ final class WanEngineTest {
     sendEndlessUpdate();
 
     assertThat(west.received(Unsubscribe.class)).hasSize(1);
-    assertThat(gateway.warnings).singleElement().asString().contains("too little memory");
+    assertThat(gateway.warnings).singleElement().asString().contains("over the memory limit");
     assertThat(shown()).containsExactly("a");
 
     for (int second = 0; second < 60; second++) {
@@ -453,7 +453,7 @@ final class WanEngineTest {
       west.update(WEB, true, encoded(ServiceInstance.builder("web").id("i" + i).tags(tags)));
     }
 
-    assertThat(gateway.warnings).singleElement().asString().contains("too little memory");
+    assertThat(gateway.warnings).singleElement().asString().contains("over the memory limit");
   }
 
   @Test
