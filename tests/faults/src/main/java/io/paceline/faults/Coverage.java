@@ -11,7 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Notes which faults were really active at the same time. Thread-safe. */
+/** Records which faults actually overlapped. Thread-safe. */
 final class Coverage {
   private final List<Strike> active = new ArrayList<>();
   private final Set<Fault> injected = EnumSet.noneOf(Fault.class);
@@ -35,7 +35,7 @@ final class Coverage {
     active.remove(strike);
   }
 
-  /** Returns lines with the covered pairs, and with those of the faults that were not injected. */
+  /** Lists the pairs of faults that overlapped, and the faults that were never injected. */
   synchronized String describe(Set<Fault> faults) {
     List<String> missing =
         faults.stream().filter(fault -> !injected.contains(fault)).map(Fault::toString).toList();

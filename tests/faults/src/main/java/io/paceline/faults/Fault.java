@@ -43,22 +43,22 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What the nemesis does. Each fault has a target, a script, and the parts that it needs for itself.
- * It ends by itself and leaves the system able to heal. The testbed records the outages, so a new
- * fault needs no change in the checker.
+ * The faults that the nemesis can inject. Each has a target, a script, and the resources that it
+ * claims exclusively. A fault ends on its own and leaves the system able to recover. The testbed
+ * records the outages, so a new fault needs no change in the checker.
  */
 @SuppressWarnings("ImmutableEnumChecker") // the scripts capture nothing, and the list is immutable
 enum Fault {
-  /** SIGKILL, for shorter or longer than peers need to notice. */
+  /** Sends SIGKILL. The restart may come before or after the peers detect the failure. */
   KILL(ANY_MORTAL, at -> at.machine().stopped("KILL", at.hold(0, 30)), PROCESS),
 
-  /** SIGKILL of an embedded member, whose peers are calm and so can hide its instances at once. */
+  /** Kills an embedded member in an otherwise healthy cluster, so that the crash bound applies. */
   CRASH(THE_EMBEDDED, at -> at.machine().stopped("KILL", at.hold(4, 8)), WHOLE_POOL),
 
   /** A graceful leave, and a later start. */
   LEAVE(ANY_MORTAL, at -> at.machine().stopped("TERM", at.hold(0, 10)), PROCESS),
 
-  /** An agent stops without a leave, as for an upgrade. One that is no seed announces that. */
+  /** An agent restarts without leaving, as for an upgrade. Non-seed agents announce the restart. */
   RESTART(ANY_MORTAL_AGENT, at -> at.member().restarted(at.hold(0, 12)), PROCESS),
 
   /** The applications die with their member, which is down for longer than their TTL. */
@@ -78,7 +78,7 @@ enum Fault {
   MAJORITY_KILLED(
       ALL_BUT_THE_SEED, at -> Machine.allStopped(at.machines(), "KILL", at.hold(35, 45)), PROCESS),
 
-  CUT(ANY_MEMBER, at -> at.machine().cutOff(at.hold(5, 30)), NETWORK),
+  PARTITION(ANY_MEMBER, at -> at.machine().partitioned(at.hold(5, 30)), NETWORK),
 
   /** A member can send, but receives nothing. */
   DEAF(ANY_MEMBER, at -> at.machine().deaf(at.hold(5, 30)), NETWORK),
@@ -89,8 +89,8 @@ enum Fault {
   PACKET_LOSS(
       ANY_MEMBER, at -> at.machine().lossy(at.between(5, 30) / 100.0, at.hold(15, 30)), NETWORK),
 
-  /** A member starts while it can reach nothing. */
-  START_CUT_OFF(ANY_MORTAL, Fault::startCutOff, PROCESS, NETWORK),
+  /** A member starts during a network partition. */
+  START_PARTITIONED(ANY_MORTAL, Fault::startPartitioned, PROCESS, NETWORK),
 
   /** The address of a running member changes. */
   NEW_ADDRESS(ANY_MOVABLE, Fault::newAddress, PROCESS, NETWORK),
@@ -110,7 +110,7 @@ enum Fault {
       DISK,
       APPLICATIONS),
 
-  /** An agent gets services until it refuses them, which is more than its peers accept. */
+  /** Fills an agent with services up to its memory limit, which exceeds that of its peers. */
   FULL_CATALOG(BERLINS_AGENT, at -> at.member().withFullCatalog(at.hold(10, 20)), PROCESS, DISK),
 
   /** Applications crash while many other checks hang. */
@@ -119,7 +119,7 @@ enum Fault {
   /** The check of an instance fails, and later passes again. */
   RECOVERY(ANY_MEMBER, at -> withdraw(at, Withdrawal.FAILING_CHECK), APPLICATIONS),
 
-  /** It needs the process too, because an agent forgets a drain when it restarts. */
+  /** An instance drains. This claims the process too, because a restart would cancel the drain. */
   DRAIN(ANY_MEMBER, at -> withdraw(at, Withdrawal.DRAIN), APPLICATIONS, PROCESS),
 
   /** An instance loses the tag that its clients require, and later gets it back. */
@@ -128,7 +128,7 @@ enum Fault {
   /** An instance keeps its ID, and gets another port. */
   NEW_PORT(ANY_MEMBER, Fault::newPort, APPLICATIONS),
 
-  /** Names that never recur, as of preview environments. */
+  /** Registers service names that are used only once, as preview environments do. */
   UNIQUE_NAMES(THE_SEED, Fault::uniqueNames, APPLICATIONS),
 
   ROTATE_KEY(THE_DATACENTER, Fault::rotateKey, GOSSIP_KEYS),
@@ -140,21 +140,21 @@ enum Fault {
   GATEWAYS_LOST(
       BERLINS_GATEWAYS, at -> Machine.allStopped(at.machines(), "KILL", at.hold(5, 20)), PROCESS),
 
-  /** All members of a datacenter leave. Later it returns. */
+  /** All members of a datacenter leave, and later start again. */
   DATACENTER_SHUT_DOWN(BERLIN, Fault::datacenterShutDown, WHOLE_POOL, LINK),
 
   /** The gateways drop the other datacenter from their list, and later add it again. */
   UNLINK(BERLINS_GATEWAYS, Fault::unlink, WHOLE_POOL, LINK),
 
-  /** A second pool with the same name dials in, and stays while the real one is cut off. */
+  /** A second cluster with the same datacenter name connects while the real one is partitioned. */
   TWIN(BERLINS_GATEWAYS, Fault::twin, PROCESS, NETWORK, LINK),
 
-  /** The device that multicast DNS imports says goodbye, and announces another instance. */
+  /** The multicast DNS device sends a goodbye packet, and announces another instance. */
   NEW_PRINTER(BERLIN, Fault::newPrinter, WHOLE_POOL, PRINTER),
 
-  WAN_CUT(THE_DATACENTER, at -> at.testbed().wan().cut(at.hold(5, 30)), LINK),
+  WAN_PARTITION(THE_DATACENTER, at -> at.testbed().wan().partition(at.hold(5, 30)), LINK),
 
-  /** Its last step closes the links that the old authority has authenticated. */
+  /** Replaces the CA. The last step closes the links that the old CA authenticated. */
   ROTATE_CERTIFICATES(
       THE_DATACENTER,
       at -> {
@@ -170,12 +170,12 @@ enum Fault {
       at -> at.testbed().consul().disturb(servers -> servers.get(0).paused(at.hold(5, 25))),
       CONSUL_SERVERS),
 
-  CONSUL_LEADER_CUT_OFF(
+  CONSUL_LEADER_PARTITIONED(
       CONSUL,
-      at -> at.testbed().consul().disturb(servers -> servers.get(0).cutOff(at.hold(5, 25))),
+      at -> at.testbed().consul().disturb(servers -> servers.get(0).partitioned(at.hold(5, 25))),
       CONSUL_SERVERS),
 
-  /** The last server still responds to stale reads. */
+  /** Two Consul servers are killed. The third still serves stale reads. */
   CONSUL_QUORUM_LOST(CONSUL, at -> killConsulServers(at, 2), CONSUL_SERVERS),
 
   CONSUL_DOWN(CONSUL, at -> killConsulServers(at, 3), CONSUL_SERVERS),
@@ -190,7 +190,7 @@ enum Fault {
     void run(Scene at) throws IOException;
   }
 
-  /** If a member kept the 24 kB of each, its heap would grow by more than the checker allows. */
+  /** Enough names that leaking 24 kB for each one exceeds the allowed heap growth. */
   private static final int NAMES = 200;
 
   final Target target;
@@ -203,7 +203,7 @@ enum Fault {
     this.claims = List.of(claims);
   }
 
-  /** Returns the names of the parts that no other fault may use while it strikes these members. */
+  /** Returns the resources that this fault claims when it targets the given members. */
   Stream<String> parts(String datacenter, List<Role> roles) {
     return claims.stream().flatMap(claim -> claim.parts(datacenter, roles));
   }
@@ -224,9 +224,9 @@ enum Fault {
         };
   }
 
-  private static void startCutOff(Scene at) throws IOException {
+  private static void startPartitioned(Scene at) throws IOException {
     at.machine()
-        .cutOff(
+        .partitioned(
             () -> {
               at.machine().stopped("KILL", () -> {});
               at.hold(3, 8).run();
@@ -257,7 +257,7 @@ enum Fault {
             });
   }
 
-  /** It lasts for longer than the members may take to notice it. */
+  /** Withdraws an instance for longer than the members may take to notice. */
   private static void withdraw(Scene at, Withdrawal how) throws IOException {
     at.applications().withdrawn(how, at.hold(30, 35));
   }
@@ -268,7 +268,7 @@ enum Fault {
     at.hold(3, 3).run();
   }
 
-  /** At the seed, which in Paris is never restarted: a restart would hide what it retains. */
+  /** Targets the seed, which in Paris is never restarted, because a restart would hide a leak. */
   private static void uniqueNames(Scene at) throws IOException {
     for (int i = 0; i < NAMES && at.pace(); i++) {
       at.member().useNameOnce();
@@ -312,7 +312,7 @@ enum Fault {
     at.hold(3, 3).run();
   }
 
-  /** The leader is the first to die. */
+  /** Kills Consul servers, starting with the leader. */
   private static void killConsulServers(Scene at, int count) throws IOException {
     at.testbed()
         .consul()
@@ -354,7 +354,7 @@ enum Fault {
     };
   }
 
-  /** Returns its name on the command line. */
+  /** Returns the fault's command-line name. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A part of the testbed that a fault needs for itself. Faults overlap freely unless they claim the
- * same part: a member can be killed while it is cut off, but not while it is paused.
+ * A testbed resource that a fault needs exclusively. Faults can overlap unless they claim the same
+ * resource: a member can be killed while it is partitioned, but not while it is paused.
  */
 enum FaultClaim {
   PROCESS,
@@ -22,7 +22,7 @@ enum FaultClaim {
   CONSUL_SERVERS,
   PRINTER;
 
-  /** Returns the names of the parts that this claim covers if a fault strikes these members. */
+  /** Returns the resources that this claim covers when a fault targets the given members. */
   Stream<String> parts(String datacenter, List<Role> roles) {
     return switch (this) {
       case PROCESS, NETWORK, DISK, CLOCK, APPLICATIONS ->

@@ -5,7 +5,7 @@ import static java.util.stream.Collectors.joining;
 import io.paceline.faults.check.Bounds;
 import io.paceline.faults.check.Findings;
 import io.paceline.faults.check.GroundTruth;
-import io.paceline.faults.check.ResourcesReturn;
+import io.paceline.faults.check.NoResourceLeaks;
 import io.paceline.faults.check.Timeline;
 import io.paceline.faults.check.Verdict;
 import io.paceline.faults.check.ViewsConverge;
@@ -32,7 +32,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** One run: start, settle, inject faults, heal, and judge the history. */
+/** Runs one test: starts the testbed, injects faults, waits for recovery and checks the history. */
 @Command(
     name = "tests/faults/run",
     description =
@@ -42,16 +42,16 @@ import picocli.CommandLine.Option;
 public final class FaultInjection implements Callable<Integer> {
   private static final Duration POLL = Duration.ofSeconds(1);
 
-  /** A starvation is recorded some seconds late, and may still excuse the latest answers. */
+  /** CPU starvation is recorded a few seconds late, so the newest answers cannot be checked yet. */
   private static final Duration JUDGING_DELAY = Duration.ofSeconds(5);
 
   /** Long enough for every client to ask twice after the last bound of the sixth guarantee. */
   private static final long AFTER_HEAL_MILLIS_MIN = Bounds.RECOVERY_MILLIS + 5_000;
 
-  /** Not a guarantee: six JVMs start at once, perhaps on a busy machine. */
+  /** The startup timeout. It is generous because six JVMs start at once on a possibly busy host. */
   private static final long SETTLE_MILLIS_MAX = 480_000;
 
-  /** Pools keep an idle thread for a minute. */
+  /** The time for resource usage to settle. Thread pools keep idle threads for a minute. */
   private static final long RESOURCES_MILLIS_MAX = 75_000;
 
   private static final int TIMELINES_PRINTED = 5;
@@ -121,7 +121,7 @@ public final class FaultInjection implements Callable<Integer> {
         Files.createTempDirectory(Files.createDirectories(output), "seed-" + seed + "-")
             .toRealPath();
     System.out.println(replay() + "\nbegan at " + start + "; logs are in " + directory);
-    // A copy, because a build during the run would replace the file under the running JVMs.
+    // Copy the jar, because a concurrent build would replace it under the running JVMs.
     Path copy = Files.copy(jar, directory.resolve("paceline.jar"));
     try (Testbed testbed = new Testbed(copy, modes, directory, recorder)) {
       Runtime.getRuntime().addShutdownHook(new Thread(testbed::close));
@@ -201,7 +201,7 @@ public final class FaultInjection implements Callable<Integer> {
     awaitViews(healedMillis, new ViewsConverge()::check);
   }
 
-  /** Waits until the views are right, or their bound has expired. Pauses extend that bound. */
+  /** Waits until the views converge or the deadline passes. Pauses extend the deadline. */
   private Findings awaitViews(long fromMillis, Function<GroundTruth, Findings> check)
       throws InterruptedException {
     while (true) {
@@ -219,7 +219,7 @@ public final class FaultInjection implements Callable<Integer> {
   private void awaitResources(Testbed testbed) throws IOException, InterruptedException {
     long endMillis = recorder.nowMillis() + RESOURCES_MILLIS_MAX;
     testbed.recordResources();
-    while (!new ResourcesReturn().check(truth()).hold() && recorder.nowMillis() < endMillis) {
+    while (!new NoResourceLeaks().check(truth()).hold() && recorder.nowMillis() < endMillis) {
       Thread.sleep(POLL.multipliedBy(10).toMillis());
       testbed.recordResources();
     }

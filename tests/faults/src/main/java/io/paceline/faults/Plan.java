@@ -22,14 +22,13 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /**
- * Decides the faults of a run from its seed, round by round. In a round, each datacenter gets a
- * pair of faults that overlap, so up to four are active at once. The plan prefers the faults that
- * it has used least, and then the pairs that it has not used yet.
+ * Generates the faults of a run from its seed, round by round. In a round, each datacenter gets two
+ * overlapping faults, so up to four are active at once. The plan prefers the least used faults, and
+ * then unused pairs.
  *
- * <p>The sixth guarantee applies only 30 s after an outage, so it needs calm. The first round, and
- * every second one, therefore follows a long rest, and some faults last long enough for their
- * partner's victims to recover meanwhile. A crash is hidden at once only after such a rest too. Not
- * thread-safe.
+ * <p>Guarantee 6 and the crash bound apply only after 30 s without an outage. Every other round
+ * therefore follows a quiet period, starting with the first, and some faults last long enough for
+ * the other fault's targets to recover. Not thread-safe.
  */
 final class Plan {
   /**
@@ -51,7 +50,7 @@ final class Plan {
     }
   }
 
-  /** Faults that are injected together, after a time without any. */
+  /** Faults that are injected together after a quiet period. */
   record Round(Duration rest, List<Strike> strikes) {}
 
   private record Choice(Fault fault, List<Role> roles) {}
@@ -103,7 +102,7 @@ final class Plan {
     return new Round(rounds++ % 2 == 0 || hasCrash ? RECOVERY : SHORT_REST, List.copyOf(strikes));
   }
 
-  /** The first fault is extended by the delay of the second, so that it cannot be over by then. */
+  /** Adds two faults. The first is extended by the second's delay, to ensure that they overlap. */
   private void addPair(String datacenter, List<Strike> strikes) {
     Optional<Choice> first =
         choose(datacenter, strikes, Comparator.comparing(this::usesOf), Set.of());

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** What the script of one fault works with: its victims, and its random choices. */
+/** The context of a fault's script: the targeted members and a source of randomness. */
 final class Scene {
   private static final Duration PACE = Duration.ofMillis(100);
 
@@ -31,7 +31,7 @@ final class Scene {
     this.extension = strike.extension();
   }
 
-  /** Returns the names of the victims, or else that of their datacenter. */
+  /** Returns the names of the targeted members, or the datacenter's name if there are none. */
   String name() {
     return strike.roles().isEmpty()
         ? strike.datacenter()
@@ -63,7 +63,7 @@ final class Scene {
     return strike.roles().stream().map(role -> pool().member(role).machine()).toList();
   }
 
-  /** Returns a random number, which may be either of the limits. */
+  /** Returns a random number between the two limits, inclusive. */
   int between(int min, int max) {
     return random.nextInt(min, max + 1);
   }
@@ -80,7 +80,7 @@ final class Scene {
     };
   }
 
-  /** Waits between the steps of a series; false if the run ends. */
+  /** Pauses between repeated steps. Returns false if the run is ending. */
   boolean pace() {
     return run.sleep(PACE);
   }

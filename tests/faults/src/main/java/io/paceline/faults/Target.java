@@ -12,15 +12,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The members of a datacenter that a fault can strike. No fault ends the seed of Paris, or that of
- * Berlin if it runs alone: one process must live through the run, so that leaks add up.
+ * The members of a datacenter that a fault can target. No fault stops the Paris seed (or the Berlin
+ * seed if Berlin runs alone), because leaks only show in a process that survives the whole run.
  */
 enum Target {
   ANY_MEMBER,
   ANY_MORTAL,
   ANY_MORTAL_AGENT,
   ANY_GATEWAY,
-  /** Any but the seed, whose address is in the configuration of the others. */
+  /** Any member except the seed, whose address the other members are configured with. */
   ANY_MOVABLE,
   THE_SEED,
   THE_EMBEDDED,
@@ -32,7 +32,7 @@ enum Target {
   BERLINS_AGENT,
   BERLINS_GATEWAYS;
 
-  /** Returns the groups of members from which the seed chooses one, or none if it cannot strike. */
+  /** Returns the groups of members that the fault can target, which may be none. */
   List<List<Role>> choices(String datacenter, Set<Mode> modes) {
     boolean isBerlin = datacenter.equals(Testbed.BERLIN);
     boolean isSeedMortal = isBerlin && !modes.contains(Mode.ONE_DATACENTER);

@@ -72,16 +72,16 @@ class PlanTest {
     Coverage coverage = new Coverage();
     Strike kill = strike(Fault.KILL, Testbed.PARIS);
     coverage.begin(kill);
-    coverage.begin(strike(Fault.CUT, Testbed.PARIS));
+    coverage.begin(strike(Fault.PARTITION, Testbed.PARIS));
     coverage.end(kill);
     coverage.begin(strike(Fault.PAUSE, Testbed.BERLIN));
 
-    assertThat(coverage.describe(EnumSet.of(Fault.KILL, Fault.CUT, Fault.PAUSE, Fault.DEAF)))
+    assertThat(coverage.describe(EnumSet.of(Fault.KILL, Fault.PARTITION, Fault.PAUSE, Fault.DEAF)))
         .isEqualTo(
             """
             injected 3 of 4 faults; not injected: deaf
-            1 pairs overlapped within a datacenter: cut+kill
-            1 pairs overlapped across the datacenters: cut+pause
+            1 pairs overlapped within a datacenter: kill+partition
+            1 pairs overlapped across the datacenters: partition+pause
             """);
   }
 

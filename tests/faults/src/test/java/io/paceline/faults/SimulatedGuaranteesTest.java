@@ -7,8 +7,8 @@ import io.paceline.faults.check.Verdict;
 import io.paceline.faults.history.Fact;
 import io.paceline.testing.Randomized;
 import io.paceline.testing.Suite;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,14 +34,12 @@ class SimulatedGuaranteesTest {
   void the_guarantees_hold_for_2_to_100_members() {
     long first = Long.getLong("paceline.seed", FIRST_SEED);
     System.out.println("checking the guarantees from the seed " + first);
-    List<Long> failed = new ArrayList<>();
-    for (long seed = first; seed < first + Suite.rounds(5, 1_000); seed++) {
-      String violations = violations(seed);
-      if (!violations.isEmpty()) {
-        System.out.println(violations);
-        failed.add(seed);
-      }
-    }
+    List<Long> failed =
+        LongStream.range(first, first + Suite.rounds(5, 1_000))
+            .parallel()
+            .filter(seed -> !passes(seed))
+            .boxed()
+            .toList();
     assertThat(failed).as("seeds whose violations are printed above").isEmpty();
   }
 
@@ -61,7 +59,8 @@ class SimulatedGuaranteesTest {
     assertThat(verdict.timelines()).as(situation).isEmpty();
   }
 
-  private static String violations(long seed) {
+  /** Runs a seed, and prints its first violation if it fails. */
+  private static boolean passes(long seed) {
     int members = SIZES.get(Math.floorMod(seed, SIZES.size()));
     Distances distances = Distances.values()[Math.floorMod(seed, Distances.values().length)];
     List<Fact> history = new SimulatedHistory(seed, members, distances).facts();
@@ -69,11 +68,13 @@ class SimulatedGuaranteesTest {
     // A seed may restart every member, so that it cannot show a leak. That is not a failure.
     List<String> ofProcesses = Verdict.ofProcesses(history).timelines();
     if (answers.passed() && ofProcesses.isEmpty()) {
-      return "";
+      return true;
     }
     String timeline =
         Stream.concat(ofProcesses.stream(), answers.timelines().stream()).findFirst().orElse("");
-    return "seed %s: %s members, distances %s\n%s%s"
-        .formatted(seed, members, distances, timeline, answers.summary());
+    System.out.println(
+        "seed %s: %s members, distances %s\n%s%s"
+            .formatted(seed, members, distances, timeline, answers.summary()));
+    return false;
   }
 }

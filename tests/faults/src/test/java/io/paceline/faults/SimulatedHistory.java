@@ -52,7 +52,7 @@ final class SimulatedHistory {
   private static final Duration CHURN_PAUSE = Duration.ofSeconds(13);
   private static final Duration RECOVERY = Duration.ofMillis(Bounds.RECOVERY_MILLIS).plusSeconds(8);
 
-  /** The first members are the seeds, own the shared service, and suffer the single faults. */
+  /** The number of seed members. They own the shared service, and are the targets of faults. */
   private static final int SEEDS = 6;
 
   /** Up to this size, each query covers all services, and no group can be a minority. */
@@ -61,7 +61,7 @@ final class SimulatedHistory {
   /** The round trip of {@link NetworkOptions#calm}, to which the distances are added. */
   private static final int BASE_ROUND_TRIP_MILLIS = 2;
 
-  /** What each member may add to its round trips, in milliseconds. */
+  /** The latencies that a member can add to its round trips, in milliseconds. */
   enum Distances {
     NONE(0),
     REGION(0, 1, 5, 20),
@@ -75,13 +75,13 @@ final class SimulatedHistory {
     }
   }
 
-  /** The first four need a member's process, and the others need the network. */
+  /** The first four faults affect a member's process, and the others affect the network. */
   private enum Kind {
     KILL,
     POWER_LOSS,
     LEAVE,
     PAUSE,
-    CUT,
+    PARTITION,
     DEAF,
     MUTE,
     PACKET_LOSS,
@@ -97,13 +97,13 @@ final class SimulatedHistory {
   /** What each member registers whenever it starts. */
   private final Map<Instance, VirtualNode> instances = new LinkedHashMap<>();
 
-  /** The member that each active fault of the network strikes. */
-  private final Map<VirtualNode, Kind> cuts = new HashMap<>();
+  /** The active network fault of each affected member. */
+  private final Map<VirtualNode, Kind> networkFaults = new HashMap<>();
 
   /** The groups whose members reach only each other. */
   private final List<List<VirtualNode>> partitioned = new ArrayList<>();
 
-  /** Separate, so that the faults of a seed do not depend on the answers. */
+  /** A separate generator, so that a seed's faults do not depend on the answers. */
   private final SeededRandom sampling;
 
   private final Map<VirtualNode, Duration> silentUntil = new HashMap<>();
@@ -208,7 +208,7 @@ final class SimulatedHistory {
     return kind.compareTo(Kind.PAUSE) <= 0;
   }
 
-  /** Some faults last long enough for their partner's victim to recover meanwhile. */
+  /** Picks a fault's duration. Some last long enough for the other fault's target to recover. */
   private Duration duration() {
     return Duration.ofMillis(random.nextInt(500, random.nextInt(4) == 0 ? 90_000 : 25_000));
   }
@@ -219,19 +219,19 @@ final class SimulatedHistory {
     Runnable repair =
         switch (kind) {
           case KILL -> stop(node, () -> node.crash(true), Outage.Kind.UNREACHABLE);
-          case POWER_LOSS -> stop(node, () -> node.crash(false), Outage.Kind.CUT_OFF);
+          case POWER_LOSS -> stop(node, () -> node.crash(false), Outage.Kind.PARTITIONED);
           case LEAVE ->
               stop(node, () -> node.command(new Command.Leave()), Outage.Kind.UNREACHABLE);
           case PAUSE -> pause(node);
           // Neither member of a pair is the majority, so a partition isolates both.
-          case CUT, DEAF, MUTE ->
-              cut(
+          case PARTITION, DEAF, MUTE ->
+              disrupt(
                   node,
                   kind,
                   names(nodes.size() == 2 ? nodes : List.of(node)),
-                  Outage.Kind.CUT_OFF);
+                  Outage.Kind.PARTITIONED);
           case PACKET_LOSS ->
-              cut(
+              disrupt(
                   node,
                   kind,
                   nodes.size() <= SMALL ? names(nodes) : List.of(Outage.ALL_HOSTS),
@@ -286,7 +286,7 @@ final class SimulatedHistory {
     List<VirtualNode> group =
         Stream.iterate(node, previous -> any(nodes)).distinct().limit(size).toList();
     partitioned.add(group);
-    Runnable repair = cut(node, Kind.GROUP_PARTITION, names(group), Outage.Kind.CUT_OFF);
+    Runnable repair = disrupt(node, Kind.GROUP_PARTITION, names(group), Outage.Kind.PARTITIONED);
     return () -> {
       partitioned.remove(group);
       repair.run();
@@ -297,36 +297,38 @@ final class SimulatedHistory {
     return some.stream().map(VirtualNode::name).toList();
   }
 
-  private Runnable cut(VirtualNode node, Kind kind, List<String> affected, Outage.Kind as) {
+  private Runnable disrupt(VirtualNode node, Kind kind, List<String> affected, Outage.Kind as) {
     List<OpenOutage> outages = affected.stream().map(one -> recorder.begin(one, as)).toList();
-    cuts.put(node, kind);
-    applyCuts();
+    networkFaults.put(node, kind);
+    applyNetworkFaults();
     return () -> {
-      cuts.remove(node);
-      applyCuts();
+      networkFaults.remove(node);
+      applyNetworkFaults();
       outages.forEach(OpenOutage::end);
     };
   }
 
-  /** The simulator can only heal everything, so the cuts that go on are made again. */
-  private void applyCuts() {
+  /**
+   * Heals the network and reapplies the active faults, since the simulator cannot undo just one.
+   */
+  private void applyNetworkFaults() {
     simulation.heal();
     simulation.network(
-        NetworkOptions.calm().withLoss(cuts.containsValue(Kind.PACKET_LOSS) ? 0.1 : 0));
+        NetworkOptions.calm().withLoss(networkFaults.containsValue(Kind.PACKET_LOSS) ? 0.1 : 0));
     for (List<VirtualNode> group : partitioned) {
       simulation.split(List.of(group, nodes.stream().filter(one -> !group.contains(one)).toList()));
     }
     for (VirtualNode from : nodes) {
       for (VirtualNode to : nodes) {
-        if (isCut(from, Kind.MUTE) || isCut(to, Kind.DEAF)) {
+        if (isBlocked(from, Kind.MUTE) || isBlocked(to, Kind.DEAF)) {
           simulation.block(from, to);
         }
       }
     }
   }
 
-  private boolean isCut(VirtualNode node, Kind direction) {
-    return cuts.get(node) == Kind.CUT || cuts.get(node) == direction;
+  private boolean isBlocked(VirtualNode node, Kind direction) {
+    return networkFaults.get(node) == Kind.PARTITION || networkFaults.get(node) == direction;
   }
 
   private void start(VirtualNode node) {
@@ -376,18 +378,18 @@ final class SimulatedHistory {
     recorder.add(new Changed(recorder.nowMillis(), instance, state, Notice.AT_ONCE, cause));
   }
 
-  /** In a larger cluster, it queries a sample that includes a denied service if there is one. */
+  /** Queries a member. Large clusters use a sample, which includes an absent service if any. */
   private void query(VirtualNode node) {
     if (nodes.size() <= SMALL) {
       query(node, services);
       return;
     }
     List<String> single = services.subList(2, services.size());
-    List<String> denied = node.isUp() ? denied(node.catalog(), single) : List.of();
-    query(node, List.of(SHARED_SERVICE, "nothing", sample(denied.isEmpty() ? single : denied)));
+    List<String> absent = node.isUp() ? absent(node.catalog(), single) : List.of();
+    query(node, List.of(SHARED_SERVICE, "nothing", sample(absent.isEmpty() ? single : absent)));
   }
 
-  private static List<String> denied(CatalogSnapshot catalog, List<String> names) {
+  private static List<String> absent(CatalogSnapshot catalog, List<String> names) {
     return catalog.services().size() > names.size() || !catalog.freshness().isCurrent()
         ? List.of()
         : names.stream().filter(name -> catalog.service(name).isAbsent()).toList();

@@ -13,15 +13,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * 30 s after the last outage of a member, of a service's owners and of the path between them, that
- * member's answer about the service is current and complete, whatever is broken elsewhere.
+ * Checks guarantee 6. Once a member, a service's owners and the path between them have had no
+ * outage for 30 s, the member's answer is current and complete, regardless of unrelated failures.
  *
- * <p>The path includes Consul if the member reads from it. It includes the link between the
- * datacenters if the answer may have to come from there, which is while no local instance is
- * certain. The link depends on the gateways, and on Consul if they read from it.
+ * <p>The path includes Consul if the member reads from it. It includes the WAN link unless a local
+ * instance is known to be healthy. The link depends on the gateways, and on Consul if they read
+ * from it.
  *
- * <p>There is one exception. Gossip withdraws a replaced instance at once, but its successor is
- * shown only when Consul has it. A service without another instance may be unknown in between.
+ * <p>There is one exception. Gossip removes a replaced instance immediately, but the replacement
+ * appears only once Consul has it. A service with no other instance may be unknown in between.
  */
 final class AlwaysAnAnswer implements Guarantee {
   private record Key(Observer observer, String service) {}
@@ -56,10 +56,12 @@ final class AlwaysAnAnswer implements Guarantee {
     private final List<Outage> ofLink = new ArrayList<>();
     private final Map<String, List<Outage>> ofOwners = new HashMap<>();
 
-    /** The times in which each instance has been healthy for so long that it must be known. */
+    /**
+     * The periods in which an instance has been healthy long enough that answers must include it.
+     */
     private final List<Span> established = new ArrayList<>();
 
-    /** The times in which a new instance may be on its way to Consul. */
+    /** The periods in which a new instance may not have been written to Consul yet. */
     private final List<Span> unwritten = new ArrayList<>();
 
     Promise(GroundTruth truth, Key key) {
@@ -88,15 +90,15 @@ final class AlwaysAnAnswer implements Guarantee {
           }
         }
       }
-      // A member knows which names the other datacenter has, so a cut concerns only those.
+      // A member knows the remote service names, so a WAN partition affects only those services.
       boolean isImported = !instances.stream().allMatch(this::isLocal);
       truth.disruptions(Outage.WAN).stream()
-          .filter(outage -> isImported || outage.kind() != Outage.Kind.CUT_OFF)
+          .filter(outage -> isImported || outage.kind() != Outage.Kind.PARTITIONED)
           .forEach(ofLink::add);
       truth.gateways().forEach(gateway -> addGateway(truth, gateway));
     }
 
-    /** While one gateway is away, the other one serves. Only the changes between them count. */
+    /** Adds a gateway's outages. The other gateway takes over, so only the failovers count. */
     private void addGateway(GroundTruth truth, String gateway) {
       for (Outage outage : truth.disruptions(gateway, Outage.linkOf(gateway))) {
         if (outage.kind() == Outage.Kind.LOSSY) {
@@ -124,7 +126,7 @@ final class AlwaysAnAnswer implements Guarantee {
         tally.count(answer);
       }
       Reply.Kind kind = answer.reply().kind();
-      if (kind == Reply.Kind.CURRENT || kind == Reply.Kind.DENIED) {
+      if (kind == Reply.Kind.CURRENT || kind == Reply.Kind.NEGATIVE) {
         requireComplete(answer, due, tally);
       } else if (mustBeCurrent && !awaitsOnlyInstance(answer, due)) {
         tally.reject(answer, "the member, the owners and the path have had no outage for 30 s");
@@ -137,7 +139,7 @@ final class AlwaysAnAnswer implements Guarantee {
           && unwritten.stream().anyMatch(span -> span.covers(answer));
     }
 
-    /** Returns the instances that nothing can have kept from the member. */
+    /** Returns the instances that the member must know about at the time of the answer. */
     private List<Span> due(Answered answer) {
       return established.stream()
           .filter(span -> span.covers(answer))
@@ -147,7 +149,7 @@ final class AlwaysAnAnswer implements Guarantee {
           .toList();
     }
 
-    /** An answer has the instances of one datacenter, and the local one comes first. */
+    /** Rejects an incomplete answer. Remote instances are required only if it has no local one. */
     private void requireComplete(Answered answer, List<Span> due, AnswerTally tally) {
       boolean showsLocal = instances.stream().anyMatch(one -> isLocal(one) && shows(answer, one));
       due.stream()

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Collects the findings of a guarantee that judges single answers. */
+/** Collects the findings of a guarantee that checks individual answers. */
 final class AnswerTally {
-  /** Of each observer at a member. A run of two minutes checks a hundred or more. */
+  /** The minimum number of checked answers per client. A two-minute run checks at least 100. */
   static final int CHECKED_MIN = 10;
 
   private final GroundTruth truth;
@@ -24,7 +24,7 @@ final class AnswerTally {
     this.truth = truth;
   }
 
-  /** The answers to judge. */
+  /** Returns the answers to check. */
   Stream<Answered> answers() {
     long settledMillis = truth.startOf(Phase.Kind.SETTLED);
     return truth.facts(Answered.class).filter(answer -> answer.atMillis() >= settledMillis);

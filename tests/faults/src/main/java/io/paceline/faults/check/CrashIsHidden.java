@@ -10,12 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * When the process of an embedded member ends, its instances leave all answers in its datacenter
- * long before it is declared dead, even the answers that are marked as stale. That needs watches,
- * so it applies if no member of that datacenter had an outage in the 30 s before.
+ * Checks that a crashed embedded member's instances disappear from all answers in its datacenter,
+ * including stale ones, long before it is declared dead. This relies on established watches, so it
+ * applies only if no member of that datacenter had an outage in the previous 30 s.
  */
 final class CrashIsHidden implements Guarantee {
-  /** The fault that ends an embedded member while its peers are calm. */
+  /** The fault that kills an embedded member in an otherwise healthy cluster. */
   private static final String CRASH = "crash";
 
   @Override
@@ -67,7 +67,7 @@ final class CrashIsHidden implements Guarantee {
         .anyMatch(observer -> observer.host().equals(host) && observer.api() == Observer.Api.JAVA);
   }
 
-  /** The member's own stop is recorded as unreachable too, from just before it is down. */
+  /** Returns whether the datacenter had no recent outage other than this crash. */
   private static boolean wasCalm(GroundTruth truth, Outage down) {
     List<String> hosts = new ArrayList<>(truth.peers(down.host()));
     hosts.add(down.host());
@@ -86,7 +86,10 @@ final class CrashIsHidden implements Guarantee {
         && other.untilMillis() >= down.untilMillis();
   }
 
-  /** Only until the timer takes over, or the answering member has an outage itself. */
+  /**
+   * Returns whether the crash bound applies to an answer. It stops applying once the member must
+   * have been declared dead, or the answering member has an outage itself.
+   */
   private static boolean isDue(
       GroundTruth truth, Answered answer, Outage down, List<String> peers) {
     return answer.observer().isMember()

@@ -25,7 +25,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** A history, indexed by the questions that guarantees ask about what really ran. Immutable. */
+/** An indexed history that tells the checkers what was actually running at any time. Immutable. */
 public final class GroundTruth {
   /** Later than any time of a run, and safe to add a bound to. */
   static final long NEVER = Long.MAX_VALUE / 2;
@@ -64,9 +64,7 @@ public final class GroundTruth {
     instances = index(changes.keySet().stream(), Instance::service);
   }
 
-  /**
-   * Returns the times in which Consul's servers exclude a member that has moved from their pool.
-   */
+  /** Returns the periods in which the Consul servers reject a member whose address has changed. */
   private Stream<Outage> lockouts() {
     return configuredAs(Configured.Part.IN_LAN_POOL).stream()
         .flatMap(host -> addresses(host).stream().skip(1))
@@ -110,12 +108,12 @@ public final class GroundTruth {
     return instances.getOrDefault(service, List.of());
   }
 
-  /** Not empty, and in the order of time. */
+  /** Returns an instance's changes in chronological order. */
   List<Changed> changes(Instance instance) {
     return changes.getOrDefault(instance, List.of());
   }
 
-  /** The times in which an instance was in this state. */
+  /** Returns the periods in which an instance was in the given state. */
   List<Span> spans(Instance instance, Changed.State state) {
     List<Span> spans = new ArrayList<>();
     List<Changed> all = changes(instance);
@@ -128,7 +126,7 @@ public final class GroundTruth {
     return spans;
   }
 
-  /** In the order of time. */
+  /** Returns a host's addresses in chronological order. */
   List<Addressed> addresses(String host) {
     return addresses.getOrDefault(host, List.of());
   }
@@ -141,7 +139,7 @@ public final class GroundTruth {
         .toList();
   }
 
-  /** The members of all datacenters that may carry the link between them. */
+  /** Returns the gateway candidates of all datacenters. */
   List<String> gateways() {
     return configuredAs(Configured.Part.GATEWAY);
   }
@@ -167,14 +165,14 @@ public final class GroundTruth {
         .findFirst();
   }
 
-  /** The outages of these hosts and of the whole machine, in the order of their starts. */
+  /** Returns the outages of the given hosts and of the whole machine, ordered by start time. */
   List<Outage> outages(String... hosts) {
     List<String> wanted = new ArrayList<>(List.of(hosts));
     wanted.add(Outage.ALL_HOSTS);
     return outages.stream().filter(outage -> wanted.contains(outage.host())).toList();
   }
 
-  /** The outages of these hosts without the short pauses, which only delay what is under way. */
+  /** Returns the outages of the given hosts, except for short pauses, which only cause delays. */
   List<Outage> disruptions(String... hosts) {
     return outages(hosts).stream().filter(outage -> !isShortPause(outage)).toList();
   }
@@ -184,7 +182,7 @@ public final class GroundTruth {
         && outage.untilMillis() - outage.atMillis() < Bounds.HARMLESS_PAUSE_MILLIS;
   }
 
-  /** When a bound expires that starts again after the selected outages of these hosts. */
+  /** Returns when a bound expires, given that it restarts after each matching outage. */
   long deadline(long fromMillis, long boundMillis, Predicate<Outage> restarts, String... hosts) {
     long startMillis = fromMillis;
     for (Outage outage : outages(hosts)) {

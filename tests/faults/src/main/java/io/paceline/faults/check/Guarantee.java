@@ -1,10 +1,10 @@
 package io.paceline.faults.check;
 
-/** One promise of docs/explanation/guarantees.md. {@link Verdict#of} lists all. */
+/** A guarantee from docs/explanation/guarantees.md. {@link Verdict#of} checks all of them. */
 public interface Guarantee {
-  /** The promise in a few words. */
+  /** Returns the guarantee's name, as used in the documentation. */
   String name();
 
-  /** Judges a history. It reads no clock and no file. */
+  /** Checks a history, without reading the clock or any file. */
   Findings check(GroundTruth truth);
 }

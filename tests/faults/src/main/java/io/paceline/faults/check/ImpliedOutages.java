@@ -16,9 +16,9 @@ import java.util.function.LongPredicate;
  * the link.
  */
 final class ImpliedOutages {
-  /** A peer with one of these outages sends no sign of its end, as a closed port would be. */
+  /** The outages in which a peer does not respond at all, not even by refusing connections. */
   private static final Set<Outage.Kind> SILENT =
-      Set.of(Outage.Kind.PAUSED, Outage.Kind.CUT_OFF, Outage.Kind.LOSSY);
+      Set.of(Outage.Kind.PAUSED, Outage.Kind.PARTITIONED, Outage.Kind.LOSSY);
 
   private record Interval(long fromMillis, long untilMillis) {}
 
@@ -45,8 +45,9 @@ final class ImpliedOutages {
   }
 
   /**
-   * If the hosts of all lost peers refuse connections, the member has evidence that they have
-   * ended. Its doubt must then end too, so the outage has no length.
+   * Returns the periods in which a member lacks a majority. If the hosts of all lost peers refuse
+   * connections, the member knows that they crashed and must not stay stale, so the outage has zero
+   * length.
    */
   private static List<Outage> outnumbered(String member, List<String> pool, List<Outage> all) {
     List<String> peers = pool.stream().filter(peer -> !peer.equals(member)).toList();
@@ -94,7 +95,7 @@ final class ImpliedOutages {
         && millis < outage.untilMillis() + Bounds.REJOIN_MILLIS;
   }
 
-  /** Returns the times in which a condition holds that depends only on these outages. */
+  /** Returns the periods in which a condition holds. It must depend only on the given outages. */
   private static List<Interval> intervals(List<Outage> outages, LongPredicate condition) {
     Set<Long> moments = new TreeSet<>();
     for (Outage outage : outages) {

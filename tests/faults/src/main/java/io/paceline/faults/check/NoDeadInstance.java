@@ -18,10 +18,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An answer that is not marked as stale has no dead instance, once the bound for the cause of its
- * death has expired. An instance is dead after a change that made it so, while it drains, while its
- * owner is down, at an address that its host no longer has, and for a datacenter that is unlinked.
- * The same holds for Consul's own catalog, whose bound starts again after each outage of Consul.
+ * Checks guarantee 2: a current answer contains no dead instance once the applicable bound has
+ * expired. An instance counts as dead if it has failed or was deregistered, is draining, has an
+ * owner that is down, has an outdated address, or is in an unlinked datacenter. The same applies to
+ * the Consul catalog, whose bound restarts after each Consul outage.
  */
 final class NoDeadInstance implements Guarantee {
   private static final String OWNER_ENDED = "its owner ended";
@@ -51,7 +51,7 @@ final class NoDeadInstance implements Guarantee {
   }
 
   private static boolean isAuthoritative(Reply reply) {
-    return reply.kind() == Reply.Kind.CURRENT || reply.kind() == Reply.Kind.DENIED;
+    return reply.kind() == Reply.Kind.CURRENT || reply.kind() == Reply.Kind.NEGATIVE;
   }
 
   /** A draining instance is offered if there is no other, because that is better than none. */
@@ -88,8 +88,8 @@ final class NoDeadInstance implements Guarantee {
   }
 
   /**
-   * Consul's servers mark a member of their pool as alive as soon as it joins. Its former instances
-   * then pass until it has written its node, as those of Consul's own agent do.
+   * The Consul servers mark a LAN member as alive as soon as it joins. Its previous instances then
+   * appear healthy until it syncs its node. A Consul agent behaves the same way.
    */
   private static boolean mayBeRevived(GroundTruth truth, Instance instance, Answered answer) {
     String owner = instance.owner();
@@ -103,7 +103,7 @@ final class NoDeadInstance implements Guarantee {
                         && answer.atMillis() < start.untilMillis() + Bounds.SPREAD_MILLIS);
   }
 
-  /** For each endpoint that the service ever had, the times in which a host must not show it. */
+  /** Returns the periods in which each of the service's endpoints must not be returned. */
   private static Map<Endpoint, List<Span>> bans(GroundTruth truth, Key key) {
     Map<Endpoint, List<Span>> bans = new LinkedHashMap<>();
     for (Instance instance : truth.instances(key.service())) {
@@ -121,7 +121,7 @@ final class NoDeadInstance implements Guarantee {
     return bans;
   }
 
-  /** When one host must have learned that one instance is dead. */
+  /** The deadlines by which a host must know that an instance is dead. */
   private record Deadlines(GroundTruth truth, Instance instance, Observer observer) {
     List<Span> ofDeaths() {
       List<Span> spans = new ArrayList<>();
@@ -151,9 +151,9 @@ final class NoDeadInstance implements Guarantee {
     }
 
     /**
-     * Returns when the owner's session must have ended, if nothing else can reveal a death at this
-     * time, and otherwise 0. That is so if the owner goes down before its report is due. A new
-     * leader of Consul starts the TTL of each session again.
+     * Returns when the owner's session must have expired, or 0 if detection does not depend on it.
+     * It does if the owner goes down before it has to report the dead instance. A new Consul leader
+     * resets the TTL of every session.
      */
     private long sessionEnd(long deadMillis, long reportedMillis) {
       return truth.outages(instance.owner()).stream()
@@ -172,8 +172,8 @@ final class NoDeadInstance implements Guarantee {
     }
 
     /**
-     * A member that has lost most of its peers reports none of them to Consul. That concerns
-     * Consul's catalog, and those of its readers that were down and so have not seen the death.
+     * A member that has lost most of its peers reports none of them to Consul. This affects the
+     * Consul catalog, and any reader that was down and therefore missed the failure.
      */
     private boolean needsSessionEnd(Outage death) {
       String host = observer.host();
@@ -223,7 +223,7 @@ final class NoDeadInstance implements Guarantee {
         case DOWN, STARTING -> notice.needsProbe() && outage.host().equals(instance.owner());
         case RESTARTING -> !cause.equals(OWNER_ENDED) && outage.host().equals(instance.owner());
         case UNREACHABLE -> outage.host().equals(Outage.CONSUL);
-        case CUT_OFF, OVERFULL, OUTNUMBERED, UNLINKING, UNLINKED -> false;
+        case PARTITIONED, OVERFULL, OUTNUMBERED, UNLINKING, UNLINKED -> false;
       };
     }
   }

@@ -4,8 +4,8 @@ import io.paceline.faults.history.Fact.Answered;
 import io.paceline.faults.history.Instance;
 
 /**
- * A time in which something was promised about an instance, and the reason. Empty if it ends before
- * it starts.
+ * A period in which a guarantee applies to an instance, and the reason. It is empty if it ends
+ * before it starts.
  */
 record Span(long fromMillis, long untilMillis, Instance instance, String reason) {
   /** A member may have computed its answer at any moment of the query. */

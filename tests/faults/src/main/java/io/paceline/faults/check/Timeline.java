@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 
 /** The part of a history that explains a violation. */
 public final class Timeline {
-  /** Longer than every bound. */
+  /** How far back a timeline goes. This exceeds every bound. */
   private static final long BEFORE_MILLIS = 70_000;
 
   private static final long AFTER_MILLIS = 5_000;

@@ -10,18 +10,18 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The checker: judges a history by every guarantee. A pure function of the history. */
+/** The result of checking a history against the guarantees. It depends only on the history. */
 public final class Verdict {
   private static final List<Guarantee> OF_ANSWERS =
       List.of(
-          new NoFalseDenial(),
+          new NoFalseNegatives(),
           new NoDeadInstance(),
           new CrashIsHidden(),
           new ViewsConverge(),
           new AlwaysAnAnswer());
 
   private static final List<Guarantee> OF_PROCESSES =
-      List.of(new ResourcesReturn(), new MembersKeepRunning());
+      List.of(new NoResourceLeaks(), new MembersSurvive());
 
   /** Wrong answers about one service that are closer than this share a timeline. */
   private static final long SERIES_GAP_MILLIS = 10_000;
@@ -34,17 +34,17 @@ public final class Verdict {
     guarantees.forEach(guarantee -> findings.put(guarantee.name(), guarantee.check(truth)));
   }
 
-  /** Judges a history that is in the order of time. */
+  /** Checks a chronologically ordered history against all guarantees. */
   public static Verdict of(List<Fact> history) {
     return new Verdict(history, Stream.concat(OF_ANSWERS.stream(), OF_PROCESSES.stream()));
   }
 
-  /** Judges only the answers of a history. */
+  /** Checks only the guarantees about answers. */
   public static Verdict ofAnswers(List<Fact> history) {
     return new Verdict(history, OF_ANSWERS.stream());
   }
 
-  /** Judges only whether the members survive, and their resources return. */
+  /** Checks only that the members survive and leak no resources. */
   public static Verdict ofProcesses(List<Fact> history) {
     return new Verdict(history, OF_PROCESSES.stream());
   }
@@ -61,7 +61,7 @@ public final class Verdict {
         .anyMatch(violation -> violation.evidence().atMillis() < millis);
   }
 
-  /** A line for each guarantee, and for each part that was checked too little. */
+  /** Returns one line per guarantee, and one for each gap in coverage. */
   public String summary() {
     StringBuilder text = new StringBuilder();
     findings.forEach(

@@ -16,16 +16,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * After the heal, the last answer of every observer is current, and has exactly the healthy
- * instances: those of its own datacenter if there are any, else those of the other one. Consul's
- * catalog has exactly those of its datacenter.
+ * Checks guarantee 3: after the faults, every observer's last answer is current and lists exactly
+ * the healthy instances. These are the local instances if there are any, and otherwise the remote
+ * ones. The Consul catalog lists only the instances of its own datacenter.
  */
 public final class ViewsConverge implements Guarantee {
   private record Query(Observer observer, String service) {}
 
   @Override
   public String name() {
-    return "equal views after the heal";
+    return "all views converge";
   }
 
   @Override
@@ -41,7 +41,7 @@ public final class ViewsConverge implements Guarantee {
     return between(0, GroundTruth.NEVER, truth);
   }
 
-  /** Compares the last answers of a time with the final state. */
+  /** Compares the last answers in a period with the final state. */
   private static Findings between(long fromMillis, long untilMillis, GroundTruth truth) {
     Map<Query, Answered> last = new HashMap<>();
     truth
@@ -74,7 +74,7 @@ public final class ViewsConverge implements Guarantee {
     return new Findings(last.size(), violations, gaps);
   }
 
-  /** When the views must be equal. That needs every member, so the pauses of each count. */
+  /** Returns the convergence deadline. A pause of any member extends it. */
   public static long deadline(GroundTruth truth, long fromMillis) {
     String[] hosts =
         truth.facts(Watching.class).map(one -> one.observer().host()).toArray(String[]::new);

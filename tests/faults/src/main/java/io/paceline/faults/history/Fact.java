@@ -20,14 +20,14 @@ public sealed interface Fact {
     }
   }
 
-  /** A member was set up to play a part on which the answers of members depend. */
+  /** A member was configured with a role that affects which answers are expected. */
   record Configured(long atMillis, String host, Part part) implements Fact {
     public enum Part {
-      /** It may carry the link to the other datacenter. */
+      /** The member is a gateway candidate. */
       GATEWAY,
-      /** It answers from Consul's catalog. */
+      /** The member answers from the Consul catalog. */
       READS_CONSUL,
-      /** Consul's servers gossip with it, and decide whether its node is alive. */
+      /** The Consul servers gossip with the member, and decide whether its node is alive. */
       IN_LAN_POOL
     }
 
@@ -60,44 +60,44 @@ public sealed interface Fact {
     }
   }
 
-  /** A time in which a host did not work normally. Outages of one host may overlap. */
+  /** A period in which a host did not work normally. Outages of one host may overlap. */
   record Outage(long atMillis, long untilMillis, String host, Outage.Kind kind) implements Fact {
-    /** The host of an outage that affects all hosts: the test's machine was overloaded. */
+    /** The pseudo-host for an outage of all hosts, such as an overloaded test machine. */
     public static final String ALL_HOSTS = "all hosts";
 
-    /** The host of an outage of Consul's servers, some or all, and of their observer. */
+    /** The pseudo-host for an outage of any Consul servers, and for the client that polls them. */
     public static final String CONSUL = "consul";
 
-    /** The host of an outage of the link between the datacenters. */
+    /** The pseudo-host for an outage of the link between the datacenters. */
     public static final String WAN = "the WAN";
 
-    /** Returns the host of an outage of only this gateway's connections to other datacenters. */
+    /** Returns the pseudo-host for an outage of one gateway's WAN connections. */
     public static String linkOf(String gateway) {
       return "the link of " + gateway;
     }
 
     public enum Kind {
-      /** Its process certainly did not exist. */
+      /** The process was definitely not running. */
       DOWN,
-      /** Its process was started, and did not respond yet. */
+      /** The process had started, but was not responding yet. */
       STARTING,
-      /** It was stopped with {@code --restart-grace}, and its successor did not respond yet. */
+      /** The agent was restarting with {@code --restart-grace}, and was not responding yet. */
       RESTARTING,
       /** Its process was stopped by a signal, or the kernel reports that it got no CPU time. */
       PAUSED,
       /** All its packets were dropped, in one direction or in both. */
-      CUT_OFF,
+      PARTITIONED,
       /** Some of its packets were dropped. */
       LOSSY,
-      /** It had more services than its peers have room for. */
+      /** The member's services exceeded its peers' memory limit. */
       OVERFULL,
-      /** It had lost most of its peers, so it could not know whether it was cut off itself. */
+      /** The member had lost most of its peers, so it could not rule out being isolated. */
       OUTNUMBERED,
       /** Its peers may have been unable to reach it for another reason, such as a restart. */
       UNREACHABLE,
-      /** Of the WAN: one datacenter may not have listed the other. */
+      /** One datacenter may have been missing from the other's datacenter list. */
       UNLINKING,
-      /** Of the WAN: one datacenter certainly did not list the other. */
+      /** One datacenter was definitely missing from the other's datacenter list. */
       UNLINKED
     }
 
@@ -115,7 +115,7 @@ public sealed interface Fact {
     }
   }
 
-  /** What is really true of an instance from now on. */
+  /** The actual state of an instance changed. */
   record Changed(long atMillis, Instance instance, State state, Notice notice, String cause)
       implements Fact {
     public enum State {
@@ -155,7 +155,7 @@ public sealed interface Fact {
     }
   }
 
-  /** The resources of a member's process; the heap is that after a full collection. */
+  /** The resource usage of a member's process. The heap is measured after a full GC. */
   record Measured(long atMillis, String host, long heapKib, long threads, long descriptors)
       implements Fact {
     @Override

@@ -15,7 +15,7 @@ public record Observer(String host, String datacenter, Api api) {
     CONSUL
   }
 
-  /** Whether it asks Paceline, and not Consul. */
+  /** Returns whether this client queries Paceline rather than Consul. */
   public boolean isMember() {
     return api != Api.CONSUL;
   }

@@ -43,7 +43,7 @@ public final class Recorder {
     facts.add(fact);
   }
 
-  /** Adds a fact, and removes the less complete one that it may have had before. */
+  /** Replaces a provisional fact with its final version. */
   public synchronized void replace(Fact former, Fact fact) {
     facts.remove(former);
     facts.add(fact);
@@ -60,7 +60,7 @@ public final class Recorder {
     facts.add(begun.until(nowMillis()));
   }
 
-  /** Returns the facts in the order of their times. An outage that goes on is shown until now. */
+  /** Returns the facts in chronological order. Ongoing outages end at the current time. */
   public synchronized List<Fact> history() {
     List<Fact> history = new ArrayList<>(facts);
     open.forEach(begun -> history.add(begun.until(nowMillis())));

@@ -19,7 +19,7 @@ public record Reply(Kind kind, List<Endpoint> endpoints, String detail) {
     /** Healthy instances, marked as stale. */
     STALE,
     /** The service has no healthy instance: NXDOMAIN, no records, or an empty list. */
-    DENIED,
+    NEGATIVE,
     /** The member says that it does not know. */
     UNKNOWN,
     /** No response arrived. */
@@ -49,10 +49,10 @@ public record Reply(Kind kind, List<Endpoint> endpoints, String detail) {
     endpoints = endpoints.stream().sorted(Comparator.comparingInt(Endpoint::port)).toList();
   }
 
-  /** A successful response. Without instances it is a denial, even if it is marked as stale. */
+  /** Creates a successful reply. An empty one is negative, even if it is marked as stale. */
   public static Reply of(List<Endpoint> endpoints, boolean stale, String detail) {
     Kind found = stale ? Kind.STALE : Kind.CURRENT;
-    return new Reply(endpoints.isEmpty() ? Kind.DENIED : found, endpoints, detail);
+    return new Reply(endpoints.isEmpty() ? Kind.NEGATIVE : found, endpoints, detail);
   }
 
   public static Reply unknown(String reason) {

@@ -1,4 +1,4 @@
-/** What a run records: the facts that the checker judges. */
+/** The facts that a run records for the checker. */
 @NullMarked
 package io.paceline.faults.history;
 

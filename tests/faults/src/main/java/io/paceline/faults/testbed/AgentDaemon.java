@@ -64,7 +64,7 @@ final class AgentDaemon implements MemberDaemon {
     return new HealthQuery(http).find(service);
   }
 
-  /** With an empty result: large ones would fill the cache of responses, which keeps some MiB. */
+  /** Requests an empty result, because large ones would add several MiB to the response cache. */
   @Override
   public void touch(String service) throws IOException {
     http.get("/v1/health/service/" + service + "?tag=none");
@@ -95,7 +95,7 @@ final class AgentDaemon implements MemberDaemon {
         "Checks", checks);
   }
 
-  /** With the status 504 the instance drains, although some member has not acknowledged that. */
+  /** Status 504 means that the instance is draining, but not all members have acknowledged it. */
   @Override
   public void drain(Deployment deployment) throws IOException {
     LocalHttp.Response response = http.send("PUT", "/v1/paceline/drain/" + deployment.id(), null);

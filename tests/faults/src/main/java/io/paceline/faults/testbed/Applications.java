@@ -18,9 +18,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The applications of one machine. They register, pass or fail their checks, and are replaced, and
- * they record what is really true of each instance. Each request is repeated until it succeeds.
- * Thread-safe.
+ * The applications of one machine. They register, pass or fail their checks, get replaced, and
+ * record the actual state of each instance. Each request is retried until it succeeds. Thread-safe.
  */
 public final class Applications {
   /** How an instance is checked. */
@@ -32,7 +31,7 @@ public final class Applications {
     HANGING
   }
 
-  /** A way in which an instance stops taking calls for a time, and stays registered. */
+  /** A way for an instance to stop receiving requests temporarily while it stays registered. */
   public enum Withdrawal {
     FAILING_CHECK,
     DRAIN,
@@ -47,7 +46,7 @@ public final class Applications {
    */
   record Service(String name, Registrar registrar, Check check, boolean churns) {}
 
-  /** Long enough for every bound to expire while only its check hides a crashed instance. */
+  /** The delay before a crashed instance is deregistered. Until then only its check hides it. */
   private static final long CLEANUP_MILLIS = 45_000;
 
   private static final long HEARTBEAT_MILLIS = 2_000;
@@ -133,7 +132,7 @@ public final class Applications {
     churning().forEach(one -> replace(one, true));
   }
 
-  /** An instance that is withdrawn belongs to its fault until it takes calls again. */
+  /** Returns the instances that may be replaced, which excludes those withdrawn by a fault. */
   private List<Running> churning() {
     return alive().stream().filter(one -> one.service.churns() && !one.isWithdrawn()).toList();
   }
@@ -265,7 +264,7 @@ public final class Applications {
       return wanted != null;
     }
 
-    /** Without a withdrawal, it passes its check again or registers again. */
+    /** Sets the desired withdrawal, or restores the instance if the argument is null. */
     void want(@Nullable Withdrawal how) {
       become(Changed.State.UNCERTAIN, Notice.AT_ONCE, how == null ? "it returns" : "it withdraws");
       if (how == null && wanted != Withdrawal.FAILING_CHECK) {

@@ -34,7 +34,7 @@ final class AvahiDaemon implements Machine.Daemon, Registrar {
         "--no-rlimits");
   }
 
-  /** It reads the folder when it starts, so nothing has to wait for it. */
+  /** Avahi reads the folder at startup, so there is no need to wait for it. */
   @Override
   public boolean responds() {
     return true;

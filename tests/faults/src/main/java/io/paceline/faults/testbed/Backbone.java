@@ -17,9 +17,9 @@ public final class Backbone {
   }
 
   /** Drops all packets between the datacenters. */
-  public void cut(Machine.Step meanwhile) throws IOException {
+  public void partition(Machine.Step meanwhile) throws IOException {
     during(
-        Outage.Kind.CUT_OFF,
+        Outage.Kind.PARTITIONED,
         () -> {
           isolate("add");
           meanwhile.run();

@@ -37,7 +37,7 @@ public final class Background {
     }
   }
 
-  /** Waits for this time; returns false, and early, once the threads are to stop. */
+  /** Sleeps for the given time. Returns false immediately once the threads are told to stop. */
   public boolean sleep(Duration time) {
     try {
       return !stopped.await(time.toNanos(), TimeUnit.NANOSECONDS);

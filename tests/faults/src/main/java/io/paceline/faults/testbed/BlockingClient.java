@@ -8,9 +8,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Follows services with blocking queries, as a proxy does. As a {@link Lookup} it sends nothing,
- * and returns what it believes. Its queries wait for longer than any bound, so a response that the
- * agent fails to send shows as a wrong belief. Thread-safe.
+ * Follows services with blocking queries, as a proxy does. A {@link Lookup} returns the last
+ * response without sending a request. The queries block for longer than any bound, so a missed
+ * wakeup in the agent shows up as an outdated answer. Thread-safe.
  */
 final class BlockingClient implements Lookup {
   private static final Duration WAIT = Duration.ofMinutes(5);

@@ -22,10 +22,10 @@ import java.util.stream.Stream;
  * @param subscribers the threads that wait in blocking queries
  */
 record Clients(Recorder recorder, Background threads, Background subscribers) {
-  /** A name that no instance ever has. No fault elsewhere may keep a member from denying it. */
+  /** A service that never exists. Members must report it as absent despite unrelated faults. */
   static final String NO_SUCH_SERVICE = "nothing";
 
-  /** In this time, a client asks for each of its services once. */
+  /** The interval at which a client polls each of its services. */
   private static final Duration CYCLE = Duration.ofSeconds(2);
 
   void startAt(MemberHost member, List<String> services) {

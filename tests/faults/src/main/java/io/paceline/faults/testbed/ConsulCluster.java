@@ -28,10 +28,10 @@ public final class ConsulCluster implements Registrar, Lookup {
 
   static final String MEMBER_TOKEN = "22222222-2222-2222-2222-222222222222";
 
-  /** Below the bound within which a member must mark its answers. */
+  /** The staleness limit, chosen to be below the bound for marking answers as stale. */
   static final int MAX_STALE_SECONDS = 10;
 
-  /** It runs in both datacenters, and could not fail over if it were Consul's alone (rule A1). */
+  /** This service runs in both datacenters, and needs gossip as a source to fail over (rule A1). */
   static final String SHARED_SERVICE = "web";
 
   private static final String OPERATOR_TOKEN = "11111111-1111-1111-1111-111111111111";
@@ -42,7 +42,7 @@ public final class ConsulCluster implements Registrar, Lookup {
   private static final int GOSSIP_PORT = 8301;
   private static final int TLS_PORT = 8443;
 
-  /** Those of docs/reference/consul.md, for any member, with or without {@code --consul-lan}. */
+  /** The ACL rules from docs/reference/consul.md, with or without {@code --consul-lan}. */
   private static final String MEMBER_RULES =
       """
       node_prefix "" { policy = "read" }
@@ -236,7 +236,7 @@ public final class ConsulCluster implements Registrar, Lookup {
     return get("/v1/acl/tokens").contains(MEMBER_ACCESSOR);
   }
 
-  /** The leader's catalog. */
+  /** Reads the leader's catalog. */
   @Override
   public Reply find(String service) throws IOException {
     return call(server -> new HealthQuery(server).findConsistent(service));

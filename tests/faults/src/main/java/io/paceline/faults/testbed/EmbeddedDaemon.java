@@ -17,7 +17,7 @@ final class EmbeddedDaemon implements MemberDaemon {
   private final Machine.Io<List<String>> options;
   private final LocalHttp http;
 
-  // An application's registrations end with its process, so each run makes them again.
+  // The registrations to repeat after a restart, because they end with the process.
   private final Map<String, Deployment> deployments = new ConcurrentHashMap<>();
   private final Set<String> drained = ConcurrentHashMap.newKeySet();
 
@@ -62,7 +62,7 @@ final class EmbeddedDaemon implements MemberDaemon {
     return reply("/lookup", service);
   }
 
-  /** Returns what the listener of a watch believes. The first call for a service starts it. */
+  /** Returns the state last seen by a watch listener. The first call starts the watch. */
   Reply watched(String service) throws IOException {
     return reply("/watched", service);
   }

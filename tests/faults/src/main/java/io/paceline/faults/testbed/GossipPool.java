@@ -68,7 +68,9 @@ public final class GossipPool {
     onAllMembers("DELETE", old);
   }
 
-  /** A round skips members that are not alive, so it counts only if all were. */
+  /**
+   * Runs a keyring operation until it succeeds with all members alive, since it skips the others.
+   */
   private void onAllMembers(String method, String roundKey) throws IOException {
     AgentDaemon agent = (AgentDaemon) member(MemberHost.Role.SEED).daemon();
     Retry.until(

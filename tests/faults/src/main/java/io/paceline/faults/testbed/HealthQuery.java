@@ -16,7 +16,7 @@ record HealthQuery(LocalHttp http) implements Lookup {
     return reply(http.get(path(service)));
   }
 
-  /** Only this kind of read waits until a new leader has replayed its log. */
+  /** Does a consistent read, the only kind that waits for a new leader to replay its log. */
   Reply findConsistent(String service) throws IOException {
     return reply(http.get(path(service) + "&consistent"));
   }

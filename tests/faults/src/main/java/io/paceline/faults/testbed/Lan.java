@@ -28,7 +28,7 @@ final class Lan {
     this.number = number;
     this.isIpv6 = isIpv6;
     router.ip("link add name " + datacenter + " up type bridge mcast_snooping 0");
-    // By default a bridge takes the MAC address of a port, and changes it when that port is cut.
+    // By default, a bridge uses a port's MAC address, and changes it when that port is removed.
     router.ip("link set dev " + datacenter + " address 02:00:00:00:00:0" + number);
     set("ipv6/conf/" + datacenter + "/accept_dad", 0);
     set(isIpv6 ? "ipv6/conf/all/forwarding" : "ipv4/conf/" + datacenter + "/forwarding", 1);

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 record LocalHttp(Machine machine, Map<String, String> headers, Duration timeout) {
   static final Gson JSON = new Gson();
 
-  /** A member that is not starved and takes longer than this has not answered. */
+  /** A slower response counts as no answer, unless the member is starved of CPU. */
   static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   LocalHttp(Machine machine, Map<String, String> headers) {
@@ -42,7 +42,9 @@ record LocalHttp(Machine machine, Map<String, String> headers, Duration timeout)
     }
   }
 
-  /** Each machine has another one, because the JVM pools its connections by address and port. */
+  /**
+   * Returns a port unique to the machine, because the JVM pools connections by address and port.
+   */
   int port() {
     return 8500 + machine.number();
   }

@@ -117,7 +117,7 @@ public final class Machine {
     return lan.address(number, generation.get());
   }
 
-  /** Runs code of this JVM as a program of this host: the sockets that it opens are the host's. */
+  /** Runs code in this host's network namespace, so that its sockets belong to the host. */
   <T> T inside(Io<T> code) throws IOException {
     LIBC.setns(namespace, CLONE_NEWNET); // affects only the calling thread
     try {
@@ -227,22 +227,22 @@ public final class Machine {
     Retry.until(name + " ends after SIG" + signal, () -> !ending.isRunning());
   }
 
-  /** Freezes the daemon. */
+  /** Pauses the daemon with SIGSTOP. */
   public void paused(Step meanwhile) throws IOException {
-    ChildProcess frozen = requireNonNull(process);
+    ChildProcess paused = requireNonNull(process);
     during(
         Outage.Kind.PAUSED,
         () -> {
-          frozen.signal("STOP");
+          paused.signal("STOP");
           meanwhile.run();
-          frozen.signal("CONT");
+          paused.signal("CONT");
         });
   }
 
   /** Drops all its packets at the switch. Its interface stays up. */
-  public void cutOff(Step meanwhile) throws IOException {
+  public void partitioned(Step meanwhile) throws IOException {
     during(
-        Outage.Kind.CUT_OFF,
+        Outage.Kind.PARTITIONED,
         () -> {
           lan.disconnect(name);
           meanwhile.run();
@@ -250,14 +250,14 @@ public final class Machine {
         });
   }
 
-  /** Drops the packets that arrive, and lets those out that it sends. */
+  /** Drops inbound packets only. */
   public void deaf(Step meanwhile) throws IOException {
-    during(Outage.Kind.CUT_OFF, () -> dropping("INPUT -i " + name, meanwhile));
+    during(Outage.Kind.PARTITIONED, () -> dropping("INPUT -i " + name, meanwhile));
   }
 
-  /** Drops the packets that it sends, and lets those in that arrive. */
+  /** Drops outbound packets only. */
   public void mute(Step meanwhile) throws IOException {
-    during(Outage.Kind.CUT_OFF, () -> dropping("OUTPUT -o " + name, meanwhile));
+    during(Outage.Kind.PARTITIONED, () -> dropping("OUTPUT -o " + name, meanwhile));
   }
 
   /** Drops this share of its packets in each direction. */
@@ -278,21 +278,21 @@ public final class Machine {
 
   /** Drops its packets to and from other datacenters at the router. */
   public void firewalled(Step meanwhile) throws IOException {
-    OpenOutage cut = recorder.begin(Outage.linkOf(name), Outage.Kind.CUT_OFF);
+    OpenOutage partition = recorder.begin(Outage.linkOf(name), Outage.Kind.PARTITIONED);
     lan.firewall("add", address());
     meanwhile.run();
     lan.firewall("delete", address());
-    cut.end();
+    partition.end();
   }
 
-  /** Steps the time of day of its daemon, and later steps it back. That is no outage. */
+  /** Shifts the daemon's wall clock, and later restores it. This does not count as an outage. */
   public void withWrongClock(int offsetSeconds, Step meanwhile) throws IOException {
     requireNonNull(clock).setOffset(offsetSeconds);
     meanwhile.run();
     requireNonNull(clock).setOffset(0);
   }
 
-  /** Leaves no room on the disk of its data directory. */
+  /** Fills the disk that holds the data directory. */
   public void withFullDisk(Step meanwhile) throws IOException {
     shell("cat /dev/zero >" + DISK + "/filler; true");
     meanwhile.run();

@@ -16,7 +16,7 @@ interface MemberDaemon extends Machine.Daemon, Registrar, Lookup {
   /** The live heap, after a full collection. */
   long heapKib() throws IOException;
 
-  /** The command of a small JVM that compiles little. */
+  /** Returns the command line for a JVM with a small heap and minimal JIT compilation. */
   static List<String> java(int heapMib, String... arguments) {
     List<String> command =
         ChildProcess.java(

@@ -8,9 +8,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A machine with a member of Paceline, and the applications that register with it. */
+/** A machine with a Paceline member, and the applications that register with it. */
 public final class MemberHost {
-  /** What a member is in its datacenter. */
+  /** A member's role in its datacenter. */
   public enum Role {
     /** An agent and gateway candidate at a fixed address, through which the others join. */
     SEED,
@@ -37,8 +37,8 @@ public final class MemberHost {
   }
 
   /**
-   * Returns 24 kB, so that a few hundred retained records exceed what the heap may grow by. It
-   * differs for each ID, because a catalog stores equal texts once.
+   * Returns 24 kB of metadata, so that a few hundred leaked records exceed the allowed heap growth.
+   * It differs for each ID, because the catalog deduplicates strings.
    */
   private static Map<String, String> bulkyMeta(String id) {
     Map<String, String> meta = new HashMap<>();

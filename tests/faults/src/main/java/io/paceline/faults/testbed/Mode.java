@@ -22,7 +22,7 @@ public enum Mode {
   UNENCRYPTED,
   /** The members of Berlin find each other by multicast DNS. */
   MDNS_SEED,
-  /** Gateways dial only their join addresses, and members import everything at their start. */
+  /** Gateways dial only their join addresses, and members import everything at startup. */
   STATIC_LINKS,
   /** DNS refuses stale answers, omits instances with a warning, and has TTLs. */
   STRICT_DNS,
@@ -39,7 +39,7 @@ public enum Mode {
   /** The members of Paris answer from Consul alone. */
   SOURCE_CONSUL;
 
-  /** The modes of one set work together, and each mode is in a set. */
+  /** The sets of compatible modes. Every mode is in at least one set. */
   private static final List<Set<Mode>> SETS =
       List.of(
           Set.of(DEFAULTS),
@@ -54,7 +54,7 @@ public enum Mode {
     return SETS.get(Math.floorMod(seed, SETS.size()));
   }
 
-  /** Returns its name on the command line. */
+  /** Returns the mode's command-line name. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -4,8 +4,8 @@ import io.paceline.faults.history.Notice;
 import java.io.IOException;
 
 /**
- * One way to publish an instance. Each call may be repeated. After an exception, it is unknown
- * whether the call had an effect.
+ * One way to publish an instance. Every call is safe to retry. After an exception, it is unknown
+ * whether the call took effect.
  */
 interface Registrar {
   void register(Deployment deployment) throws IOException;

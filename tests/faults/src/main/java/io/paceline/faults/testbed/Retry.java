@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/** Repeats a step until it succeeds, as an operator would. */
+/** Retries a step until it succeeds, as an operator would. */
 final class Retry {
   /**
    * Generous, because no guarantee depends on it: a JVM took 2 minutes to start at a load of 50.
@@ -15,7 +15,7 @@ final class Retry {
 
   private Retry() {}
 
-  /** Repeats a step until it throws no exception. */
+  /** Retries a step until it throws no exception. */
   static void untilDone(String goal, Machine.Step step) throws IOException {
     until(
         goal,

@@ -25,7 +25,7 @@ record ServiceFiles(Path folder) implements Registrar {
     Files.deleteIfExists(file(deployment));
   }
 
-  /** The agent reads the folder every two seconds, and at its start. */
+  /** The agent reads the folder at startup and every two seconds. */
   @Override
   public Notice notice() {
     return Notice.byProbe(2_000);

@@ -9,9 +9,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Records a pause for each time in which the kernel reports that a thread of a process was mostly
- * waiting for a processor. A slow response is no such evidence: if it were, a hang in Paceline
- * would excuse itself.
+ * Records a pause whenever the kernel reports that a thread spent most of its time waiting for a
+ * CPU. Slow responses do not count, because a hang in Paceline would then exempt itself from the
+ * guarantees.
  */
 record Starvation(Recorder recorder, Background threads) {
   /** Half of the shortest time in which a member is declared dead. */

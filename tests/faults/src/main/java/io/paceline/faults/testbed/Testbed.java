@@ -37,7 +37,7 @@ public final class Testbed implements AutoCloseable {
 
   private static final int CONSUL_SERVERS = 3;
 
-  /** With this heap, an agent accepts more services than its peers have room for. */
+  /** With this heap, an agent accepts more services than fit within its peers' memory limit. */
   private static final int LARGE_HEAP_MIB = 896;
 
   private static final String EXTERNAL_SERVICE = "legacy";
@@ -100,7 +100,7 @@ public final class Testbed implements AutoCloseable {
     install(printer, avahi, berlin.member(Role.SEED).machine().name());
     deploy(printer, new Service("ipp", avahi, Check.NONE, false));
 
-    // In the network of Paris, so that it keeps its link while Berlin is cut off.
+    // The twin is on the Paris network, so that it stays linked while Berlin is partitioned.
     Machine copy = machine("twin", parisLan);
     AgentDaemon agent =
         new AgentDaemon(copy, jar, MemberDaemon.HEAP_MIB, () -> options.ofTwin(copy));
@@ -215,7 +215,7 @@ public final class Testbed implements AutoCloseable {
       all.remove(EXTERNAL_SERVICE);
     }
     berlin.members().forEach(member -> clients.startAt(member, all));
-    // If all names are Consul's, none of them fails over (rule A1).
+    // Services that are read only from Consul do not fail over (rule A1).
     List<String> atParis =
         all.stream()
             .filter(name -> showsGossip(paris) || !servicesOfBerlin.contains(name))
@@ -223,9 +223,7 @@ public final class Testbed implements AutoCloseable {
     paris.members().forEach(member -> clients.startAt(member, atParis));
   }
 
-  /**
-   * Records the times in which a member, a server of Consul or this JVM gets too little CPU time.
-   */
+  /** Records the periods in which a member, a Consul server or this JVM is starved of CPU. */
   public void watchForStarvation(Background threads) {
     Starvation starvation = new Starvation(recorder, threads);
     starvation.watch(Outage.ALL_HOSTS, () -> Path.of("/proc/self"));
@@ -266,7 +264,7 @@ public final class Testbed implements AutoCloseable {
     return consul;
   }
 
-  /** Those that are registered in Consul directly. */
+  /** Returns the applications that are registered directly in Consul. */
   public Applications externalApplications() {
     return applicationsOf(consul.externalHost());
   }
@@ -275,7 +273,7 @@ public final class Testbed implements AutoCloseable {
     return wan;
   }
 
-  /** It has the name of Berlin. */
+  /** Returns the second cluster that claims to be Berlin. */
   public Twin twin() {
     return twin;
   }

@@ -1,7 +1,7 @@
 package io.paceline.faults.check;
 
 import static io.paceline.faults.check.HandMadeHistory.AT_OWNER;
-import static io.paceline.faults.check.HandMadeHistory.DENIED;
+import static io.paceline.faults.check.HandMadeHistory.NEGATIVE;
 import static io.paceline.faults.check.HandMadeHistory.OWNER;
 import static io.paceline.faults.check.HandMadeHistory.PEER;
 import static io.paceline.faults.check.HandMadeHistory.REMOTE;
@@ -38,14 +38,16 @@ class AlwaysAnAnswerTest {
   @Test
   void without_an_outage_only_a_current_answer_is_right() {
     history.answers(PEER, SHOWN, 2).answers(PEER, STALE, 3).answers(PEER, UNKNOWN, 4);
-    history.answers(PEER, Reply.none("refused"), 5).answers(PEER, DENIED, 6);
+    history.answers(PEER, Reply.none("refused"), 5).answers(PEER, NEGATIVE, 6);
 
     assertThat(history.violations(guarantee)).containsExactly(3, 4, 5, 6);
   }
 
   @Test
   void it_resumes_30_seconds_after_an_outage_of_the_member_or_of_an_owner() {
-    history.outage(10, 20, "peer", Outage.Kind.DOWN).outage(60, 70, "owner", Outage.Kind.CUT_OFF);
+    history
+        .outage(10, 20, "peer", Outage.Kind.DOWN)
+        .outage(60, 70, "owner", Outage.Kind.PARTITIONED);
 
     assertThat(history.answers(PEER, UNKNOWN, 9, 10, 49, 50, 60, 99, 100).violations(guarantee))
         .containsExactly(9, 50, 100);
@@ -62,8 +64,8 @@ class AlwaysAnAnswerTest {
 
   @Test
   void what_is_broken_elsewhere_is_no_excuse() {
-    history.outage(10, 90, "third", Outage.Kind.CUT_OFF);
-    history.outage(10, 90, Outage.WAN, Outage.Kind.CUT_OFF);
+    history.outage(10, 90, "third", Outage.Kind.PARTITIONED);
+    history.outage(10, 90, Outage.WAN, Outage.Kind.PARTITIONED);
     history.outage(10, 90, Outage.CONSUL, Outage.Kind.UNREACHABLE);
 
     assertThat(history.answers(PEER, STALE, 20).violations(guarantee)).containsExactly(20);
@@ -89,8 +91,9 @@ class AlwaysAnAnswerTest {
   }
 
   @Test
-  void a_cut_between_datacenters_does_not_excuse_doubt_about_a_name_that_neither_has() {
-    history.outage(10, 90, Outage.WAN, Outage.Kind.CUT_OFF).answers(REMOTE, UNKNOWN, 50);
+  void
+      a_partition_between_datacenters_does_not_excuse_an_unknown_answer_for_a_name_that_neither_has() {
+    history.outage(10, 90, Outage.WAN, Outage.Kind.PARTITIONED).answers(REMOTE, UNKNOWN, 50);
     history.add(new Answered(60_000, 60_001, REMOTE, "nothing", UNKNOWN));
 
     assertThat(history.violations(guarantee)).containsExactly(60);
@@ -99,22 +102,24 @@ class AlwaysAnAnswerTest {
   @Test
   void one_gateway_must_be_replaced_but_the_loss_of_both_cuts_the_link() {
     history.outage(10, 200, "third", Outage.Kind.DOWN);
-    history.outage(100, 200, Outage.linkOf("peer"), Outage.Kind.CUT_OFF);
+    history.outage(100, 200, Outage.linkOf("peer"), Outage.Kind.PARTITIONED);
 
     assertThat(history.answers(REMOTE, STALE, 39, 40, 150).violations(guarantee))
         .containsExactly(40);
   }
 
   @Test
-  void a_member_may_doubt_for_as_long_as_most_of_its_peers_are_silent() {
-    history.outage(10, 200, "peer", Outage.Kind.DOWN).outage(20, 200, "third", Outage.Kind.CUT_OFF);
+  void a_member_may_be_stale_for_as_long_as_most_of_its_peers_are_silent() {
+    history
+        .outage(10, 200, "peer", Outage.Kind.DOWN)
+        .outage(20, 200, "third", Outage.Kind.PARTITIONED);
 
     assertThat(history.answers(OWNER, STALE, 19, 150, 229, 230).violations(guarantee))
         .containsExactly(19, 230);
   }
 
   @Test
-  void its_doubt_must_end_if_their_processes_have_ended() {
+  void a_member_must_become_current_if_its_lost_peers_have_crashed() {
     history.outage(10, 200, "peer", Outage.Kind.DOWN).outage(20, 200, "third", Outage.Kind.DOWN);
 
     assertThat(history.answers(OWNER, STALE, 49, 50).violations(guarantee)).containsExactly(50);
@@ -133,7 +138,7 @@ class AlwaysAnAnswerTest {
   void the_outage_of_one_owner_does_not_excuse_the_lack_of_anothers_instance() {
     history.change(0, new Instance("web", 81, "third", "third", "paris"), Changed.State.HEALTHY);
     history.outage(10, 90, "third", Outage.Kind.DOWN).answers(PEER, SHOWN, 20);
-    history.answers(PEER, STALE, 21).answers(PEER, DENIED, 22);
+    history.answers(PEER, STALE, 21).answers(PEER, NEGATIVE, 22);
 
     assertThat(history.violations(guarantee)).containsExactly(22);
   }

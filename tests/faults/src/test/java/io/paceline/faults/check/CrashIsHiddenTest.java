@@ -55,7 +55,8 @@ class CrashIsHiddenTest {
 
   @Test
   void it_does_not_apply_just_after_an_outage_of_a_watcher() {
-    HandMadeHistory history = killed(Observer.Api.JAVA).outage(50, 55, "peer", Outage.Kind.CUT_OFF);
+    HandMadeHistory history =
+        killed(Observer.Api.JAVA).outage(50, 55, "peer", Outage.Kind.PARTITIONED);
     assertThat(history.violations(GUARANTEE)).isEmpty();
   }
 }

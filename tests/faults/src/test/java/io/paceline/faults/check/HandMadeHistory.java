@@ -28,7 +28,7 @@ final class HandMadeHistory {
 
   static final Reply SHOWN = shown(AT_OWNER);
   static final Reply STALE = Reply.of(List.of(AT_OWNER), true, "");
-  static final Reply DENIED = shown();
+  static final Reply NEGATIVE = shown();
   static final Reply UNKNOWN = Reply.unknown("");
 
   private final Recorder recorder = new Recorder();

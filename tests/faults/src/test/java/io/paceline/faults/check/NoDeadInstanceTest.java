@@ -176,7 +176,7 @@ class NoDeadInstanceTest {
   }
 
   @Test
-  void a_pause_restarts_the_bound_and_a_cut_does_not() {
+  void a_pause_restarts_the_bound_and_a_partition_does_not() {
     history.change(10, WEB, Changed.State.DEAD).outage(15, 50, "peer", Outage.Kind.PAUSED);
     history.outage(55, 99, "peer", Outage.Kind.UNREACHABLE).answers(PEER, SHOWN, 69, 70);
 

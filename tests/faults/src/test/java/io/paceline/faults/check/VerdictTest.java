@@ -1,6 +1,6 @@
 package io.paceline.faults.check;
 
-import static io.paceline.faults.check.HandMadeHistory.DENIED;
+import static io.paceline.faults.check.HandMadeHistory.NEGATIVE;
 import static io.paceline.faults.check.HandMadeHistory.PEER;
 import static io.paceline.faults.check.HandMadeHistory.SHOWN;
 import static io.paceline.faults.check.HandMadeHistory.STALE;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class VerdictTest {
   private static final Instance OLD = new Instance("web", 79, "owner", "owner", "paris");
 
-  /** It passes once it has answers. */
+  /** A history that passes as soon as answers are added. */
   private final HandMadeHistory history =
       new HandMadeHistory()
           .add(new Measured(1_000, "peer", 10_000, 30, 50))
@@ -76,7 +76,7 @@ class VerdictTest {
   void resources_prove_nothing_if_every_member_was_restarted() {
     history.outage(10, 20, "peer", Outage.Kind.DOWN);
 
-    assertThat(history.check(new ResourcesReturn()).gaps()).hasSize(1);
+    assertThat(history.check(new NoResourceLeaks()).gaps()).hasSize(1);
   }
 
   @Test
@@ -93,7 +93,7 @@ class VerdictTest {
 
   @Test
   void growth_of_the_heap_the_threads_or_the_descriptors_violates_the_level() {
-    Guarantee level = new ResourcesReturn();
+    Guarantee level = new NoResourceLeaks();
 
     history.add(new Measured(103_000, "peer", 15_000, 30, 50));
     assertThat(history.violations(level)).containsExactly(103);
@@ -107,20 +107,20 @@ class VerdictTest {
 
   @Test
   void a_series_of_violations_has_one_timeline_without_repeated_answers() {
-    withAnswers().answers(PEER, DENIED, 60, 61, 62).answers(PEER, SHOWN, 63);
+    withAnswers().answers(PEER, NEGATIVE, 60, 61, 62).answers(PEER, SHOWN, 63);
 
     assertThat(Verdict.of(history.facts()).timelines())
         .startsWith(
             """
-            VIOLATION of "no false denial" (3 times, DNS at peer)
-              first at 60.00 s  DNS at peer, web: DENIED ()
+            VIOLATION of "no false negatives" (3 times, DNS at peer)
+              first at 60.00 s  DNS at peer, web: NEGATIVE ()
               web at owner:80 has been healthy and reachable since 0.00 s
                      0.00 s  owner has the address 10.0.0.1
                      0.00 s  web at owner:80 is HEALTHY: a change
                      1.00 s  the system is SETTLED
                     10.00 s  nemesis: restart at peer
                     30.00 s  DNS at peer, web: CURRENT [10.0.0.1:80] ()
-              ->    60.00 s  DNS at peer, web: DENIED ()
+              ->    60.00 s  DNS at peer, web: NEGATIVE ()
                     63.00 s  DNS at peer, web: CURRENT [10.0.0.1:80] ()
             """);
   }

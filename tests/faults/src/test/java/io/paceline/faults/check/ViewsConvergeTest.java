@@ -1,7 +1,7 @@
 package io.paceline.faults.check;
 
 import static io.paceline.faults.check.HandMadeHistory.AT_OWNER;
-import static io.paceline.faults.check.HandMadeHistory.DENIED;
+import static io.paceline.faults.check.HandMadeHistory.NEGATIVE;
 import static io.paceline.faults.check.HandMadeHistory.PEER;
 import static io.paceline.faults.check.HandMadeHistory.REMOTE;
 import static io.paceline.faults.check.HandMadeHistory.SHOWN;
@@ -23,10 +23,10 @@ class ViewsConvergeTest {
 
   @Test
   void the_last_answer_counts() {
-    history.answers(PEER, DENIED, 101).answers(PEER, SHOWN, 102);
+    history.answers(PEER, NEGATIVE, 101).answers(PEER, SHOWN, 102);
 
     assertThat(history.check(guarantee).hold()).isTrue();
-    assertThat(history.answers(PEER, DENIED, 103).violations(guarantee)).containsExactly(103);
+    assertThat(history.answers(PEER, NEGATIVE, 103).violations(guarantee)).containsExactly(103);
   }
 
   @Test
@@ -53,15 +53,15 @@ class ViewsConvergeTest {
   @Test
   void members_fail_over_to_the_other_datacenter_and_consul_does_not() {
     Observer consul = new Observer("consul", "berlin", Observer.Api.CONSUL);
-    history.add(new Watching(0, REMOTE, List.of("web"))).answers(REMOTE, DENIED, 101);
-    history.add(new Watching(0, consul, List.of("web"))).answers(consul, DENIED, 102);
+    history.add(new Watching(0, REMOTE, List.of("web"))).answers(REMOTE, NEGATIVE, 101);
+    history.add(new Watching(0, consul, List.of("web"))).answers(consul, NEGATIVE, 102);
 
     assertThat(history.violations(guarantee)).containsExactly(101);
   }
 
   @Test
   void a_request_that_was_never_accepted_violates_it() {
-    history.change(90, WEB, Changed.State.UNCERTAIN).answers(PEER, DENIED, 101);
+    history.change(90, WEB, Changed.State.UNCERTAIN).answers(PEER, NEGATIVE, 101);
 
     assertThat(history.violations(guarantee)).containsExactly(90);
   }

@@ -18,7 +18,7 @@ record InstanceFault(Kind kind, double severity, double from, double until) {
     /** The process has died: in-flight requests fail and new connections are refused. */
     LOST,
     /** The process is hung or its host is unreachable, so requests get no response. */
-    FROZEN,
+    HUNG,
     /** Each call takes {@code severity} times as long. */
     SLOW,
     /** The first call takes {@code severity} times as long, and each further one a bit less. */
@@ -34,7 +34,7 @@ record InstanceFault(Kind kind, double severity, double from, double until) {
     Kind kind = Kind.values()[random.nextInt(1, Kind.values().length)];
     double severity =
         switch (kind) {
-          case NONE, LOST, FROZEN -> 0;
+          case NONE, LOST, HUNG -> 0;
           case SLOW, COLD -> Situation.logUniform(random, 2, 100);
           case FAILING -> Situation.logUniform(random, 0.05, 0.9);
           case REJECTING -> new int[] {404, 429, 503}[random.nextInt(3)];

@@ -11,8 +11,8 @@ import java.util.stream.LongStream;
  * instances have spare workers. The fault begins after 10 s.
  */
 enum NamedSituation {
-  ONE_SILENT("one of 8 goes silent for 5 s; 200 calls a second", 8, 1, Kind.FROZEN, 0, 200, 5),
-  HALF_SILENT("four of 8 go silent for 5 s; 200 calls a second", 8, 4, Kind.FROZEN, 0, 200, 5),
+  ONE_SILENT("one of 8 goes silent for 5 s; 200 calls a second", 8, 1, Kind.HUNG, 0, 200, 5),
+  HALF_SILENT("four of 8 go silent for 5 s; 200 calls a second", 8, 4, Kind.HUNG, 0, 200, 5),
   ONE_SLOW(
       "one of 4 is 100 times slower for 60 s; 20 calls a second", 4, 1, Kind.SLOW, 100, 20, 60),
   ONE_REJECTS(

@@ -50,7 +50,7 @@ final class SimulatedInstance {
         switch (active) {
           case LOST -> new Reply(REFUSED, now);
           case REJECTING -> new Reply((int) fault.severity(), now);
-          case FROZEN -> serve(request, fault.until(), deadline, active);
+          case HUNG -> serve(request, fault.until(), deadline, active);
           default -> interrupted(serve(request, now, deadline, active), now);
         };
     double arrival = reply.time() + ROUND_TRIP;
@@ -92,7 +92,7 @@ final class SimulatedInstance {
     }
     return switch (fault.kind()) {
       case LOST -> new Reply(NO_RESPONSE, fault.from());
-      case FROZEN -> new Reply(reply.status(), reply.time() + fault.until() - fault.from());
+      case HUNG -> new Reply(reply.status(), reply.time() + fault.until() - fault.from());
       default -> reply;
     };
   }

@@ -59,7 +59,7 @@ public final class IsolatedIsNotCurrent implements Checker {
         Members.find(silence.members, peer).filter(member -> !member.suspect()).isPresent();
     long alive = node.members().stream().filter(m -> m.status() == MemberStatus.ALIVE).count();
     if (suspectedInSilence && alive > 1 && node.catalog().freshness().isCurrent()) {
-      throw simulation.broken(node, "is cut off, declares " + peer + " dead, and stays current");
+      throw simulation.broken(node, "is isolated, declares " + peer + " dead, and stays current");
     }
   }
 }

@@ -97,7 +97,7 @@ class CatalogFreshnessTest {
   }
 
   @Test
-  void a_node_serves_what_it_has_and_denies_nothing_while_no_seed_answers() {
+  void a_node_serves_what_it_has_and_has_no_false_negatives_while_no_seed_answers() {
     simulation.addNode("seed");
     VirtualNode node = start("a", "seed");
     simulation.run(ofMinutes(10));
@@ -188,7 +188,7 @@ class CatalogFreshnessTest {
     "30, 14, 1"
   })
   @Promise("F4")
-  void a_side_without_the_majority_denies_nothing_during_a_partition_or_after_it(
+  void a_side_without_the_majority_has_no_false_negatives_during_a_partition_or_after_it(
       int size, int isolated, long seed) {
     simulation = new Simulation(seed, SimulationOptions.lan());
     List<VirtualNode> all = cluster(size);
@@ -217,7 +217,7 @@ class CatalogFreshnessTest {
   @ParameterizedTest
   @CsvSource({"3, 1, 5", "4, 1, 27", "7, 3, 6", "12, 4, 8"})
   @Promise("M6")
-  void the_majority_never_denies_its_own_services_when_a_cut_heals(
+  void the_majority_never_loses_its_own_services_when_a_partition_heals(
       int size, int isolated, int seconds) {
     for (int step = 0; step < 20; step++) {
       simulation = new Simulation(step, SimulationOptions.lan());
@@ -331,7 +331,7 @@ class CatalogFreshnessTest {
   }
 
   @Test
-  void a_crash_beside_a_cut_does_not_make_the_silent_peers_absent() {
+  void a_crash_beside_a_partition_does_not_make_the_silent_peers_absent() {
     List<VirtualNode> all = cluster(4);
     simulation.split(List.of(all.subList(0, 2), all.subList(2, 4)));
     all.get(1).crash(true);
@@ -340,7 +340,7 @@ class CatalogFreshnessTest {
   }
 
   @Test
-  void a_member_that_was_cut_off_is_current_soon_after_the_heal_without_a_seed() {
+  void a_member_that_was_partitioned_is_current_soon_after_the_heal_without_a_seed() {
     List<VirtualNode> all = cluster(3);
     all.get(0).crash(false); // the seed
     List<VirtualNode> later = List.of(start("a", "n1"), start("b", "n1"));

@@ -118,7 +118,7 @@ final class CrashEvidenceTest {
   }
 
   @Test
-  void a_frozen_member_is_left_to_the_timer() {
+  void a_hung_member_is_left_to_the_timer() {
     expectAtAll(cluster(4).pause("b").hold(ofSeconds(4)), "a", "b");
   }
 
@@ -172,7 +172,7 @@ final class CrashEvidenceTest {
 
   @Test
   @Promise("G12")
-  void a_watcher_that_is_cut_off_with_resets_hides_nothing_anywhere() {
+  void a_watcher_that_is_partitioned_with_resets_hides_nothing_anywhere() {
     Scenario scenario = cluster(4).cut("c", "b").cut("c", "a");
     node(scenario, "c").resetWatches();
     expectAtAll(scenario.hold(ofMillis(300)), "a", "b");

@@ -60,7 +60,7 @@ class SeedNamesTest {
     }
   }
 
-  /** Each has alive members among the name's addresses, and none was ever told of the others. */
+  /** The name resolves to live members of each cluster, but the clusters have never met. */
   @Test
   void groups_that_never_met_become_one_cluster() {
     for (long seed = 1; seed <= SEEDS; seed++) {

@@ -16,14 +16,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** How long a crash stays unknown, over many seeds, against SWIM's bound. */
+/** Compares the failure detection time over many seeds with SWIM's bound. */
 @Extended
 class DetectionTimeTest {
   private static final int SEEDS = 300;
   private static final int NODES = 10;
   private static final Duration MARGIN = Duration.ofMillis(500);
 
-  /** The first and the last node that says that the member is dead. */
+  /** Records when each node declares the member dead. */
   private static final class Verdicts implements Checker {
     private final List<Duration> at = new ArrayList<>();
     private final Simulation simulation;

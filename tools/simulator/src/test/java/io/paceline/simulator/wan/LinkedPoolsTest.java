@@ -144,7 +144,7 @@ final class LinkedPoolsTest {
 
   @Test
   @Promise("X5")
-  void a_cut_keeps_stale_instances_and_the_heal_brings_the_changes() {
+  void a_partition_keeps_stale_instances_and_the_heal_brings_the_changes() {
     link();
     simulation.watch(new NoFalseFailures(simulation));
     federation.network.cut(EAST::has, WEST::has);
@@ -162,7 +162,7 @@ final class LinkedPoolsTest {
   }
 
   @Test
-  void a_member_that_starts_during_a_cut_gets_the_copy_until_the_gateways_stale_time_ends() {
+  void a_member_that_starts_during_a_partition_gets_the_copy_until_the_gateways_stale_time_ends() {
     pool(WEST, config -> config);
     register(web("a"));
     pool(
@@ -205,7 +205,7 @@ final class LinkedPoolsTest {
 
   @Test
   @Promise("X4")
-  void a_pool_that_restarts_during_a_cut_doubts_only_the_names_that_it_has_stored() {
+  void a_pool_that_restarts_during_a_partition_is_stale_only_for_the_names_that_it_has_stored() {
     link();
     run(3);
     federation.members(WEST).forEach(member -> federation.crash(member, false));
@@ -227,7 +227,7 @@ final class LinkedPoolsTest {
   }
 
   @Test
-  void a_pool_that_restarts_denies_nothing_whichever_side_has_the_join_address() {
+  void a_pool_that_restarts_has_no_false_negatives_whichever_side_has_the_join_address() {
     link();
     federation
         .node(plain(EAST))
@@ -388,7 +388,7 @@ final class LinkedPoolsTest {
 
   @Test
   @Promise("X6")
-  void a_name_from_the_time_of_a_cut_arrives_with_the_heal_although_its_source_is_stale() {
+  void a_name_from_the_time_of_a_partition_arrives_with_the_heal_although_its_source_is_stale() {
     link();
     federation.network.cut(EAST::has, WEST::has);
     register(ServiceInstance.builder("db").id("new").port(1).tags(List.of(WanConfig.EXPORT_TAG)));
@@ -403,7 +403,7 @@ final class LinkedPoolsTest {
 
   @Test
   @Promise("X6")
-  void a_service_that_alone_is_not_current_is_marked_and_not_denied() {
+  void a_service_that_alone_is_not_current_is_marked_and_not_absent() {
     link();
     changeSource(
         members(WEST, true),
@@ -503,7 +503,7 @@ final class LinkedPoolsTest {
 
   @Test
   @Promise("X7")
-  void a_second_pool_gets_the_name_of_one_that_is_cut_off_only_after_the_stale_time() {
+  void a_second_pool_gets_the_name_of_one_that_is_partitioned_only_after_the_stale_time() {
     pool(WEST, config -> config);
     register(web("a"));
     pool(EAST, config -> joining(WEST).apply(config).staleTime(Duration.ofMinutes(1)));

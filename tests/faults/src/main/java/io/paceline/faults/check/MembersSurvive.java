@@ -5,10 +5,10 @@ import io.paceline.faults.history.Fact.Injected;
 import java.util.List;
 
 /** No fault makes a process exit, fail to start, or reject an operator's command indefinitely. */
-final class MembersKeepRunning implements Guarantee {
+final class MembersSurvive implements Guarantee {
   @Override
   public String name() {
-    return "members survive every fault";
+    return "members survive";
   }
 
   @Override

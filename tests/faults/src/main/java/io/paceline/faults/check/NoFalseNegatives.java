@@ -17,16 +17,17 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * A service is not denied while it has an instance that is healthy, on a member that runs and is
- * connected. The state of the member that answers is no excuse: one that has just started, is cut
- * off or has lost a source must say that it does not know. The one exception is a member that is
- * cut off while it has only one peer left: it takes the loss of its last peer for a crash (rule
- * F4). A gateway passes that on to the other datacenter, and any member to a peer that starts just
- * as the cut heals. And a member need not know what began in another datacenter while their link
- * was down (rule X4). An announced restart of the owner interrupts the promise only after the grace
- * period, if nothing disturbs it.
+ * Checks guarantee 1: no member reports a service as absent while it has a healthy instance on a
+ * running, connected member. A member that has just started, is partitioned or has lost a source
+ * must answer "unknown" instead. An announced restart of the owner suspends the guarantee only
+ * after the grace period, unless another outage interferes.
+ *
+ * <p>There are two exceptions. A member that is partitioned from its only remaining peer treats
+ * that peer as crashed (rule F4). The resulting false negative can spread through a gateway to the
+ * other datacenter, and to a peer that starts just as the partition heals. Also, a member need not
+ * know about services that were added in another datacenter while the link was down (rule X4).
  */
-final class NoFalseDenial implements Guarantee {
+final class NoFalseNegatives implements Guarantee {
   private static final Set<Outage.Kind> PARTS_OF_RESTART =
       Set.of(Outage.Kind.RESTARTING, Outage.Kind.DOWN, Outage.Kind.STARTING);
 
@@ -37,18 +38,20 @@ final class NoFalseDenial implements Guarantee {
 
   @Override
   public String name() {
-    return "no false denial";
+    return "no false negatives";
   }
 
   @Override
   public Findings check(GroundTruth truth) {
     AnswerTally tally = new AnswerTally(truth);
     Map<Key, List<Span>> promises = new HashMap<>();
-    List<Outage> unwitnessed = cutsWithoutWitness(truth);
+    List<Outage> fromOnlyPeer = partitionsFromOnlyPeer(truth);
     tally
         .answers()
         .filter(answer -> answer.observer().isMember() && statesInstances(answer.reply()))
-        .filter(answer -> unwitnessed.stream().noneMatch(cut -> affects(truth, cut, answer)))
+        .filter(
+            answer ->
+                fromOnlyPeer.stream().noneMatch(partition -> affects(truth, partition, answer)))
         .forEach(
             answer -> {
               Key key = new Key(answer.observer(), answer.service());
@@ -61,43 +64,46 @@ final class NoFalseDenial implements Guarantee {
     return reply.kind() != Reply.Kind.NONE && reply.kind() != Reply.Kind.UNKNOWN;
   }
 
-  /** The cuts of members that may have had only one peer left when they noticed the silence. */
-  private static List<Outage> cutsWithoutWitness(GroundTruth truth) {
+  /** Returns the partitions in which the isolated member may have had only one peer left. */
+  private static List<Outage> partitionsFromOnlyPeer(GroundTruth truth) {
     return truth
         .facts(Outage.class)
-        .filter(cut -> cut.kind() == Outage.Kind.CUT_OFF || cut.kind() == Outage.Kind.LOSSY)
-        .filter(cut -> hadOnePeerLeft(truth, cut))
+        .filter(
+            partition ->
+                partition.kind() == Outage.Kind.PARTITIONED
+                    || partition.kind() == Outage.Kind.LOSSY)
+        .filter(partition -> hadOnePeerLeft(truth, partition))
         .toList();
   }
 
-  private static boolean hadOnePeerLeft(GroundTruth truth, Outage cut) {
+  private static boolean hadOnePeerLeft(GroundTruth truth, Outage partition) {
     Predicate<Outage> isNear =
         other ->
-            other.atMillis() < cut.atMillis() + Bounds.DETECTION_MILLIS
-                && other.untilMillis() + Bounds.REJOIN_MILLIS > cut.atMillis();
-    List<String> peers = truth.peers(cut.host());
+            other.atMillis() < partition.atMillis() + Bounds.DETECTION_MILLIS
+                && other.untilMillis() + Bounds.REJOIN_MILLIS > partition.atMillis();
+    List<String> peers = truth.peers(partition.host());
     long lost =
         peers.stream().filter(peer -> truth.disruptions(peer).stream().anyMatch(isNear)).count();
     return lost > 0 && peers.size() - lost <= 1;
   }
 
-  private static boolean affects(GroundTruth truth, Outage cut, Answered answer) {
-    return answer.untilMillis() >= cut.atMillis()
-        && answer.atMillis() < cut.untilMillis() + Bounds.REJOIN_MILLIS
-        && (answer.observer().host().equals(cut.host())
-            || mayExport(truth, cut.host(), answer)
-            || mayHaveCopied(truth, cut, answer));
+  private static boolean affects(GroundTruth truth, Outage partition, Answered answer) {
+    return answer.untilMillis() >= partition.atMillis()
+        && answer.atMillis() < partition.untilMillis() + Bounds.REJOIN_MILLIS
+        && (answer.observer().host().equals(partition.host())
+            || mayExport(truth, partition.host(), answer)
+            || mayHaveCopied(truth, partition, answer));
   }
 
-  /** Returns whether the answering member may just have loaded the catalog of the cut-off one. */
-  private static boolean mayHaveCopied(GroundTruth truth, Outage cut, Answered answer) {
+  /** Returns whether the answering member may just have copied the isolated member's catalog. */
+  private static boolean mayHaveCopied(GroundTruth truth, Outage partition, Answered answer) {
     String host = answer.observer().host();
-    return truth.peers(cut.host()).contains(host)
-        && answer.untilMillis() >= cut.untilMillis()
+    return truth.peers(partition.host()).contains(host)
+        && answer.untilMillis() >= partition.untilMillis()
         && truth.outages(host).stream()
             .filter(outage -> BEFORE_A_JOIN.contains(outage.kind()))
             .map(outage -> answer.atMillis() - outage.untilMillis())
-            .anyMatch(upMillis -> upMillis >= 0 && upMillis < Bounds.COPIED_DENIAL_MILLIS);
+            .anyMatch(upMillis -> upMillis >= 0 && upMillis < Bounds.COPIED_NEGATIVE_MILLIS);
   }
 
   /** Returns whether the answer may repeat what this gateway believes about one of its peers. */
@@ -112,7 +118,7 @@ final class NoFalseDenial implements Guarantee {
     for (Span promise : promises) {
       if (promise.covers(answer)) {
         tally.count(answer);
-        if (answer.reply().kind() == Reply.Kind.DENIED) {
+        if (answer.reply().kind() == Reply.Kind.NEGATIVE) {
           tally.reject(answer, promise.reason(), promise.instance());
         }
         return;
@@ -120,7 +126,7 @@ final class NoFalseDenial implements Guarantee {
     }
   }
 
-  /** The times in which a host must not deny a service. */
+  /** Returns the periods in which a host must not report a service as absent. */
   private static List<Span> promises(GroundTruth truth, Key key) {
     long settledMillis = truth.startOf(Phase.Kind.SETTLED);
     List<Span> promises = new ArrayList<>();
@@ -129,8 +135,8 @@ final class NoFalseDenial implements Guarantee {
       String host = key.observer().host();
       String[] path = isRemote ? new String[] {host, Outage.WAN} : new String[] {host};
       for (Span healthy : healthyAndReachable(truth, instance, isRemote)) {
-        // The run has seen each instance that was registered before it settled. An outage of that
-        // time may still have effects.
+        // Instances registered before the run settled are known to be visible, but an outage from
+        // that time may still have effects.
         boolean beginsWithChange =
             truth.changes(instance).stream()
                 .anyMatch(one -> one.atMillis() == healthy.fromMillis());
@@ -138,7 +144,7 @@ final class NoFalseDenial implements Guarantee {
             beginsWithChange && healthy.fromMillis() <= settledMillis
                 ? settledMillis
                 : truth.deadline(
-                    healthy.fromMillis(), Bounds.VISIBLE_MILLIS, NoFalseDenial::delays, path);
+                    healthy.fromMillis(), Bounds.VISIBLE_MILLIS, NoFalseNegatives::delays, path);
         promises.add(new Span(visibleMillis, healthy.untilMillis(), instance, healthy.reason()));
       }
     }
@@ -198,7 +204,7 @@ final class NoFalseDenial implements Guarantee {
         : Optional.of(new Outage(fromMillis, outage.untilMillis(), outage.host(), outage.kind()));
   }
 
-  /** The announcement must reach the peers, and they must not forget it. */
+  /** Returns whether all peers stayed healthy, so that they received and kept the announcement. */
   private static boolean isUndisturbed(GroundTruth truth, Outage restart) {
     return truth.disruptions(truth.peers(restart.host()).toArray(String[]::new)).stream()
         .noneMatch(

@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * After the heal, each member's heap, threads and descriptors are back at their first level. A
- * restart hides a leak, so only the members that ran throughout count as checked.
+ * Checks guarantee 4: after the faults, each member's heap, threads and file descriptors return to
+ * their baseline. A restart hides a leak, so only members that ran throughout count as checked.
  */
-public final class ResourcesReturn implements Guarantee {
+public final class NoResourceLeaks implements Guarantee {
   @Override
   public String name() {
-    return "resources return to their level";
+    return "no resource leaks";
   }
 
   @Override

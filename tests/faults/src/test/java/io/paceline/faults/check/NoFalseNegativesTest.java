@@ -1,6 +1,6 @@
 package io.paceline.faults.check;
 
-import static io.paceline.faults.check.HandMadeHistory.DENIED;
+import static io.paceline.faults.check.HandMadeHistory.NEGATIVE;
 import static io.paceline.faults.check.HandMadeHistory.OWNER;
 import static io.paceline.faults.check.HandMadeHistory.PEER;
 import static io.paceline.faults.check.HandMadeHistory.REMOTE;
@@ -21,30 +21,32 @@ import io.paceline.faults.history.Reply;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class NoFalseDenialTest {
-  private final Guarantee guarantee = new NoFalseDenial();
+class NoFalseNegativesTest {
+  private final Guarantee guarantee = new NoFalseNegatives();
   private final HandMadeHistory history = new HandMadeHistory();
 
   @Test
-  void only_a_denial_violates_it() {
+  void only_a_negative_answer_violates_it() {
     history.answers(PEER, SHOWN, 2).answers(PEER, STALE, 3).answers(PEER, UNKNOWN, 4);
-    history.answers(PEER, Reply.none("refused"), 5).answers(PEER, DENIED, 6);
+    history.answers(PEER, Reply.none("refused"), 5).answers(PEER, NEGATIVE, 6);
 
     assertThat(history.violations(guarantee)).containsExactly(6);
     assertThat(history.check(guarantee).checked()).isEqualTo(3);
   }
 
   @Test
-  void an_empty_answer_is_a_denial_even_if_it_is_marked_as_stale() {
+  void an_empty_answer_is_a_negative_answer_even_if_it_is_marked_as_stale() {
     history.answers(PEER, Reply.of(List.of(), true, ""), 6);
 
     assertThat(history.violations(guarantee)).containsExactly(6);
   }
 
   @Test
-  void a_member_that_has_restarted_is_cut_off_or_was_paused_must_not_deny() {
-    history.outage(10, 20, "peer", Outage.Kind.DOWN).outage(30, 90, "peer", Outage.Kind.CUT_OFF);
-    history.outage(100, 120, "peer", Outage.Kind.PAUSED).answers(PEER, DENIED, 20, 80, 120);
+  void a_member_that_has_restarted_is_partitioned_or_was_paused_must_not_answer_negatively() {
+    history
+        .outage(10, 20, "peer", Outage.Kind.DOWN)
+        .outage(30, 90, "peer", Outage.Kind.PARTITIONED);
+    history.outage(100, 120, "peer", Outage.Kind.PAUSED).answers(PEER, NEGATIVE, 20, 80, 120);
 
     assertThat(history.violations(guarantee)).containsExactly(20, 80, 120);
   }
@@ -52,46 +54,56 @@ class NoFalseDenialTest {
   @Test
   void the_promise_resumes_30_seconds_after_an_outage_of_the_owner() {
     history.outage(10, 20, "owner", Outage.Kind.UNREACHABLE);
-    history.outage(12, 15, "owner", Outage.Kind.DOWN).answers(PEER, DENIED, 9, 10, 49, 50);
+    history.outage(12, 15, "owner", Outage.Kind.DOWN).answers(PEER, NEGATIVE, 9, 10, 49, 50);
 
     assertThat(history.violations(guarantee)).containsExactly(9, 50);
   }
 
   @Test
-  void a_member_that_is_cut_off_from_its_last_peer_may_deny() {
+  void a_member_that_is_partitioned_from_its_last_peer_may_answer_negatively() {
     history.add(new Watching(0, new Observer("third", "paris", Observer.Api.DNS), List.of()));
-    history.outage(5, 10, "third", Outage.Kind.DOWN).outage(15, 30, "peer", Outage.Kind.CUT_OFF);
-    history.outage(50, 60, "peer", Outage.Kind.CUT_OFF).answers(PEER, DENIED, 25, 39, 40, 55);
+    history
+        .outage(5, 10, "third", Outage.Kind.DOWN)
+        .outage(15, 30, "peer", Outage.Kind.PARTITIONED);
+    history.outage(50, 60, "peer", Outage.Kind.PARTITIONED).answers(PEER, NEGATIVE, 25, 39, 40, 55);
 
     assertThat(history.violations(guarantee)).containsExactly(40, 55);
   }
 
   @Test
-  void a_member_that_starts_as_that_cut_heals_may_briefly_repeat_the_denial() {
+  void a_member_that_starts_as_that_partition_heals_may_briefly_repeat_the_negative_answer() {
     history.add(new Watching(0, OWNER, List.of()));
     history.add(new Watching(0, new Observer("third", "paris", Observer.Api.DNS), List.of()));
-    history.outage(10, 31, "peer", Outage.Kind.DOWN).outage(15, 30, "third", Outage.Kind.CUT_OFF);
-    history.outage(50, 60, "peer", Outage.Kind.DOWN).outage(55, 70, "third", Outage.Kind.CUT_OFF);
+    history
+        .outage(10, 31, "peer", Outage.Kind.DOWN)
+        .outage(15, 30, "third", Outage.Kind.PARTITIONED);
+    history
+        .outage(50, 60, "peer", Outage.Kind.DOWN)
+        .outage(55, 70, "third", Outage.Kind.PARTITIONED);
 
-    assertThat(history.answers(PEER, DENIED, 32, 33, 61).violations(guarantee))
+    assertThat(history.answers(PEER, NEGATIVE, 32, 33, 61).violations(guarantee))
         .containsExactly(33, 61);
   }
 
   @Test
-  void only_a_gateway_may_pass_such_a_denial_on_to_the_other_datacenter() {
+  void only_a_gateway_may_pass_such_a_negative_answer_on_to_the_other_datacenter() {
     history.add(new Watching(0, OWNER, List.of()));
     history.add(new Watching(0, new Observer("third", "paris", Observer.Api.DNS), List.of()));
     history.add(new Configured(0, "peer", Configured.Part.GATEWAY));
-    history.outage(5, 10, "third", Outage.Kind.DOWN).outage(15, 30, "peer", Outage.Kind.CUT_OFF);
-    history.outage(50, 55, "peer", Outage.Kind.DOWN).outage(60, 70, "third", Outage.Kind.CUT_OFF);
+    history
+        .outage(5, 10, "third", Outage.Kind.DOWN)
+        .outage(15, 30, "peer", Outage.Kind.PARTITIONED);
+    history
+        .outage(50, 55, "peer", Outage.Kind.DOWN)
+        .outage(60, 70, "third", Outage.Kind.PARTITIONED);
 
-    assertThat(history.answers(REMOTE, DENIED, 31, 40, 71).violations(guarantee))
+    assertThat(history.answers(REMOTE, NEGATIVE, 31, 40, 71).violations(guarantee))
         .containsExactly(40, 71);
   }
 
   @Test
-  void an_instance_that_is_deregistering_may_be_denied() {
-    history.change(10, WEB, Changed.State.UNCERTAIN).answers(PEER, DENIED, 9, 10, 100);
+  void an_instance_that_is_deregistering_may_be_absent() {
+    history.change(10, WEB, Changed.State.UNCERTAIN).answers(PEER, NEGATIVE, 9, 10, 100);
 
     assertThat(history.violations(guarantee)).containsExactly(9);
   }
@@ -100,26 +112,26 @@ class NoFalseDenialTest {
   void a_new_instance_is_promised_once_the_observer_has_run_for_the_bound() {
     history.change(5, WEB, Changed.State.DEAD);
     history.change(10, new Instance("web", 81, "owner", "owner", "paris"), Changed.State.HEALTHY);
-    history.outage(11, 60, "peer", Outage.Kind.PAUSED).answers(PEER, DENIED, 60, 89, 90);
+    history.outage(11, 60, "peer", Outage.Kind.PAUSED).answers(PEER, NEGATIVE, 60, 89, 90);
 
     assertThat(history.violations(guarantee)).containsExactly(90);
   }
 
   @Test
-  void a_cut_between_datacenters_excuses_only_the_denial_of_what_is_new() {
-    history.outage(10, 20, Outage.WAN, Outage.Kind.CUT_OFF).answers(REMOTE, DENIED, 15);
+  void a_partition_between_datacenters_excuses_only_a_negative_answer_for_what_is_new() {
+    history.outage(10, 20, Outage.WAN, Outage.Kind.PARTITIONED).answers(REMOTE, NEGATIVE, 15);
     history
         .outage(30, 40, "owner", Outage.Kind.DOWN)
-        .outage(60, 80, Outage.WAN, Outage.Kind.CUT_OFF);
-    history.answers(PEER, DENIED, 70).answers(REMOTE, DENIED, 109, 110);
+        .outage(60, 80, Outage.WAN, Outage.Kind.PARTITIONED);
+    history.answers(PEER, NEGATIVE, 70).answers(REMOTE, NEGATIVE, 109, 110);
 
     assertThat(history.violations(guarantee)).containsExactly(15, 70, 110);
   }
 
   @Test
-  void an_unlinked_datacenter_may_deny_until_30_seconds_after_it_is_linked_again() {
-    history.outage(10, 40, Outage.WAN, Outage.Kind.UNLINKING).answers(PEER, DENIED, 20);
-    history.answers(REMOTE, DENIED, 9, 10, 69, 70);
+  void an_unlinked_datacenter_may_answer_negatively_until_30_seconds_after_it_is_linked_again() {
+    history.outage(10, 40, Outage.WAN, Outage.Kind.UNLINKING).answers(PEER, NEGATIVE, 20);
+    history.answers(REMOTE, NEGATIVE, 9, 10, 69, 70);
 
     assertThat(history.violations(guarantee)).containsExactly(9, 20, 70);
   }
@@ -127,21 +139,23 @@ class NoFalseDenialTest {
   @Test
   void an_overloaded_machine_and_a_starved_owner_count_as_outages() {
     history.outage(10, 15, Outage.ALL_HOSTS, Outage.Kind.PAUSED);
-    history.outage(50, 53, "owner", Outage.Kind.PAUSED).answers(PEER, DENIED, 44, 45, 82, 83);
+    history.outage(50, 53, "owner", Outage.Kind.PAUSED).answers(PEER, NEGATIVE, 44, 45, 82, 83);
 
     assertThat(history.violations(guarantee)).containsExactly(45, 83);
   }
 
   @Test
-  void a_pause_that_is_too_short_for_a_false_failure_excuses_no_denial() {
-    history.outage(10, 12, "owner", Outage.Kind.PAUSED).answers(PEER, DENIED, 13);
+  void a_pause_that_is_too_short_for_a_false_failure_excuses_no_negative_answer() {
+    history.outage(10, 12, "owner", Outage.Kind.PAUSED).answers(PEER, NEGATIVE, 13);
 
     assertThat(history.violations(guarantee)).containsExactly(13);
   }
 
   @Test
   void an_outage_just_before_the_run_settles_has_its_30_seconds_too() {
-    history.add(new Outage(100, 900, "owner", Outage.Kind.CUT_OFF)).answers(PEER, DENIED, 30, 31);
+    history
+        .add(new Outage(100, 900, "owner", Outage.Kind.PARTITIONED))
+        .answers(PEER, NEGATIVE, 30, 31);
 
     assertThat(history.violations(guarantee)).containsExactly(31);
   }
@@ -150,7 +164,7 @@ class NoFalseDenialTest {
   void a_slow_response_is_no_outage() {
     history.add(new Answered(50_000, 55_000, OWNER, "web", Reply.none("timed out")));
 
-    assertThat(history.answers(PEER, DENIED, 56).violations(guarantee)).containsExactly(56);
+    assertThat(history.answers(PEER, NEGATIVE, 56).violations(guarantee)).containsExactly(56);
   }
 
   @Test
@@ -162,7 +176,7 @@ class NoFalseDenialTest {
         .outage(50, 80, "owner", Outage.Kind.RESTARTING)
         .outage(51, 78, "owner", Outage.Kind.DOWN);
 
-    assertThat(history.answers(PEER, DENIED, 25, 74, 75, 79).violations(guarantee))
+    assertThat(history.answers(PEER, NEGATIVE, 25, 74, 75, 79).violations(guarantee))
         .containsExactly(25, 74);
   }
 }
