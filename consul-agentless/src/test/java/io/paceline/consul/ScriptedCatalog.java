@@ -173,7 +173,7 @@ final class ScriptedCatalog implements AutoCloseable {
   }
 
   private static String service(String name, Instance instance) {
-    return "{\"ID\":\"%1$s-1\",\"Service\":\"%1$s\",\"Port\":%2$d}"
+    return "{\"ID\":\"%1$s-1\",\"Service\":\"%1$s\",\"Port\":%2$s}"
         .formatted(name, instance.port());
   }
 

@@ -256,7 +256,7 @@ class DnsServerTest {
       assertThat(ttls(server, "_web._tcp.svc.example", Type.PTR, Section.ANSWER)).containsOnly(6L);
       assertThat(ttls(server, "9.9.9.10.in-addr.arpa", Type.PTR, Section.AUTHORITY))
           .containsExactly(7L);
-      assertThat(server).hasToString("DnsServer[127.0.0.1:%d]", server.address().getPort());
+      assertThat(server).hasToString("DnsServer[127.0.0.1:%s]", server.address().getPort());
     }
   }
 

@@ -37,7 +37,7 @@ public final class ReadingProcess {
     consul.put(
         "catalog/register",
         """
-        {"Node":"ext","Address":"10.9.9.9","Service":{"ID":"%1$s","Service":"%1$s","Port":%2$d}}
+        {"Node":"ext","Address":"10.9.9.9","Service":{"ID":"%1$s","Service":"%1$s","Port":%2$s}}
         """
             .formatted(service, port));
   }

@@ -36,7 +36,7 @@ class ConsulListenersTest {
         Files.writeString(
             files.resolve("agent.yaml"),
             """
-        ports: {http: %d, https: %d, dns: -1}
+        ports: {http: %s, https: %s, dns: -1}
         tls: {defaults: {ca_file: '%s', cert_file: '%s', key_file: '%s', verify_incoming: true}}
         """
                 .formatted(Ports.free(), https, ca.file(), own.certificate(), own.key()));
@@ -56,9 +56,9 @@ class ConsulListenersTest {
           files.resolve("a.hcl"),
           """
           bind_addr = "127.0.0.1"
-          retry_join = ["127.0.0.1:%d"]
+          retry_join = ["127.0.0.1:%s"]
           verify_outgoing = true
-          ports { https = %d }
+          ports { https = %s }
           """
               .formatted(seed.getLocalPort(), Ports.free()));
       assertThat(Agents.error(3, "--http 0 --consul-config-dir " + files))
