@@ -62,7 +62,11 @@ final class ConsulCatalogTest {
 
   /** Counts the requests, excluding probes. */
   private long queries() {
-    return server.received().stream().filter(one -> !one.path().contains("/health/node/")).count();
+    return server.received().stream().filter(one -> !isProbe(one.path())).count();
+  }
+
+  private static boolean isProbe(String path) {
+    return path.contains("/_probe") || path.contains("/status/peers");
   }
 
   @Test
@@ -111,8 +115,7 @@ final class ConsulCatalogTest {
     catalog.close();
     server.script( // answers only probes, and closes their connections
         (request, out) ->
-            !request.path().contains("/health/node/")
-                || !ScriptedServer.write(out, 200, "[]", "Connection: close"));
+            !isProbe(request.path()) || !ScriptedServer.write(out, 200, "[]", "Connection: close"));
     CatalogFront other = servers.startCatalog(ConsulCatalogConfig.DEFAULT);
     var watch = other.watch("other", event -> {}, Runnable::run);
     await().until(() -> queries() > 0);
