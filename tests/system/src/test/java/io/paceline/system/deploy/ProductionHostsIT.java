@@ -107,6 +107,7 @@ final class ProductionHostsIT {
     for (InitSystem host : hosts) {
       consul.startAgent(host);
     }
+    eventually(() -> assertThat(consul.nodesOf("db")).containsExactly("web-1", "web-2", "web-3"));
     hosts.forEach(host -> replaceConsulAgent(consul, host));
     verifyCluster(current);
     createToken();
