@@ -40,6 +40,16 @@ public class Caller {
       return services.postForObject("http://" + service + "/port", "order", String.class);
     }
 
+    @GetMapping("/port")
+    String port() {
+      return Integer.toString(self.getPort());
+    }
+
+    @GetMapping("/read/{service}")
+    String read(@PathVariable String service) {
+      return services.getForObject("http://" + service + "/port", String.class);
+    }
+
     @GetMapping("/instances/{service}")
     String instances(@PathVariable String service) {
       return discovery.getInstances(service).stream()

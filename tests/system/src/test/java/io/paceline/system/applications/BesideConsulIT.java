@@ -39,8 +39,9 @@ class BesideConsulIT {
       }
 
       old.process().kill(); // no registry reports this
+      // A load-balanced RestTemplate retries a refused GET, but not a POST.
       for (int i = 0; i < 10; i++) {
-        assertThat(moved.call("orders")).isEqualTo(moved.port());
+        assertThat(moved.get("/read/orders")).asInt().isEqualTo(moved.port());
       }
     }
   }
