@@ -7,13 +7,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
-import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.results.RunResult;
 import org.openjdk.jmh.runner.Runner;
 import org.openjdk.jmh.runner.RunnerException;
 import org.openjdk.jmh.runner.format.OutputFormatFactory;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
-import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
 /** Runs the benchmarks and prints each ratio next to its target. JMH logs to standard error. */
@@ -45,7 +43,7 @@ public final class BalancerReport {
   }
 
   private void spring() throws RunnerException {
-    Collection<RunResult> results = run(SpringPickBenchmark.class, 3, 2);
+    Collection<RunResult> results = run(SpringPickBenchmark.class);
     head("Spring's default path, ns | Spring | Paceline | ratio (goal: at most 3)");
     for (String size : List.of("3", "2000")) {
       row(size + " instances", nanos(results, size, "PLAIN"), nanos(results, size, "PACELINE"));
@@ -53,7 +51,7 @@ public final class BalancerReport {
   }
 
   private void picks() throws RunnerException {
-    Collection<RunResult> results = run(PickBenchmark.class, 2, 1);
+    Collection<RunResult> results = run(PickBenchmark.class);
     head("a pick, ns | 3 instances | 2000 instances | ratio (goal: at most 4)");
     for (String pick : List.of("underLoad", "byKey", "withPreference", "armeria")) {
       row(pick, nanos(results, pick, "3"), nanos(results, pick, "2000"));
@@ -61,7 +59,7 @@ public final class BalancerReport {
   }
 
   private void requests() throws RunnerException {
-    Collection<RunResult> results = run(RequestBenchmark.class, 9, 3);
+    Collection<RunResult> results = run(RequestBenchmark.class);
     head("CPU per HTTP request, ns | plain | Paceline | ratio (goal: at most 1.15)");
     for (RunResult result : results) {
       double requests = total(result, "requests");
@@ -72,20 +70,11 @@ public final class BalancerReport {
     }
   }
 
-  /** An iteration takes one second in a quick run, and five otherwise. */
-  private Collection<RunResult> run(Class<?> benchmark, int warmups, int iterations)
-      throws RunnerException {
-    TimeValue time = TimeValue.seconds(quick ? 1 : 5);
+  private Collection<RunResult> run(Class<?> benchmark) throws RunnerException {
     var options =
         new OptionsBuilder()
             .include(benchmark.getName())
-            .mode(Mode.AverageTime)
             .timeUnit(TimeUnit.NANOSECONDS)
-            .warmupIterations(warmups)
-            .warmupTime(time)
-            .measurementIterations(iterations)
-            .measurementTime(time)
-            .forks(quick ? 1 : 2)
             .shouldFailOnError(true)
             .jvmArgs(
                 "-Xms512m",
@@ -95,6 +84,9 @@ public final class BalancerReport {
                 "-Djmh.shutdownTimeout=0",
                 // With two cores, JDK 17 would start a thread for each asynchronous response.
                 "-Djava.util.concurrent.ForkJoinPool.common.parallelism=2");
+    if (quick) {
+      options.warmupIterations(1).measurementIterations(1);
+    }
     return new Runner(
             options.build(),
             OutputFormatFactory.createFormatInstance(System.err, VerboseMode.NORMAL))

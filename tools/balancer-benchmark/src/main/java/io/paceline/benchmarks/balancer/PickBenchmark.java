@@ -20,15 +20,24 @@ import java.util.List;
 import java.util.Queue;
 import java.util.stream.IntStream;
 import org.openjdk.jmh.annotations.Benchmark;
+import org.openjdk.jmh.annotations.BenchmarkMode;
+import org.openjdk.jmh.annotations.Fork;
+import org.openjdk.jmh.annotations.Measurement;
+import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
+import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * Measures the cost of picking an instance. Each Paceline pick also starts a request and completes
  * the oldest one, which keeps the load steady.
  */
+@BenchmarkMode(Mode.AverageTime)
+@Warmup(iterations = 4, time = 1)
+@Measurement(iterations = 3, time = 1)
+@Fork(1)
 public class PickBenchmark {
   /** A chooser with its default settings. */
   @State(Scope.Thread)

@@ -19,11 +19,17 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import org.openjdk.jmh.annotations.AuxCounters;
 import org.openjdk.jmh.annotations.Benchmark;
+import org.openjdk.jmh.annotations.BenchmarkMode;
+import org.openjdk.jmh.annotations.Fork;
+import org.openjdk.jmh.annotations.Level;
+import org.openjdk.jmh.annotations.Measurement;
+import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
+import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * Measures the CPU time of HTTP requests (half of them POSTs) to three instances on loopback. Runs
@@ -31,12 +37,21 @@ import org.openjdk.jmh.annotations.TearDown;
  *
  * <p>It counts all Java threads except those of the servers, and so leaves out the JIT compiler and
  * the garbage collector.
+ *
+ * <p>The warm-up is 25,600 requests on each side, which is past the optimizing compiler's
+ * threshold. With {@code -Xbatch}, the callers wait for the compiler instead of starving it, so the
+ * warm-up does not depend on the machine's speed.
  */
+@BenchmarkMode(Mode.SingleShotTime)
+@Warmup(iterations = 10)
+@Measurement(iterations = 5)
+@Fork(value = 1, jvmArgsAppend = "-Xbatch")
 @State(Scope.Thread)
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup
 public class RequestBenchmark {
   private static final int CALLERS = 8;
-  private static final int REQUESTS_EACH = 16;
+  private static final int REQUESTS_EACH = 32;
+  private static final int BATCHES = 10;
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
   @Param({"Jdk", "OkHttp", "RestClient", "RestTemplate", "WebClient", "Feign"})
@@ -53,6 +68,13 @@ public class RequestBenchmark {
     public long plainNanos;
     public long pacelineNanos;
     public long requests;
+
+    @Setup(Level.Iteration)
+    public void reset() {
+      plainNanos = 0;
+      pacelineNanos = 0;
+      requests = 0;
+    }
   }
 
   @Setup
@@ -71,9 +93,11 @@ public class RequestBenchmark {
 
   @Benchmark
   public void alternate(Totals totals) throws Exception {
-    totals.plainNanos += batchNanos(plain);
-    totals.pacelineNanos += batchNanos(paceline);
-    totals.requests += CALLERS * REQUESTS_EACH;
+    for (int i = 0; i < BATCHES; i++) {
+      totals.plainNanos += batchNanos(plain);
+      totals.pacelineNanos += batchNanos(paceline);
+      totals.requests += CALLERS * REQUESTS_EACH;
+    }
   }
 
   private static long batchNanos(Host.Client client) throws Exception {
