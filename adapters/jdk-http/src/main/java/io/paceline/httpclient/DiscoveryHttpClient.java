@@ -54,7 +54,6 @@ public final class DiscoveryHttpClient {
    */
   public static HttpClient wrap(
       HttpClient client, Function<String, ServiceChooser> choosers, ServiceHosts hosts) {
-
     return new Wrapped(
         requireNonNull(client, "client"),
         new ServiceChoosers(requireNonNull(choosers, "choosers")),

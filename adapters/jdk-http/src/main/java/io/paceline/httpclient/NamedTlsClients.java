@@ -55,7 +55,7 @@ final class NamedTlsClients {
   }
 
   static boolean isIpAddress(String host) {
-    return host.contains(":") || HostAndPort.of(host, 0).isIpAddress();
+    return HostAndPort.of(host, 0).isIpAddress();
   }
 
   private static HttpClient copy(HttpClient client, String name) {

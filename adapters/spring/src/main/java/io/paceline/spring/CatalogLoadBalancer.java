@@ -5,7 +5,6 @@ import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.balancer.engine.Balancer;
 import io.paceline.catalog.balancer.engine.Chosen;
-import io.paceline.catalog.front.CatalogFront;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,10 +22,8 @@ import reactor.core.publisher.Mono;
  * current catalog for each request, and waits only if the service is still loading. Thread-safe.
  */
 final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
-  private record Source(CatalogFront catalog, Balancer chooser) {}
-
   private final CalledService service;
-  private final Supplier<Source> source;
+  private final Supplier<Balancer> balancer;
   private final ReactorServiceInstanceLoadBalancer fallback;
 
   /**
@@ -39,19 +36,12 @@ final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
       List<ChooserCustomizer> customizers,
       ReactorServiceInstanceLoadBalancer fallback) {
     this.service = service;
-    this.source =
-        lifecycle.derived(paceline -> source(lifecycle, service.name(), rules, customizers));
+    this.balancer =
+        lifecycle.derived(
+            paceline ->
+                Balancer.of(
+                    ServiceHttpClients.chooser(lifecycle, service.name(), rules, customizers)));
     this.fallback = fallback;
-  }
-
-  private static Source source(
-      PacelineLifecycle lifecycle,
-      String service,
-      DiscoveryRules rules,
-      List<ChooserCustomizer> customizers) {
-    return new Source(
-        lifecycle.catalog(),
-        Balancer.of(ServiceHttpClients.chooser(lifecycle, service, rules, customizers)));
   }
 
   @Override
@@ -59,16 +49,18 @@ final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
   public Mono<Response<ServiceInstance>> choose(Request request) {
     return Mono.defer(
         () -> {
-          Routing routing = service.routing(request, source.get().chooser);
-          return fromCatalog(request, routing).orElseGet(() -> afterLoading(request, routing));
+          Balancer chooser = balancer.get();
+          Routing routing = service.routing(request, chooser);
+          Optional<Chosen> chosen = pick(chooser, request, routing);
+          return chosen.isPresent()
+              ? found(chooser, request, chosen.get())
+              : afterLoading(request, routing);
         });
   }
 
-  private Optional<Mono<Response<ServiceInstance>>> fromCatalog(
-      Request<?> request, Routing routing) {
-    Source now = source.get();
-    return pick(now.chooser, request, routing)
-        .map(chosen -> service.found(request, new ChosenInstance(chosen, now.catalog, service)));
+  private Mono<Response<ServiceInstance>> found(
+      Balancer chooser, Request<?> request, Chosen chosen) {
+    return service.found(request, new ChosenInstance(chosen, chooser.catalog(), service));
   }
 
   /** Picks an instance. A Spring retry avoids the previous instance if possible. */
@@ -85,16 +77,21 @@ final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
   }
 
   private Mono<Response<ServiceInstance>> afterLoading(Request<?> request, Routing routing) {
-    CompletableFuture<Void> loaded = source.get().catalog.load(service.name());
+    CompletableFuture<Void> loaded = balancer.get().catalog().load(service.name());
     return Mono.fromFuture(loaded, /* suppressCancel= */ true)
         .then(
             Mono.defer(
-                () -> fromCatalog(request, routing).orElseGet(() -> fromOthers(request, routing))));
+                () -> {
+                  Balancer chooser = balancer.get();
+                  return pick(chooser, request, routing)
+                      .map(chosen -> found(chooser, request, chosen))
+                      .orElseGet(() -> fromOthers(request, routing));
+                }));
   }
 
   /** Falls back only for an absent service, because the fallback would bypass the filters. */
   private Mono<Response<ServiceInstance>> fromOthers(Request<?> request, Routing routing) {
-    NoInstanceException reason = source.get().chooser.noInstance(routing);
+    NoInstanceException reason = balancer.get().noInstance(routing);
     if (reason.reason() != NoInstanceException.Reason.ABSENT) {
       return service.noInstance(request, reason);
     }

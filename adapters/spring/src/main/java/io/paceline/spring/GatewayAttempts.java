@@ -119,7 +119,6 @@ final class GatewayAttempts extends NettyRoutingFilter {
     }
 
     HttpClient configure(HttpClient client) {
-
       return tlsName
           .map(name -> ReactorNettyTls.named(client, name))
           .orElse(client)

@@ -6,6 +6,7 @@ import io.paceline.catalog.balancer.Routing;
 import io.paceline.catalog.balancer.ServiceChooser;
 import io.paceline.catalog.balancer.engine.Balancer;
 import io.paceline.catalog.balancer.engine.CallAttempt;
+import io.paceline.catalog.balancer.engine.Chosen;
 import io.paceline.catalog.balancer.engine.Selection;
 import io.paceline.common.concurrent.SharedThreads;
 import java.io.IOException;
@@ -81,8 +82,15 @@ public final class ServiceChoosers {
   public CallAttempt awaitAndBegin(String name, Routing routing, Optional<Duration> timeout)
       throws IOException, InterruptedException {
     try {
+      Balancer remembered = get(name);
+      if (remembered != null && !remembered.catalog().isClosed()) {
+        Optional<Chosen> chosen = remembered.choose(routing);
+        if (chosen.isPresent()) {
+          return chosen.get().begin(); // the usual case reads the catalog only once
+        }
+      }
       loaded(name, timeout).get();
-    } catch (ExecutionException e) {
+    } catch (ExecutionException | IllegalStateException e) {
       throw failure(name, e);
     }
     return begin(name, routing);

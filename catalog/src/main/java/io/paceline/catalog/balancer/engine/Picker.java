@@ -9,22 +9,13 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** Implements a {@link Strategy}. Thread-safe; a choice allocates nothing. */
-final class Picker {
+@FunctionalInterface
+interface Picker {
   /** The golden ratio as a fraction of 2^64. */
-  private static final long GOLDEN = 0x9e3779b97f4a7c15L;
+  long GOLDEN = 0x9e3779b97f4a7c15L;
 
   /** How many instances one pick compares, so that its cost does not grow with the service. */
-  private static final int CANDIDATES_MAX = 8;
-
-  private interface Rule {
-    int choose(Shares shares, AtomicLong turn, Loads loads, long nowNanos);
-  }
-
-  private final Rule rule;
-
-  private Picker(Rule rule) {
-    this.rule = rule;
-  }
+  int CANDIDATES_MAX = 8;
 
   /**
    * Returns the index of the chosen instance.
@@ -33,12 +24,10 @@ final class Picker {
    * @param turn the position of the chooser in its round robin; not negative
    * @param loads what the caller observed
    */
-  int choose(Shares shares, AtomicLong turn, Loads loads, long nowNanos) {
-    return rule.choose(shares, turn, loads, nowNanos);
-  }
+  int choose(Shares shares, AtomicLong turn, Loads loads, long nowNanos);
 
   static Picker roundRobin() {
-    return new Picker((shares, turn, loads, now) -> ownerOf(turn.getAndIncrement(), shares));
+    return (shares, turn, loads, now) -> ownerOf(turn.getAndIncrement(), shares);
   }
 
   static Picker of(Strategy strategy) {
@@ -50,11 +39,11 @@ final class Picker {
   }
 
   static Picker randomWeighted(Supplier<? extends RandomGenerator> random) {
-    return new Picker((shares, turn, loads, now) -> shares.at(random.get().nextDouble()));
+    return (shares, turn, loads, now) -> shares.at(random.get().nextDouble());
   }
 
   static Picker leastLoaded() {
-    return new Picker((shares, turn, loads, now) -> cheapest(shares, turn, loads, now));
+    return Picker::cheapest;
   }
 
   /**
