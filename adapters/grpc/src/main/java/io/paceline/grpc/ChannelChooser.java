@@ -80,6 +80,23 @@ final class ChannelChooser {
     }
   }
 
+  /** Ends the ejection of an instance whose handshake was only slow. */
+  void readmit(ServiceEntry entry) {
+    try {
+      chooser.readmit(entry);
+    } catch (IllegalStateException closed) {
+      // Ejections no longer matter.
+    }
+  }
+
+  boolean isEjected(ServiceEntry entry) {
+    try {
+      return chooser.isEjected(entry);
+    } catch (IllegalStateException closed) {
+      return false;
+    }
+  }
+
   /**
    * Returns whether an instance of an earlier selection is unchanged, and neither draining nor
    * ejected. This can be true even if a nearer instance has replaced it in the selection.

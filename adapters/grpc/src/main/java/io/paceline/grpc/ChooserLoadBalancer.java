@@ -101,6 +101,9 @@ final class ChooserLoadBalancer extends LoadBalancer {
     /** Whether a call is waiting for this endpoint's handshake. */
     boolean isAwaited;
 
+    /** Whether the pending handshake has outlasted the failover timer. */
+    boolean isLate;
+
     /** The failure state is sticky until the subchannel is ready, as in gRFC A62. */
     ConnectivityStateInfo state = ConnectivityStateInfo.forNonError(CONNECTING);
 
@@ -217,6 +220,12 @@ final class ChooserLoadBalancer extends LoadBalancer {
     if (!endpoint.isFailing() || state.getState() == READY) {
       endpoint.state = state;
     }
+    if (endpoint.isLate && endpoint.isReady()) {
+      ChannelChooser current = requireNonNull(chooser);
+      current.readmit(endpoint.entry);
+      refreshIfChanged(current);
+    }
+    endpoint.isLate &= endpoint.isConnecting();
     endpoint.isAwaited &= endpoint.isConnecting();
     if (state.getState() == IDLE) {
       endpoint.subchannel.requestConnection();
@@ -246,7 +255,7 @@ final class ChooserLoadBalancer extends LoadBalancer {
   private void publish() {
     if (resolution.isOk()) {
       boolean isServed = isServed();
-      drop(it -> !it.isSelected && !it.isRequested && (isServed || !canStandIn(it)));
+      drop(it -> !it.isSelected && !it.isRequested && (isServed || !isFallback(it)));
     } else {
       drop(endpoint -> !canStandIn(endpoint));
     }
@@ -284,6 +293,12 @@ final class ChooserLoadBalancer extends LoadBalancer {
     return endpoints.values().stream().anyMatch(it -> it.isSelected && it.isReady());
   }
 
+  /** A late handshake continues, because on a slow network its replacement would be late too. */
+  private boolean isFallback(Endpoint endpoint) {
+    return canStandIn(endpoint)
+        || (endpoint.isLate && requireNonNull(chooser).isEjected(endpoint.entry));
+  }
+
   private boolean canStandIn(Endpoint endpoint) {
     return endpoint.isReady() && requireNonNull(chooser).isStillEligible(endpoint.entry);
   }
@@ -314,10 +329,11 @@ final class ChooserLoadBalancer extends LoadBalancer {
     }
   }
 
-  /** Reports overdue endpoints as failed. They keep connecting if there is no alternative. */
+  /** Reports overdue endpoints as failed. They keep connecting until another one is ready. */
   private void onFailoverTimer() {
     failover = null;
     for (Endpoint endpoint : overdue()) {
+      endpoint.isLate = true;
       endpoint.isAwaited = false; // the next picker sets it again if a call still waits
       reportFailure(endpoint);
     }

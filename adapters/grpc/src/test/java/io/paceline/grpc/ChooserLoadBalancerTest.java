@@ -28,6 +28,7 @@ import io.paceline.catalog.balancer.engine.Balancer;
 import io.paceline.testing.Ports;
 import io.paceline.testing.fakes.FakeSource;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
@@ -38,6 +39,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -163,6 +165,33 @@ class ChooserLoadBalancerTest {
           afterItsReturn) {
         assertThat(answers()).containsExactly("b");
         assertThat(hasWaited).isFalse();
+      }
+    }
+  }
+
+  @Test
+  void a_slow_handshake_is_not_aborted_while_no_other_instance_is_connected() throws Exception {
+    chooser.zone("a");
+    channel = open(builder());
+    ExecutorService relay = Executors.newCachedThreadPool();
+    closers.add(relay::shutdownNow);
+    try (ServerSocket slow = new ServerSocket(0);
+        ServerSocket hung = new ServerSocket(0)) {
+      slow.setSoTimeout((int) PATIENCE.toMillis());
+      hung.setSoTimeout((int) PATIENCE.toMillis());
+      register("a", slow.getLocalPort());
+      register("b", hung.getLocalPort());
+      Future<String> call = WhoService.ask(channel, PATIENCE);
+
+      Socket afterFailover = hung.accept();
+      try (afterFailover;
+          Socket client = slow.accept();
+          Socket server = new Socket(InetAddress.getLoopbackAddress(), new Backend("a", 0).server.getPort())) {
+        var unusedRequests =
+            relay.submit(() -> client.getInputStream().transferTo(server.getOutputStream()));
+        var unusedResponses =
+            relay.submit(() -> server.getInputStream().transferTo(client.getOutputStream()));
+        assertThat(call.get()).isEqualTo("a");
       }
     }
   }

@@ -304,6 +304,12 @@ public final class Balancer {
     return state().roster.isEjected(entry);
   }
 
+  /** Ends an instance's ejection early, because the client has connected to it after all. */
+  public void readmit(ServiceEntry entry) {
+    state().roster.readmit(entry);
+    ejectionChanges.incrementAndGet();
+  }
+
   // Attempts.
 
   CallAttempt begin(Chosen chosen) {
@@ -324,10 +330,10 @@ public final class Balancer {
       return Optional.empty();
     }
     if (!retryBudget.tryWithdraw(now)) {
-      tell(listener -> listener.onRetryBudgetExhausted(failed.entry()));
+      notifyListeners(listener -> listener.onRetryBudgetExhausted(failed.entry()));
       return Optional.empty();
     }
-    tell(listener -> listener.onRetry(failed.entry(), next.entry()));
+    notifyListeners(listener -> listener.onRetry(failed.entry(), next.entry()));
     return Optional.of(new CallAttempt(next, now, failed));
   }
 
@@ -361,14 +367,14 @@ public final class Balancer {
           service,
           duration.toSeconds(),
           outcome);
-      tell(listener -> listener.onEjection(entry, outcome, duration));
+      notifyListeners(listener -> listener.onEjection(entry, outcome, duration));
     }
     if (outcome == CallOutcome.CONNECT_FAILURE || outcome == CallOutcome.NO_RESPONSE) {
       catalog.source().requestProbe(chosen.entry());
     }
   }
 
-  private void tell(Consumer<ChooserListener> event) {
+  private void notifyListeners(Consumer<ChooserListener> event) {
     for (ChooserListener listener : settings.listeners) {
       try {
         event.accept(listener);

@@ -120,6 +120,14 @@ final class Roster {
     return !ejected.isEmpty() && ejected.containsKey(Identity.of(entry));
   }
 
+  /** Ends an instance's ejection, if it has one. Only the next roster shows the change. */
+  void readmit(ServiceEntry entry) {
+    InstanceLoad load = ejected.get(Identity.of(entry));
+    if (load != null) {
+      load.readmit(settings.nanoTime().getAsLong());
+    }
+  }
+
   /** A call's filter needs a selection of its own, because it applies before zones and subsets. */
   Candidates candidates(Routing routing) {
     if (!routing.hasFilter() || unfiltered.chosen().isEmpty()) {

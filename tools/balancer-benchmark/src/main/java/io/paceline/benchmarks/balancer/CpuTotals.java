@@ -1,0 +1,23 @@
+package io.paceline.benchmarks.balancer;
+
+import org.openjdk.jmh.annotations.AuxCounters;
+import org.openjdk.jmh.annotations.Level;
+import org.openjdk.jmh.annotations.Scope;
+import org.openjdk.jmh.annotations.Setup;
+import org.openjdk.jmh.annotations.State;
+
+/** The CPU time of both sides in one JMH iteration, and the number of requests on each side. */
+@State(Scope.Thread)
+@AuxCounters(AuxCounters.Type.EVENTS)
+public class CpuTotals {
+  public long plainNanos;
+  public long pacelineNanos;
+  public long requests;
+
+  @Setup(Level.Iteration)
+  public void reset() {
+    plainNanos = 0;
+    pacelineNanos = 0;
+    requests = 0;
+  }
+}
