@@ -7,9 +7,12 @@ import java.io.IOException;
 import java.net.URI;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.gateway.server.mvc.handler.ProxyExchange;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.client.HttpServerErrorException;
 import org.springframework.web.client.ResourceAccessException;
+import org.springframework.web.servlet.function.ServerRequest;
 import org.springframework.web.servlet.function.ServerResponse;
 import org.springframework.web.util.UriComponentsBuilder;
 import reactor.core.publisher.Mono;
@@ -43,7 +46,7 @@ final class ServletGatewayAttempts implements ProxyExchange {
       return springs.exchange(request);
     }
     Delivery delivery =
-        hasUnreadBody(request)
+        hasUnreadBody(request) && !isReadWithoutBody(request)
             ? Delivery.MAYBE_SENT
             : Delivery.ofMethod(request.getMethod().name());
     CallAttempt next = chosen.begin();
@@ -72,6 +75,18 @@ final class ServletGatewayAttempts implements ProxyExchange {
     } catch (IOException e) {
       return true;
     }
+  }
+
+  /**
+   * Checks the headers, because Jetty reports even an empty stream as unfinished until it is read.
+   * Other methods are excluded, because HTTP/2 does not have to announce a body.
+   */
+  private static boolean isReadWithoutBody(Request request) {
+    ServerRequest.Headers headers = request.getServerRequest().headers();
+    return (request.getMethod().equals(HttpMethod.GET)
+            || request.getMethod().equals(HttpMethod.HEAD))
+        && headers.contentLength().orElse(0) == 0
+        && headers.firstHeader(HttpHeaders.TRANSFER_ENCODING) == null;
   }
 
   /** As in Spring's filter, the instance decides the scheme unless the route has changed it. */

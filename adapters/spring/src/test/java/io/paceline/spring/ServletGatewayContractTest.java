@@ -7,6 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.balancer.Routing;
 import io.paceline.testing.fakes.ScriptedHttpServer;
+import jakarta.servlet.ServletInputStream;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -30,6 +34,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
+import org.springframework.mock.web.DelegatingServletInputStream;
 import org.springframework.web.client.HttpServerErrorException;
 import org.springframework.web.servlet.function.HandlerFilterFunction;
 import org.springframework.web.servlet.function.HandlerFunction;
@@ -167,6 +172,35 @@ class ServletGatewayContractTest extends ForwardingContract {
         .cause()
         .isInstanceOf(HttpServerErrorException.class)
         .hasMessage("503 Unable to find instance for " + service);
+  }
+
+  @Test
+  void a_get_is_retried_if_its_empty_stream_is_unfinished_until_read() throws Exception {
+    nearHttp("a").close();
+    far("b");
+    HandlerFilterFunction<ServerResponse, ServerResponse> asOnJetty =
+        HandlerFilterFunction.ofRequestProcessor(
+            it ->
+                ServerRequest.create(
+                    new UnreadRequest(it.servletRequest()), it.messageConverters()));
+
+    assertThat(send(request(), asOnJetty.andThen(LoadBalancerFilterFunctions.lb(service))).get())
+        .isEqualTo("b");
+  }
+
+  /** A request without a body, whose stream is finished only after a read, as Jetty's is. */
+  private static final class UnreadRequest extends HttpServletRequestWrapper {
+    private final ServletInputStream body =
+        new DelegatingServletInputStream(InputStream.nullInputStream());
+
+    UnreadRequest(HttpServletRequest request) {
+      super(request);
+    }
+
+    @Override
+    public ServletInputStream getInputStream() {
+      return body;
+    }
   }
 
   @Test
