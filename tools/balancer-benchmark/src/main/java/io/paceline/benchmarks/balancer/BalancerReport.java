@@ -44,10 +44,9 @@ public final class BalancerReport {
 
   private void spring() throws RunnerException {
     Collection<RunResult> results = run(SpringPickBenchmark.class);
-    head("Spring's default path, ns | Spring | Paceline | ratio (goal: at most 3)");
-    for (String size : List.of("3", "2000")) {
-      row(size + " instances", nanos(results, size, "PLAIN"), nanos(results, size, "PACELINE"));
-    }
+    head(
+        "Spring's default path by instance count, ns | Spring | Paceline | ratio (goal: at most 3)");
+    cpuRows(results, "instances");
   }
 
   private void picks() throws RunnerException {
@@ -61,10 +60,14 @@ public final class BalancerReport {
   private void requests() throws RunnerException {
     Collection<RunResult> results = run(RequestBenchmark.class);
     head("CPU per HTTP request, ns | plain | Paceline | ratio (goal: at most 1.15)");
+    cpuRows(results, "client");
+  }
+
+  private static void cpuRows(Collection<RunResult> results, String parameter) {
     for (RunResult result : results) {
       double requests = total(result, "requests");
       row(
-          result.getParams().getParam("client"),
+          result.getParams().getParam(parameter),
           total(result, "plainNanos") / requests,
           total(result, "pacelineNanos") / requests);
     }

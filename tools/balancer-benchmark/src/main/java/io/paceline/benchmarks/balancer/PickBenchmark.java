@@ -35,9 +35,9 @@ import org.openjdk.jmh.annotations.Warmup;
  * the oldest one, which keeps the load steady.
  */
 @BenchmarkMode(Mode.AverageTime)
-@Warmup(iterations = 4, time = 1)
-@Measurement(iterations = 3, time = 1)
-@Fork(1)
+@Warmup(iterations = 3, time = 1)
+@Measurement(iterations = 2, time = 1)
+@Fork(value = 1, jvmArgsAppend = "-Xbatch")
 public class PickBenchmark {
   /** A chooser with its default settings. */
   @State(Scope.Thread)

@@ -17,11 +17,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
-import org.openjdk.jmh.annotations.AuxCounters;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Level;
 import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.Param;
@@ -38,13 +36,13 @@ import org.openjdk.jmh.annotations.Warmup;
  * <p>It counts all Java threads except those of the servers, and so leaves out the JIT compiler and
  * the garbage collector.
  *
- * <p>The warm-up is 25,600 requests on each side, which is past the optimizing compiler's
+ * <p>The warm-up is 20,480 requests on each side, which is past the optimizing compiler's
  * threshold. With {@code -Xbatch}, the callers wait for the compiler instead of starving it, so the
  * warm-up does not depend on the machine's speed.
  */
 @BenchmarkMode(Mode.SingleShotTime)
-@Warmup(iterations = 10)
-@Measurement(iterations = 5)
+@Warmup(iterations = 8)
+@Measurement(iterations = 6)
 @Fork(value = 1, jvmArgsAppend = "-Xbatch")
 @State(Scope.Thread)
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup
@@ -61,22 +59,6 @@ public class RequestBenchmark {
   private Host.Client plain;
   private Host.Client paceline;
 
-  /** The totals for one JMH iteration. */
-  @State(Scope.Thread)
-  @AuxCounters(AuxCounters.Type.EVENTS)
-  public static class Totals {
-    public long plainNanos;
-    public long pacelineNanos;
-    public long requests;
-
-    @Setup(Level.Iteration)
-    public void reset() {
-      plainNanos = 0;
-      pacelineNanos = 0;
-      requests = 0;
-    }
-  }
-
   @Setup
   public void start() throws Exception {
     String name = JdkHost.class.getPackageName() + "." + client + "Host";
@@ -92,7 +74,7 @@ public class RequestBenchmark {
   }
 
   @Benchmark
-  public void alternate(Totals totals) throws Exception {
+  public void alternate(CpuTotals totals) throws Exception {
     for (int i = 0; i < BATCHES; i++) {
       totals.plainNanos += batchNanos(plain);
       totals.pacelineNanos += batchNanos(paceline);

@@ -5,13 +5,14 @@ import static java.util.Objects.requireNonNull;
 import io.paceline.differential.SpringApplications;
 import io.paceline.testing.differential.Deployment;
 import io.paceline.testing.differential.Side;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Level;
 import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.Param;
@@ -20,6 +21,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
+import org.openjdk.jmh.infra.Blackhole;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.DefaultRequest;
 import org.springframework.cloud.client.loadbalancer.RequestData;
@@ -33,57 +35,74 @@ import org.springframework.web.reactive.function.client.ClientRequest;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
-/** Measures a pick by a Spring application's default load balancer, with Spring's cache enabled. */
-@BenchmarkMode(Mode.AverageTime)
-@Warmup(iterations = 8, time = 1)
-@Measurement(iterations = 4, time = 1)
-@Fork(1)
+/**
+ * Measures the CPU time of a pick by a Spring application's default load balancer, with Spring's
+ * cache enabled. The two sides alternate and warm up as in {@link RequestBenchmark}.
+ */
+@BenchmarkMode(Mode.SingleShotTime)
+@Warmup(iterations = 5)
+@Measurement(iterations = 10)
+@Fork(value = 1, jvmArgsAppend = "-Xbatch")
 @State(Scope.Thread)
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup
 public class SpringPickBenchmark {
+  private static final int PICKS = 200_000;
+  private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+
   @Param({"3", "2000"})
   public int instances;
-
-  @Param public Side side;
 
   private final ClientRequest get =
       ClientRequest.create(HttpMethod.GET, URI.create("http://" + Deployment.SERVICE)).build();
   private final DefaultRequest<RequestDataContext> request =
       new DefaultRequest<>(new RequestDataContext(new RequestData(get), "default"));
-  private final List<Disposable> inFlight = new ArrayList<>();
 
-  private ConfigurableApplicationContext application;
-  private ReactiveLoadBalancer<ServiceInstance> balancer;
+  private ConfigurableApplicationContext plain;
+  private ConfigurableApplicationContext paceline;
 
   @Setup
   public void start() {
-    application = SpringApplications.builder(side, Instances.create(instances)).run();
-    balancer =
-        requireNonNull(
-            application.getBean(LoadBalancerClientFactory.class).getInstance(Deployment.SERVICE));
-    pick(); // fills Spring's cache
-  }
-
-  /**
-   * Renews the requests in flight, because a pick stops early at an instance that is due a trial.
-   */
-  @Setup(Level.Iteration)
-  public void openRequests() {
-    inFlight.forEach(Disposable::dispose);
-    inFlight.clear();
-    var filter = application.getBean(ReactorLoadBalancerExchangeFilterFunction.class);
-    for (int i = 0; i < instances * Instances.IN_FLIGHT_EACH; i++) {
-      inFlight.add(filter.filter(get, routed -> Mono.never()).subscribe());
-    }
+    plain = SpringApplications.builder(Side.PLAIN, Instances.create(instances)).run();
+    paceline = SpringApplications.builder(Side.PACELINE, Instances.create(instances)).run();
   }
 
   @TearDown
   public void stop() {
-    application.close();
+    plain.close();
+    paceline.close();
   }
 
   @Benchmark
-  public ServiceInstance pick() {
+  public void alternate(CpuTotals totals, Blackhole sink) {
+    totals.plainNanos += batchNanos(plain, sink);
+    totals.pacelineNanos += batchNanos(paceline, sink);
+    totals.requests += PICKS;
+  }
+
+  private long batchNanos(ConfigurableApplicationContext application, Blackhole sink) {
+    ReactiveLoadBalancer<ServiceInstance> balancer =
+        requireNonNull(
+            application.getBean(LoadBalancerClientFactory.class).getInstance(Deployment.SERVICE));
+    sink.consume(pick(balancer)); // fills Spring's cache
+
+    // Each batch has new requests in flight, because a pick stops early at an instance that is due
+    // a trial.
+    var filter = application.getBean(ReactorLoadBalancerExchangeFilterFunction.class);
+    List<Disposable> inFlight = new ArrayList<>();
+    for (int i = 0; i < instances * Instances.IN_FLIGHT_EACH; i++) {
+      inFlight.add(filter.filter(get, routed -> Mono.never()).subscribe());
+    }
+
+    long before = THREADS.getCurrentThreadCpuTime();
+    for (int i = 0; i < PICKS; i++) {
+      sink.consume(pick(balancer));
+    }
+    long nanos = THREADS.getCurrentThreadCpuTime() - before;
+    inFlight.forEach(Disposable::dispose);
+    return nanos;
+  }
+
+  private ServiceInstance pick(ReactiveLoadBalancer<ServiceInstance> balancer) {
     return requireNonNull(requireNonNull(Mono.from(balancer.choose(request)).block()).getServer());
   }
 }
