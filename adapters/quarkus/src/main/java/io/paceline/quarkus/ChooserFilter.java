@@ -22,7 +22,6 @@ final class ChooserFilter implements ResteasyReactiveClientRequestFilter {
   static final int PRIORITY = Priorities.AUTHENTICATION - 1;
 
   private final Supplier<CalledServices> services;
-  private final RequestConnector connector = new RequestConnector();
 
   ChooserFilter(Supplier<CalledServices> services) {
     this.services = services;
@@ -35,22 +34,23 @@ final class ChooserFilter implements ResteasyReactiveClientRequestFilter {
     if (uri.getScheme() == null || !uri.getScheme().startsWith(Stork.STORK) || host == null) {
       return;
     }
-    ClientRequestContextImpl call = (ClientRequestContextImpl) request;
     Service configured = Stork.getInstance().getServices().get(host);
     if (configured == null) {
       CalledServices called = services.get();
-      take(call, called, called.hosts().serviceOf(host).orElse(host));
+      take(request, called, called.hosts().serviceOf(host).orElse(host));
     } else if (configured.getServiceDiscovery() instanceof StorkDiscovery discovery
         && configured.getLoadBalancer() instanceof RoundRobinLoadBalancer) { // the default
-      take(call, services.get(), discovery.service());
+      take(request, services.get(), discovery.service());
     }
   }
 
-  private void take(ClientRequestContextImpl request, CalledServices called, String service) {
+  private void take(
+      ResteasyReactiveClientRequestContext context, CalledServices called, String service) {
+    ClientRequestContextImpl request = (ClientRequestContextImpl) context;
     URI uri = request.getUri();
     String scheme = uri.getScheme().equals("storks") ? "https:" : "http:";
     request.setUri(URI.create(scheme + uri.getRawSchemeSpecificPart()));
-    connector.replace(
+    RequestConnector.replace(
         request.getRestClientRequestContext(), new QuarkusCall(request, called, service)::connect);
   }
 }

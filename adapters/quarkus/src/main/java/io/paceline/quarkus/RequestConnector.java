@@ -16,21 +16,11 @@ import org.jboss.resteasy.reactive.client.impl.RestClientRequestContext;
  * that, so this sets a private field of the request. The application's client is not changed.
  */
 final class RequestConnector {
-  private final Field clientField;
-
-  /** Fails if this version of Quarkus lacks the field. */
-  RequestConnector() {
-    try {
-      clientField = RestClientRequestContext.class.getDeclaredField("httpClient");
-      clientField.setAccessible(true);
-    } catch (NoSuchFieldException e) {
-      throw new IllegalStateException("paceline-quarkus needs Quarkus 3.33 on a JVM", e);
-    }
-  }
+  private RequestConnector() {}
 
   /** Makes the request call {@code connect} in place of {@link HttpClient#request}. */
   @SuppressWarnings("unchecked") // the type of that method's handler
-  void replace(
+  static void replace(
       RestClientRequestContext request,
       BiConsumer<RequestOptions, Handler<AsyncResult<HttpClientRequest>>> connect) {
     HttpClient client = request.getHttpClient();
@@ -46,9 +36,16 @@ final class RequestConnector {
         };
     Class<?>[] types = {HttpClient.class};
     try {
+      // Look it up only here, so that a Quarkus without the field breaks no other REST client.
+      Field clientField = RestClientRequestContext.class.getDeclaredField("httpClient");
+      clientField.setAccessible(true);
       clientField.set(request, Proxy.newProxyInstance(types[0].getClassLoader(), types, calls));
-    } catch (IllegalAccessException e) {
-      throw new IllegalStateException(e);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(
+          "Paceline's load balancer needs Quarkus 3.33 on a JVM; to use a Stork load balancer,"
+              + " set service-discovery.type=paceline and load-balancer.type=least-requests"
+              + " under quarkus.stork.SERVICE",
+          e);
     }
   }
 }
