@@ -88,7 +88,7 @@ public final class BalancerReport {
                 // With two cores, JDK 17 would start a thread for each asynchronous response.
                 "-Djava.util.concurrent.ForkJoinPool.common.parallelism=2");
     if (quick) {
-      options.warmupIterations(1).measurementIterations(1);
+      options.warmupIterations(1).measurementIterations(1).jvmArgsAppend("-XX:TieredStopAtLevel=1");
     }
     return new Runner(
             options.build(),
