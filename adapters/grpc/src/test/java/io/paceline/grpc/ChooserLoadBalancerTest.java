@@ -186,7 +186,8 @@ class ChooserLoadBalancerTest {
       Socket afterFailover = hung.accept();
       try (afterFailover;
           Socket client = slow.accept();
-          Socket server = new Socket(InetAddress.getLoopbackAddress(), new Backend("a", 0).server.getPort())) {
+          Socket server =
+              new Socket(InetAddress.getLoopbackAddress(), new Backend("a", 0).server.getPort())) {
         var unusedRequests =
             relay.submit(() -> client.getInputStream().transferTo(server.getOutputStream()));
         var unusedResponses =
