@@ -17,7 +17,7 @@ module io.paceline.consul {
   requires io.netty.common;
   requires io.netty.handler;
   requires io.netty.transport;
-  requires jdk.net; // for the options of TCP keepalive
+  requires jdk.net; // for the TCP keepalive options
   requires org.slf4j;
 
   exports io.paceline.consul;

@@ -2,7 +2,7 @@
  * The links between datacenters. This module has no API: applications configure the links on {@code
  * Paceline.Builder}.
  */
-@SuppressWarnings("module") // Its users are compiled later.
+@SuppressWarnings("module") // The modules that use it are compiled later.
 module io.paceline.wan {
   requires static java.compiler; // for @Generated
   requires transitive io.paceline.gossip;

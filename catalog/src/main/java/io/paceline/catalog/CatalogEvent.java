@@ -3,7 +3,7 @@ package io.paceline.catalog;
 import com.google.auto.value.AutoValue;
 
 /**
- * An event of a watched service. A subscription starts with the full state ({@link Current}); each
+ * An event for a watched service. A subscription starts with the full state ({@link Current}); each
  * later event replaces the previous state of one instance. If the view's {@link Freshness} changes,
  * the full state is delivered again.
  */
@@ -25,7 +25,7 @@ public sealed interface CatalogEvent {
     public abstract ServiceView view();
   }
 
-  /** A change of one instance. */
+  /** A change to one instance. */
   abstract sealed class Change implements CatalogEvent {
     Change() {}
 

@@ -79,9 +79,9 @@ public interface ServiceCatalog {
   Subscription watch(String service, ServiceListener listener);
 
   /**
-   * Returns the current state of the whole catalog, without requesting any service. A service of
-   * Consul or of a linked datacenter is unknown in it unless another call has requested that
-   * service.
+   * Returns the current state of the whole catalog, without requesting any service. Services from
+   * Consul or a linked datacenter are unknown in the snapshot unless another call has requested
+   * them.
    */
   CatalogSnapshot snapshot();
 

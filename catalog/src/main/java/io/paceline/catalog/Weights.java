@@ -4,7 +4,7 @@ import com.google.auto.value.AutoValue;
 import io.paceline.common.validation.Arguments;
 
 /**
- * The share of traffic of an instance, as in Consul and in the weight field of SRV records (RFC
+ * An instance's share of the traffic, as in Consul and in the weight field of SRV records (RFC
  * 2782).
  */
 @AutoValue

@@ -23,7 +23,7 @@ public final class CatalogExample {
   public static void main(String[] args) throws Exception {
     try (Paceline paceline = Paceline.builder().bind("127.0.0.1:0").start()) {
       ServiceRegistry registry = paceline.registry(); // writes this member's instances
-      ServiceCatalog catalog = paceline.catalog(); // reads those of the whole cluster
+      ServiceCatalog catalog = paceline.catalog(); // reads the whole cluster's instances
 
       // The application reports the result of a TTL check. Paceline runs HTTP and TCP checks
       // itself.

@@ -46,7 +46,7 @@ final class HttpServerProcess implements AutoCloseable {
     Thread.currentThread().join(); // until it is killed
   }
 
-  /** Returns when the server has started and registered. */
+  /** Starts the server, and waits until it has registered. */
   static HttpServerProcess start(String name, String seed) throws IOException {
     Process process =
         new ProcessBuilder(

@@ -227,7 +227,8 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
   private void publish(WanEngine engine) {
     if (engine.datacenters() != datacenters || !freshness.isCurrent()) {
       datacenters = engine.datacenters();
-      freshness = Freshness.CURRENT; // after the list: readers take them in the other order
+      // Written after the list, because readers read them in the opposite order.
+      freshness = Freshness.CURRENT;
       listeners.forEach(Runnable::run);
     }
     names.expire();

@@ -111,7 +111,7 @@ final class CatalogNameResolver extends NameResolver {
         return; // the channel keeps its addresses
       }
     }
-    scheduling.channel().drain(); // not under the lock: it may call the channel
+    scheduling.channel().drain(); // outside the lock, because this may call the channel
   }
 
   /** Reads the catalog outside the synchronization context, where an exception would be fatal. */
@@ -161,7 +161,7 @@ final class CatalogNameResolver extends NameResolver {
     }
     NoInstanceException reason = chooser.noInstance();
     reason.setStackTrace(
-        new StackTraceElement[0]); // gRPC logs it, and it would show only the watch
+        new StackTraceElement[0]); // gRPC would log the stack trace, which shows only the watch
     return Status.UNAVAILABLE.withDescription(reason.getMessage()).withCause(reason);
   }
 

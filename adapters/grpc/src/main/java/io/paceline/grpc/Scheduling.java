@@ -17,7 +17,8 @@ record Scheduling(
     Executor blocking, SynchronizationContext channel, ScheduledExecutorService timer) {
 
   static Scheduling of(Args args) {
-    Executor offload = args.getOffloadExecutor(); // a channel always has one, others may not
+    // Channels always provide one, but other callers may not.
+    Executor offload = args.getOffloadExecutor();
     return new Scheduling(
         offload == null ? ForkJoinPool.commonPool() : offload,
         args.getSynchronizationContext(),

@@ -24,14 +24,14 @@ import javax.net.ssl.TrustManager;
  */
 final class NamedTlsClients {
   /*
-   * The JDK takes both the address and the name from a request's URI, and has no setting for a
-   * single request. So each name gets its own copy of the application's client.
-   * That also keeps a connection that was verified for one name from carrying calls to another.
+   * The JDK reads both the address and the name from a request's URI, and has no per-request
+   * override. Each name therefore gets its own copy of the application's client. That also keeps a
+   * connection that was verified for one name from carrying calls to another.
    *
-   * The JDK accepts a certificate that fits either the server name (SNI) or the engine's peer host.
-   * Both must be the service's name. Otherwise a catalog entry that points to a foreign host would
-   * pass with that host's own certificate. The client's parameters set the server name, which the
-   * JDK uses only if the URI has an IP address, and NamingContext sets the peer host.
+   * The JDK accepts a certificate that matches either the server name (SNI) or the engine's peer
+   * host. Both must be the service's name. Otherwise a catalog entry that points to an unrelated
+   * host would pass with that host's own certificate. The client's parameters set the server name,
+   * which the JDK uses only if the URI has an IP address, and NamingContext sets the peer host.
    */
 
   /** Limits the cache, because each client holds a thread until it is garbage collected. */

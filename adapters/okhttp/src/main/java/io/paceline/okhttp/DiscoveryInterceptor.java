@@ -134,7 +134,7 @@ public final class DiscoveryInterceptor {
         } catch (IOException e) {
           if (isAbandoned(chain.call(), begunNanos)
               || !(progress.isConnecting || progress.isSent)) {
-            throw e; // the application or one of its interceptors has ended the call
+            throw e; // the application or one of its interceptors aborted the call
           }
           next = retry(chain, progress, e);
         }

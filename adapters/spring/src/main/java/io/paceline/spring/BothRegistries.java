@@ -33,7 +33,7 @@ record BothRegistries(
 
   /** Returns the other registry's status, whose format the existing scripts expect. */
   @Override
-  @SuppressWarnings("TypeParameterUnusedInFormals") // Spring's signature
+  @SuppressWarnings("TypeParameterUnusedInFormals") // required by Spring's method signature
   public <T> T getStatus(Registration registration) {
     return other.getStatus(registration);
   }

@@ -166,7 +166,7 @@ final class CalledService {
   }
 
   /** Reports a discarded request for Spring's metrics, as Spring does after an empty response. */
-  @SuppressWarnings({"rawtypes", "unchecked"}) // Spring's signatures
+  @SuppressWarnings({"rawtypes", "unchecked"}) // required by Spring's method signature
   private void reportDiscarded(Request<?> request) {
     for (LoadBalancerLifecycle listener :
         LoadBalancerLifecycleValidator.getSupportedLifecycleProcessors(

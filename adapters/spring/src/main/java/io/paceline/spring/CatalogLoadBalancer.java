@@ -45,7 +45,7 @@ final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
   }
 
   @Override
-  @SuppressWarnings("rawtypes") // Spring's signature
+  @SuppressWarnings("rawtypes") // required by Spring's method signature
   public Mono<Response<ServiceInstance>> choose(Request request) {
     return Mono.defer(
         () -> {

@@ -11,7 +11,7 @@ import org.springframework.core.annotation.Order;
  * Tells the user which dependency to add when a configured feature needs libraries that this
  * adapter does not include (ADR 106).
  */
-@Order(0) // before the general advice for a StartupException
+@Order(0) // takes precedence over the generic StartupException analyzer
 final class MissingPartAnalyzer extends AbstractFailureAnalyzer<ClassNotFoundException> {
   private record Part(String purpose, String remedy, List<String> packages) {}
 

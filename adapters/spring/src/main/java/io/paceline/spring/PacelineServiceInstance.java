@@ -31,7 +31,7 @@ final class PacelineServiceInstance {
     return new DefaultServiceInstance(
         entry.node().name() + "/" + instance.id(),
         serviceId(instance.service(), catalog),
-        Names.urlHost(entry.address()), // Spring puts it into a URI as it is
+        Names.urlHost(entry.address()), // Spring inserts the host into a URI unchanged
         instance.port(),
         Boolean.parseBoolean(instance.meta().get(SECURE)),
         metadata(entry, remote));

@@ -92,7 +92,8 @@ public final class PacelineServiceRegistry implements ServiceRegistry<PacelineRe
 
   /** Returns the last status set, initially {@code UP}; {@code UNKNOWN} if not registered. */
   @Override
-  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Spring's signature
+  // Required by Spring's method signature.
+  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
   public <T> T getStatus(PacelineRegistration registration) {
     return (T) registered(registration).map(PacelineServiceRegistry::status).orElse(UNKNOWN);
   }

@@ -67,7 +67,7 @@ final class ReactorNettyTls extends SslContext implements Consumer<SslHandler> {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // Netty's signature
+  @SuppressWarnings("deprecation") // required by Netty's method signature
   public io.netty.handler.ssl.ApplicationProtocolNegotiator applicationProtocolNegotiator() {
     return settings.getSslContext().applicationProtocolNegotiator();
   }

@@ -61,7 +61,7 @@ final class ServletGatewayAttempts implements ProxyExchange {
           return response;
         } catch (ResourceAccessException e) {
           if (!CallAttempt.isConnectFailure(e) && hasUnreadBody(request)) {
-            throw e; // or any client could eject instances by aborting its uploads
+            throw e; // otherwise any client could eject instances by aborting its uploads
           }
           next = attempt.retryAfter(e, delivery).orElseThrow(() -> e);
         }

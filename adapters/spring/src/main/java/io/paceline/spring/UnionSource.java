@@ -201,7 +201,8 @@ final class UnionSource implements CatalogSource {
     }
 
     private void publish(ForeignListing next) {
-      next.addTo(own.snapshot().service(service)); // notes the joined processes even without calls
+      // Records which processes have joined, even when there are no calls.
+      next.addTo(own.snapshot().service(service));
       if (!next.equals(listing)) {
         listing = next;
         change(listings -> listings.put(key, next));

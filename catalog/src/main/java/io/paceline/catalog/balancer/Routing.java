@@ -102,7 +102,8 @@ public final class Routing {
     return Optional.ofNullable(preferred);
   }
 
-  @SuppressWarnings("unchecked") // a predicate only consumes; a wrapper would lose its equality
+  // Safe, since predicates only consume; a wrapper would break equals().
+  @SuppressWarnings("unchecked")
   private static Predicate<ServiceEntry> narrow(Predicate<? super ServiceEntry> filter) {
     return (Predicate<ServiceEntry>) requireNonNull(filter, "filter");
   }

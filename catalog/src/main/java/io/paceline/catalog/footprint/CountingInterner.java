@@ -71,7 +71,8 @@ final class CountingInterner<T> {
   }
 
   /** Releases one reference to an object returned by {@link #acquire}. */
-  @SuppressWarnings("ReferenceEquality") // an equal object outside the table has saved nothing
+  // Only the interned object counts as a saving, not an equal copy.
+  @SuppressWarnings("ReferenceEquality")
   void release(T value) {
     int first = bucket(hash(value));
     for (int slot = first; slot < first + BUCKET_SLOTS; slot++) {

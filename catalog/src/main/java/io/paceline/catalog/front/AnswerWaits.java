@@ -48,7 +48,7 @@ final class AnswerWaits {
     Wait wait = new Wait(new Key(service.map(Names::lowerCase), scope), new CompletableFuture<>());
     waits.add(wait);
     wait.ended().whenComplete((done, cancelled) -> waits.remove(wait));
-    if (!isPending.test(service, scope)) { // the answer has arrived before the wait was added
+    if (!isPending.test(service, scope)) { // the answer arrived before the waiter was added
       end(wait);
     }
     return SharedThreads.completeAfter(timeout, wait.ended(), null);

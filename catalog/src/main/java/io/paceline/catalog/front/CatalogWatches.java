@@ -54,7 +54,8 @@ final class CatalogWatches {
   @SuppressWarnings("CollectionUndefinedEquality") // each call has its own future
   CompletableFuture<Void> ready() {
     CompletableFuture<Void> ready = new CompletableFuture<>();
-    awaitingReady.add(ready); // before the checks, so that a concurrent change or close finds it
+    // Added before the checks, so that a concurrent change or close sees it.
+    awaitingReady.add(ready);
     var unused = ready.whenComplete((done, failure) -> awaitingReady.remove(ready));
     if (isReady(catalog.get())) {
       ready.complete(null);
@@ -94,7 +95,7 @@ final class CatalogWatches {
     if (snapshot == current) {
       return;
     }
-    current = snapshot; // before any wake-up: a watch that runs must find it
+    current = snapshot; // set before waking any watch, so that the watch sees it
     if (isReady(snapshot)) {
       endWaitsForReady(snapshot);
     }
@@ -143,7 +144,7 @@ final class CatalogWatches {
 
   private Watch start(Watch watch) {
     catchUp();
-    watches.add(watch); // before the first run, so that no snapshot falls between the two
+    watches.add(watch); // added before the first run, so that no snapshot is missed
     watch.task.wake();
     return watch;
   }

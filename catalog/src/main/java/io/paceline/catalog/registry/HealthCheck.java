@@ -40,7 +40,8 @@ public abstract class HealthCheck {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
   private static final Duration TIME_MIN = Duration.ofNanos(1);
-  private static final Duration TIME_MAX = Duration.ofDays(150 * 365); // fits a long of nanoseconds
+  // Fits in a long as nanoseconds.
+  private static final Duration TIME_MAX = Duration.ofDays(150 * 365);
   private static final int THRESHOLD_MAX = 1_000;
 
   HealthCheck() {}

@@ -48,7 +48,7 @@ public final class MemberNode {
     }
   }
 
-  /** Returns whether the first node is a member's, and the second is the same host in Consul. */
+  /** Returns whether the first node is a member, and the second is that member's node in Consul. */
   public static boolean isRegisteredAs(NodeEntry member, NodeEntry inConsul) {
     return isMember(member)
         && registrant(inConsul).filter(member.name()::equals).isPresent()

@@ -9,7 +9,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Supplies the services of the local datacenter to a {@code CatalogFront}. A source publishes
- * snapshots, and is told which services are in use. It has no watches, and makes no caller wait.
+ * snapshots, and is told which services are in use. It has no watches, and never makes a caller
+ * wait.
  *
  * <p>No method has a default, so a source that wraps another cannot forget to forward one.
  * Implementations are thread-safe, and no method blocks.

@@ -79,7 +79,7 @@ public final class CatalogActivity {
     return servers.sendTo(server, read).map(response -> response.headers().index().orElse(0));
   }
 
-  /** Takes the index from a probe, in case the blocking query waits at a server that hangs. */
+  /** Records the index from a probe, in case the blocking query is stuck on a hung server. */
   void onProbe(long found) {
     if (index != 0 && found != index) {
       changeTo(found);

@@ -71,7 +71,7 @@ public final class ChangeWatch implements AutoCloseable {
 
   private void startOver() {
     index = 0;
-    if (running.isOpen()) { // a backoff continues, in case every server is failing
+    if (running.isOpen()) { // any backoff stays in effect, in case every server is failing
       running.cancel();
       scheduleNext(0);
     }

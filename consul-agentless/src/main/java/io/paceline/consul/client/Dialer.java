@@ -237,7 +237,7 @@ final class Dialer {
       if (context.pipeline().last() instanceof ServerConnection) {
         context.fireExceptionCaught(cause);
       } else {
-        context.close(); // the failure of the handshake reports the cause
+        context.close(); // the handshake failure reports the cause
       }
     }
   }

@@ -56,7 +56,8 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private @Nullable Channel channel; // null until it is connected
   private @Nullable ScheduledFuture<?> expiry;
-  private @Nullable HttpResponse head; // of the final response; an interim one (1xx) is skipped
+  // Refers to the final response; interim (1xx) responses are skipped.
+  private @Nullable HttpResponse head;
   private boolean midPipeline;
   private boolean closed;
 

@@ -50,7 +50,8 @@ public final class ServerGroup implements AutoCloseable {
 
   private final ServerKind kind;
   private final ClientConfig config;
-  private final @Nullable HttpTransport transport; // a simulation has none, and forwards nothing
+  // Null in a simulation, which forwards no requests.
+  private final @Nullable HttpTransport transport;
   private final ConsulDriver driver;
   private final BlockingWait blockingWait;
   private final Optional<LookupToken> lookupToken;
@@ -418,7 +419,7 @@ public final class ServerGroup implements AutoCloseable {
             return reader.read(status, headers, body);
           });
     } catch (ConsulException e) {
-      if (!response.hasHead() && isServersFault(e)) { // a later failure may be the reader's
+      if (!response.hasHead() && isServersFault(e)) { // later failures may be caused by the reader
         onFailure(server, e);
       }
       throw e;
@@ -428,7 +429,8 @@ public final class ServerGroup implements AutoCloseable {
   public static ConsulException refusal(
       ConsulAddress server, ConsulRequest request, ConsulResponse response) {
     String text = server + " returned " + response.status() + " for " + request;
-    boolean denied = response.mentions("Permission denied"); // in a transaction it is a 409
+    // Transactions report an ACL denial as 409.
+    boolean denied = response.mentions("Permission denied");
     Kind kind = denied ? Kind.DENIED : response.failure();
     // Servers built with Go before 1.22 redirect a name such as "a//b", although it is escaped.
     if (response.status() / 100 == 3

@@ -82,7 +82,8 @@ final class WatchBudget {
           }
         },
         e -> {
-          if (e.kind() == Kind.DENIED || e.kind() == Kind.NOT_FOUND) { // only a proxy does that
+          // Only a proxy responds this way.
+          if (e.kind() == Kind.DENIED || e.kind() == Kind.NOT_FOUND) {
             set(0);
           }
         });

@@ -304,7 +304,7 @@ public final class WatchScheduler {
     if (!parked.contains(read)) {
       complete(read, response);
     } else if (read.hasChanged(response)) {
-      makeRoom(); // for the caller's next query, because what has changed may soon change again
+      makeRoom(); // for the caller's next query, because a recent change makes another one likely
       withdraw(read);
       enqueue(read);
     } else {

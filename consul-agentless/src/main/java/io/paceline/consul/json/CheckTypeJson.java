@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 @Unsupported(
     feature = Feature.TENANCY,
     fields = {"Namespace", "Partition"})
-@Ignored({"Token", "Shell", "OutputMaxSize"}) // no ACLs, no scripts, always 512 bytes
+// We have no ACLs or scripts, and output is always capped at 512 bytes.
+@Ignored({"Token", "Shell", "OutputMaxSize"})
 public record CheckTypeJson(
     @SerializedName(value = "CheckID", alternate = "ID") String id,
     String name,

@@ -54,7 +54,8 @@ final class LenientAdapters implements TypeAdapterFactory {
       JsonToken expected, Reading reading, @Nullable Object absent) {
     return new TypeAdapter<>() {
       @Override
-      @SuppressWarnings({"unchecked", "NullAway"}) // create() chose by T; Gson expects null
+      // create() picked the reader for T, and Gson expects null.
+      @SuppressWarnings({"unchecked", "NullAway"})
       public T read(JsonReader in) throws IOException {
         Object value = null;
         if (in.peek() == expected) {

@@ -84,7 +84,8 @@ final class MemberCopies {
   Set<String> owners(ServiceView originals, ServiceView copies) {
     Set<String> owners = new HashSet<>();
     originals.entries().forEach(original -> owners.add(original.node().name()));
-    for (ServiceEntry copy : copies.entries()) { // a member of Consul's pool has its node's name
+    // In Consul's LAN pool, the member name is the node name.
+    for (ServiceEntry copy : copies.entries()) {
       owners.add(InstanceIdentity.registrant(copy.node(), cluster).orElse(copy.node().name()));
     }
     return owners;

@@ -48,7 +48,7 @@ final class AllServices implements CatalogPart {
     } catch (IOException | IllegalStateException | JsonParseException e) {
       throw new ConsulException(Kind.BAD_RESPONSE, "not a list of nodes: " + e.getMessage(), e);
     }
-    if (dump.entries().isEmpty()) { // every datacenter has the service "consul"
+    if (dump.entries().isEmpty()) { // every datacenter has the "consul" service
       throw new ConsulException(Kind.DENIED, "the token cannot read any service");
     }
     previous = dump.entries();

@@ -210,7 +210,7 @@ final class BlockingQuery {
     long foundIndex = headers.index().orElse(entriesIndex);
     if (!needsConfirmation) { // this server may lag behind the index of a confirmation
       index = index.next(headers.index());
-    } else if (foundIndex < index.value()) { // the index is from before a loss of data
+    } else if (foundIndex < index.value()) { // the index predates a data loss
       index = ConsulIndex.START;
     }
     // A server fills in the headers before it blocks, and again only after a change.
@@ -268,7 +268,7 @@ final class BlockingQuery {
     fallBack();
     unknownToAgent |= isUnknownToAgent(failure);
     if (e.kind() != Kind.OVERLOADED || needsConfirmation) {
-      index = ConsulIndex.START; // the index is useless at another server, or at a restored one
+      index = ConsulIndex.START; // the index is meaningless on another server, or after a restore
     }
     needsConfirmation = false;
     long delayNanos = backoff.nextNanos();

@@ -176,7 +176,7 @@ public final class ConsulSource implements CatalogSource {
 
   @Override
   public Failover.Permission failover(String service) {
-    return Failover.Permission.DENIED; // Consul's ACLs have not admitted imported instances
+    return Failover.Permission.DENIED; // imported instances would bypass Consul's ACLs
   }
 
   @Override

@@ -70,7 +70,7 @@ final class ReadEngine {
   private ConsulAddress server;
   private boolean wasInContact;
   private boolean everythingWanted;
-  private boolean started; // with followAll, false until the whole catalog has arrived
+  private boolean started; // with followAll, false until the whole catalog has loaded
 
   /** Creates the engine, and starts it. */
   ReadEngine(

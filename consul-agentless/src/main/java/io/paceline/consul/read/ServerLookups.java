@@ -205,7 +205,7 @@ final class ServerLookups implements ForwardedLookups {
 
   private <T> CompletableFuture<T> submit(Supplier<Pending<T>> read) {
     Lookup<T> lookup = new Lookup<>(read);
-    open.add(lookup); // before the check, so that a concurrent close finds it
+    open.add(lookup); // added before the check, so that a concurrent close sees it
     if (closed) {
       lookup.abandon();
     } else {

@@ -99,7 +99,8 @@ final class SnapshotPublisher {
   }
 
   /** Applies a query's result and freshness. The result is null before the first response. */
-  @SuppressWarnings("ReferenceEquality") // comparing the contents would cost as much as showing
+  // Comparing the contents would cost as much as applying them.
+  @SuppressWarnings("ReferenceEquality")
   void show(String query, @Nullable Result result, Freshness now) {
     if (!now.equals(freshness.put(query, now))) {
       if (query.equals(ALL)) {

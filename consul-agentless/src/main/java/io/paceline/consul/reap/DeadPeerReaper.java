@@ -107,7 +107,7 @@ public final class DeadPeerReaper implements AutoCloseable {
     final Backoff backoff = Backoff.withFullJitter(RETRY_FIRST, RETRY_LONGEST, servers.random());
     Report report;
     long inspectAt = now();
-    long version = -1; // of its node; negative until the node is read
+    long version = -1; // the node's version; negative until the node is read
     long removeAt;
 
     Orphan(String member, Report report, int rank) {

@@ -59,7 +59,7 @@ final class NodeContent {
   private final NodeWriter writer;
   private final ConsulDriver driver;
 
-  private Map<String, ServiceInstance> registered = Map.of(); // as the application gave them
+  private Map<String, ServiceInstance> registered = Map.of(); // as registered by the application
   private NodeEntries wanted = NodeEntries.EMPTY;
   private final Map<String, ConsulToken> tokens = new HashMap<>(); // kept until the removal
   private final Map<String, Failure> failures = new LinkedHashMap<>(); // by action

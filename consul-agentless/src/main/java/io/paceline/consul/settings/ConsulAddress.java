@@ -84,7 +84,7 @@ public abstract class ConsulAddress {
       try {
         return ofUrl(new URI(text));
       } catch (URISyntaxException e) {
-        throw invalidUrl(e.getReason()); // its message would quote the password
+        throw invalidUrl(e.getReason()); // the cause's message would quote the password
       }
     }
     HostAndPort server = HostAndPort.parse(text, tls ? HTTPS_PORT : HTTP_PORT);

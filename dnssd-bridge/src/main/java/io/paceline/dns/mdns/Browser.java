@@ -116,7 +116,7 @@ final class Browser {
     var datagram = new DatagramPacket(packet, packet.length, from.address());
     try {
       cache.apply(new DNSIncoming(datagram).getAllAnswers());
-    } catch (IOException | RuntimeException e) { // JmDNS throws either for unusual names
+    } catch (IOException | RuntimeException e) { // JmDNS throws either exception for unusual names
       log.debug("could not decode an mDNS response from {}", from.address(), e);
     }
     return true;

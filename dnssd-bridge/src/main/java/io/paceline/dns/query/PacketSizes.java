@@ -63,7 +63,7 @@ final class PacketSizes {
     try {
       socket = Socket.newSocketDgram();
     } catch (ChannelException e) {
-      return 0; // no descriptor is left
+      return 0; // out of file descriptors
     }
     try {
       socket.connect(new InetSocketAddress(client, DISCARD_PORT));

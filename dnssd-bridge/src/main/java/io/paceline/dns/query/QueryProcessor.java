@@ -344,7 +344,7 @@ public final class QueryProcessor {
     int wanted = out.size() - start + response.sectionBytes + ednsBytes;
     int bytesMax = bytesMax(query, wanted, nowSeconds) - ednsBytes;
     if (!writer.write(response, out, start, bytesMax, response.limit, serial)) {
-      query.subnetScope = query.subnetSource(); // another client gets other instances
+      query.subnetScope = query.subnetSource(); // the subset of instances depends on the client
       double offset = subsetOffset.of(query, catalog.snapshot());
       writer.writeSubset(response, out, start, bytesMax, response.limit, offset, serial);
     }

@@ -40,7 +40,8 @@ final class BatchedUdpHandler extends UdpHandler {
     LinuxCalls.requestShortTimeSlices();
     int fd = LinuxCalls.dup(((UnixChannel) ctx.channel()).fd().intValue());
     if (fd < 0) {
-      ctx.channel().config().setAutoRead(true); // no descriptor is left, so Netty does the reading
+      // Out of file descriptors, so fall back to reading with Netty.
+      ctx.channel().config().setAutoRead(true);
       return;
     }
     Reader opened = new Reader(ctx, new FileDescriptor(fd));

@@ -93,7 +93,7 @@ final class ServerLoop {
    * @param reply takes ownership of the response
    */
   void complete(Deferred deferred, ByteBufAllocator allocator, Consumer<ByteBuf> reply) {
-    next = new DnsQuery(); // the outcome keeps the previous one
+    next = new DnsQuery(); // the deferred outcome now owns the previous query object
     complete(
         deferred, HostRecords.ALIASES_MAX, response -> reply.accept(response.toByteBuf(allocator)));
   }

@@ -126,7 +126,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
-    ReferenceCountUtil.release(batch); // left by an exception
+    ReferenceCountUtil.release(batch); // left over after an exception
     batch = null;
     received.release();
     received = Unpooled.EMPTY_BUFFER;

@@ -160,7 +160,7 @@ final class CatalogIndex {
     }
 
     /** Returns the elements of a source whose key has this prefix, ordered by key. */
-    @SuppressWarnings("ReferenceEquality") // an equal source merely has no differences
+    @SuppressWarnings("ReferenceEquality") // an equal but distinct source just yields an empty diff
     List<T> find(Collection<S> source, String prefix) {
       Version<S, T> version = last;
       if (version.source != source) {

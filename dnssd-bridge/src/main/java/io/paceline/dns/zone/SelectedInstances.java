@@ -78,7 +78,7 @@ record SelectedInstances(
   }
 
   private static List<Integer> weights(Shares selection) {
-    double most = 0; // share for a weight of 1, among instances at their full weight
+    double most = 0; // the share per unit of weight, for instances at their full weight
     double greatest = 0;
     double least = Double.MAX_VALUE;
     for (int i = 0; i < selection.size(); i++) {

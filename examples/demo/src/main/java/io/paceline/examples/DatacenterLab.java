@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.xbill.DNS.Type;
 
 /**
- * Three datacenters on one machine, each an agent with an instance of the service {@code web}. The
- * user stops instances and cuts links, and sees the DNS response in dc1 change.
+ * Runs three datacenters on one machine, each with one agent and one {@code web} instance. The user
+ * can stop instances and take links down, and watch the DNS response in dc1 change.
  */
 public final class DatacenterLab {
   private static final String HELP =
@@ -45,7 +45,7 @@ public final class DatacenterLab {
       System.err.println("the lab failed: " + e.getMessage());
       System.exit(1);
     }
-    System.exit(0); // ends the agents and the links
+    System.exit(0); // stops the agents and the links
   }
 
   private void run() throws IOException {

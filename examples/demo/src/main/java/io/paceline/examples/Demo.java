@@ -74,14 +74,14 @@ public final class Demo {
             + "agent --profile local --node peer-4 --bind 127.0.0.1:0 --dns 127.0.0.1:0"
             + " --http 127.0.0.1:0 --join "
             + peer.gossip());
-    Thread.currentThread().join(); // until Ctrl-C, which ends the peers, too
+    Thread.currentThread().join(); // runs until Ctrl-C, which also stops the peers
   }
 
   private static void command(String purpose, String command) {
     System.out.printf("  %-19s %s%n", purpose, command);
   }
 
-  /** In color on a terminal. */
+  /** Prints a step of the demo, in color if the output is a terminal. */
   private static void step(String text) {
     System.out.println(Ansi.AUTO.string("@|bold,cyan " + text + "|@"));
   }

@@ -26,13 +26,13 @@ final class DemoApplication implements AutoCloseable {
     Thread.currentThread().join(); // until it is killed
   }
 
-  /** Returns when it has registered its instance. */
+  /** Starts the application, and waits until it has registered its instance. */
   static DemoApplication start(String name, String seed, int port, String path) throws IOException {
     List<String> arguments = List.of(name, seed, String.valueOf(port), path);
     return new DemoApplication(DemoProcess.start(DemoApplication.class.getName(), arguments));
   }
 
-  /** Sends SIGKILL, and does not wait for the end of the process. */
+  /** Sends SIGKILL, without waiting for the process to exit. */
   void kill() {
     jvm.process().destroyForcibly();
   }

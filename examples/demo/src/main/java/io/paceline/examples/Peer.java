@@ -56,22 +56,22 @@ final class Peer implements AutoCloseable {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), dnsPort);
   }
 
-  /** {@code HOST:PORT}. */
+  /** Returns the HTTP address as {@code HOST:PORT}. */
   String http() {
     return http;
   }
 
-  /** 0 unless the agent can be a gateway. */
+  /** Returns the WAN port, or 0 if the agent is not a gateway candidate. */
   int wanPort() {
     return wanPort;
   }
 
-  /** What {@code paceline register --name … --port …} does. */
+  /** Registers a service, like {@code paceline register --name … --port …}. */
   void register(String service, int port) throws IOException {
     put("register", "{\"Name\":\"" + service + "\",\"Port\":" + port + "}");
   }
 
-  /** The same with {@code --attr path=…}. */
+  /** Registers a service with a path attribute, like {@code --attr path=…}. */
   void register(String service, int port, String path) throws IOException {
     String json = "{\"Name\":\"%s\",\"Port\":%s,\"Attributes\":{\"path\":\"%s\"}}";
     put("register", json.formatted(service, port, path));

@@ -14,7 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** A TCP relay on loopback that delays all data, and that can be cut. Thread-safe. */
+/** A loopback TCP relay that adds latency and can simulate a partition. Thread-safe. */
 final class SlowLink {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
@@ -24,7 +24,7 @@ final class SlowLink {
   private final List<Socket> sockets = new ArrayList<>(); // guarded by this
   private boolean cut; // guarded by this
 
-  /** Relays until the JVM ends. */
+  /** Starts a relay that runs until the JVM exits. */
   SlowLink(int targetPort, Duration roundTrip) throws IOException {
     this.targetPort = targetPort;
     this.delay = roundTrip.dividedBy(2);
@@ -35,7 +35,7 @@ final class SlowLink {
     return listener.getLocalPort();
   }
 
-  /** While the link is cut, every connection is closed. */
+  /** Takes the link down or restores it. While it is down, every connection is closed. */
   synchronized void setCut(boolean value) {
     cut = value;
     if (cut) {

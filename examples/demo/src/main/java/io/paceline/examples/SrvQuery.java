@@ -18,10 +18,12 @@ import org.xbill.DNS.Type;
 
 /** The demo's DNS queries for a service: SRV, and the TXT records that go with it. */
 record SrvQuery(InetSocketAddress server, String name) {
-  /** The first query loads classes on both sides: more than 2 s on a busy machine. */
+  /**
+   * The query timeout. The first query loads classes, which can take over 2 s on a busy machine.
+   */
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** The query for this record type as a command. */
+  /** Returns the equivalent {@code dig} command for this record type. */
   String digLine(int type) {
     return "dig @%s -p %s +short %s %s"
         .formatted(server.getAddress().getHostAddress(), server.getPort(), name, Type.string(type));

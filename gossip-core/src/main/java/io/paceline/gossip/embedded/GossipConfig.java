@@ -442,8 +442,8 @@ public abstract class GossipConfig {
 
     /**
      * Sets the network interface or CIDR block, such as {@code eth0} or {@code 10.0.0.0/8}, in
-     * which the node follows changes of this host's address. It is the one from which {@code bind}
-     * was selected, or {@code advertise} if the node is bound to a wildcard. Default: none.
+     * which the node follows changes of this host's address. This is the network from which {@code
+     * bind} was selected, or {@code advertise} if the node is bound to a wildcard. Default: none.
      */
     public abstract Builder network(String value);
 

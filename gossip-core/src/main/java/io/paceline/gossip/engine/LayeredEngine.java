@@ -286,7 +286,7 @@ public final class LayeredEngine implements GossipEngine {
   @Override
   public void onCommand(long nowNanos, Command command) {
     input(nowNanos, () -> execute(nowNanos, command));
-    onDeadline(nowNanos); // its broadcasts leave in the same batch
+    onDeadline(nowNanos); // its broadcasts are sent in the same batch
   }
 
   private void execute(long nowNanos, Command command) {

@@ -175,7 +175,8 @@ public final class LocalAddress {
    * Returns this host's name; absent if it cannot be found. Except on Linux, it may block for DNS.
    */
   public static Optional<String> hostName() {
-    Path linux = Path.of("/proc/sys/kernel/hostname"); // the JDK's method needs it to resolve
+    // The JDK method fails unless the name resolves.
+    Path linux = Path.of("/proc/sys/kernel/hostname");
     try {
       return Optional.of(
           Files.isReadable(linux)

@@ -17,8 +17,8 @@ public record Versions(
   public static final Versions UNKNOWN = new Versions(0, 0, 0, 0, 0, 0);
 
   /**
-   * The versions that Paceline announces. They match the Serf agent's: every memberlist version,
-   * and Serf protocol 5.
+   * The versions that Paceline announces. They match those of a Serf agent: every memberlist
+   * version, and Serf protocol 5.
    */
   public static final Versions SERF = new Versions(1, 5, 2, 2, 5, 5);
 

@@ -35,7 +35,7 @@ final class ExpressionCost {
 
   /**
    * Returns whether the count at this index may apply to a group. An empty quotation, {@code \Q\E},
-   * can stand between a group and its count.
+   * can appear between a group and its count.
    */
   private static boolean mayFollowGroup(String expression, int at) {
     return expression.startsWith(")", at - 1) || expression.startsWith("\\E", at - 2);

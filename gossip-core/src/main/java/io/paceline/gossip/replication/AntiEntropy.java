@@ -100,7 +100,8 @@ final class AntiEntropy {
 
   /** Asks a peer whose log is hidden here for the state of that log. */
   void askOwner(CatalogPeer owner, OwnerLog hidden) {
-    remind(owner); // an owner that has restarted without services publishes only on such a claim
+    // An owner that restarted without services publishes its log only in response to such a claim.
+    remind(owner);
     HashRange range = new HashRange(hidden.hash(), hidden.hash());
     transmitter.send(owner, new Summary(localName, List.of(range), List.of()));
   }

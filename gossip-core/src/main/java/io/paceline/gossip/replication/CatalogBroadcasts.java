@@ -169,7 +169,7 @@ final class CatalogBroadcasts {
       LogBlock block = current(broadcast);
       long bytes = block == null ? 0 : BlockPacker.bytes(block);
       if (block == null || bytes > CatalogLimits.PACKET_BYTES - HEAD_BYTES) {
-        newestFirst.remove(); // outdated, or only a stream would hold it
+        newestFirst.remove(); // outdated, or too large for a datagram
       } else if (bytes > left) {
         return blocks;
       } else {

@@ -27,8 +27,8 @@ sealed interface CatalogMessage {
    * The states of the sender's copies of some logs.
    *
    * @param ranges where the sender has no other logs than those listed
-   * @param completeness stated only in the response to a digest that asks; that summary lists every
-   *     log that may differ
+   * @param completeness stated only in the response to a digest that requests one; that summary
+   *     lists every log that may differ
    */
   record Summary(
       String sender, List<HashRange> ranges, List<LogState> logs, Completeness completeness)

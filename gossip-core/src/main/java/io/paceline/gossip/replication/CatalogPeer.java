@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param protocol its catalog protocol, from its tag {@value CatalogProtocol#TAG}; 0 if it does not
  *     have one, and then it is never sent anything
  * @param suspicion whether it is suspect
- * @param crashedNanos since when it is suspect, if there is evidence of a crash; else null
+ * @param crashedNanos when it became suspect, if there is evidence of a crash; otherwise null
  */
 public record CatalogPeer(
     String name,

@@ -278,7 +278,7 @@ final class OwnerLog {
 
   private boolean mergeWhole(LogBlock block) {
     if (block.to() < floor) {
-      return false; // older than tombstones that we forgot: it may list what they removed
+      return false; // the block predates dropped tombstones, so it may list removed records
     }
     boolean changed = block.floor() > floor || block.to() > upTo();
     raiseFloor(block.floor());
@@ -435,7 +435,7 @@ final class OwnerLog {
     if (before != null) {
       uncount(before);
       if (before.isTombstone()) {
-        byId.remove(record.id()); // so that a new registration comes last in their order
+        byId.remove(record.id()); // so that a new registration is ordered last
       }
     }
     byId.put(record.id(), record);

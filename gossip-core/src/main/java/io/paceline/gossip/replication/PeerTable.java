@@ -44,7 +44,8 @@ final class PeerTable {
       if (old == null) {
         return this;
       }
-      CatalogPeer owner = byAddress.get(old.address()); // another one may have taken it over
+      // Another peer may have taken over the address.
+      CatalogPeer owner = byAddress.get(old.address());
       return new Index(
           capable.without(name),
           incapable.without(name),

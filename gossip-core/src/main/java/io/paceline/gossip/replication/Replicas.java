@@ -199,7 +199,7 @@ final class Replicas {
     OwnerLog log = logs.get(peer.name());
     List<ServiceInstance> visible = visibleInstances(log);
     view.show(peer, peer.isCapable() ? visible : List.of());
-    if (log != null && !peer.isCapable()) { // its place was taken by a program without a catalog
+    if (log != null && !peer.isCapable()) { // replaced by a process without catalog support
       view.hideServices(peer.name(), visible);
       forget(log);
     }
@@ -288,7 +288,7 @@ final class Replicas {
     LogBlock decoded = decodeIfRoom(log, begins, block);
     Outcome outcome =
         decoded == null ? Outcome.REFUSED : merge(log == null ? newLog(block) : log, decoded);
-    account.resize(heapBytes()); // decoding has taken more than is kept
+    account.resize(heapBytes()); // decoding reserved more memory than the log retains
     return outcome;
   }
 

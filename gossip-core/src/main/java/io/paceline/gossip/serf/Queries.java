@@ -243,7 +243,7 @@ final class Queries {
     }
   }
 
-  // ---- responses of the application ----
+  // ---- application responses ----
 
   /*
    * The application may respond to a query once, until it times out. At the limit the oldest query

@@ -31,7 +31,8 @@ final class RecentIntents {
       byName.put(name, known);
       return false;
     }
-    byName.put(name, new Recent(leave, lTime, nowNanos)); // moves it to the end, as the youngest
+    // Moves it to the end, as the newest entry.
+    byName.put(name, new Recent(leave, lTime, nowNanos));
     if (byName.size() > namesMax) {
       byName.remove(byName.keySet().iterator().next());
     }

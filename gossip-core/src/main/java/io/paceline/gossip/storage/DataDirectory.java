@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>The keyring and its hash decide which key the node trusts, so they fail closed: see {@link
- * StoredKeys}. Any other damaged file does not prevent a start: its intact part is used, and the
+ * StoredKeys}. Any other damaged file does not prevent startup: its intact part is used, and the
  * file is preserved under another name. Oversized files are read only up to a limit. Not
  * thread-safe, but different files may be written by different threads.
  */
@@ -175,7 +175,7 @@ final class DataDirectory implements AutoCloseable {
       // services as another node's.
       Files.deleteIfExists(node.path());
       node.write(CheckedLines.format(List.of(encoded)));
-    } catch (IOException e) { // a full disk does not prevent a start
+    } catch (IOException e) { // a full disk must not prevent startup
       LOG.warn("could not write {}; retrying at the next start: {}", node.path(), e.toString());
     }
   }

@@ -66,7 +66,8 @@ final class RememberedPeers {
   StoredPeers remember(List<Member> peers, boolean current, boolean hasLeft, Instant now) {
     hadPeer |= !peers.isEmpty();
     if (left && current && !peers.isEmpty()) {
-      unseen.clear(); // it may have moved to another cluster, which must not meet the former one
+      // The node may have moved to another cluster, which must not merge with the old one.
+      unseen.clear();
       left = false;
     }
     if (current) {

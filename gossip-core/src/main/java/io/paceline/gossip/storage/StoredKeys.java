@@ -167,7 +167,7 @@ public final class StoredKeys implements KeyManager {
           directory.writeKeyring(ring, configuredHash);
           hashIsStale = false;
         }
-        directory.writeKeyring(next, ""); // one file, so all or nothing
+        directory.writeKeyring(next, ""); // a single file, so the write is atomic
       } catch (IOException e) {
         throw notStored(e);
       }

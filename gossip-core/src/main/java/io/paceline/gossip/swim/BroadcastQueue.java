@@ -138,7 +138,7 @@ public final class BroadcastQueue {
     while (next != null && packet.remaining() > 0) {
       if (next.bytes > packet.remaining()) {
         next = queue.ceiling(next.firstThatFits(packet.remaining()));
-        continue; // a full packet must not cost a walk through a long queue
+        continue; // avoids scanning a long queue when the packet is full
       }
       Broadcast after = queue.higher(next);
       packet.add(next.message, next.bytes);

@@ -33,7 +33,7 @@ import java.util.function.Supplier;
 final class CrashReports {
   /**
    * How many peers a report is forwarded to. Each member forwards it once, so it misses one member
-   * in e^16, which then has only the ordinary suspicion.
+   * in e^16. That member falls back to the ordinary suspicion.
    */
   private static final int FANOUT = 16;
 

@@ -83,8 +83,8 @@ final class EarlyPushPulls {
   /**
    * Returns whether to postpone the push/pull until the backlog of broadcasts has cleared. In a
    * large cluster, a push/pull costs as much as hundreds of broadcasts, and would have to be
-   * repeated while they are in progress. A member to which much of the cluster is new does not
-   * wait: it has just joined or was partitioned, so the broadcasts were not sent to it.
+   * repeated while they are in progress. A member that has just discovered much of the cluster does
+   * not wait: it has just joined or was partitioned, so the broadcasts were not sent to it.
    */
   private boolean awaitsBroadcasts() {
     return gossip.isBacklogged() && !core.isSmallCluster() && joins < core.clusterSize() / 4;

@@ -69,7 +69,7 @@ public final class MajorityCheck {
     this.pushPulls = pushPulls;
   }
 
-  /** Returns since when the local member has lacked a majority, or null if it is not isolated. */
+  /** Returns when the local member lost its majority, or null if it is not isolated. */
   public @Nullable Long isolatedSinceNanos() {
     return isolatedSinceNanos;
   }
@@ -142,7 +142,7 @@ public final class MajorityCheck {
     return !unchecked.isEmpty() || isolatedSinceNanos != null;
   }
 
-  /** Marks the member as isolated, and returns since when it has been. */
+  /** Marks the member as isolated, and returns when the isolation began. */
   private long isolate(long sinceNanos) {
     if (isolatedSinceNanos == null) {
       isolatedSinceNanos = sinceNanos;

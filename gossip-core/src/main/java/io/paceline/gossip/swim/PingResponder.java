@@ -109,7 +109,7 @@ final class PingResponder {
       core.out.reply(
           stream, new Ack(ping.seqNo(), Bytes.EMPTY, null, uptimeMillis(nowNanos, ping)));
       SwimMember sender = core.table.get(ping.sourceNode());
-      if (sender != null && !core.isLocal(sender.name())) { // it got no ack over UDP
+      if (sender != null && !core.isLocal(sender.name())) { // the sender got no ack over UDP
         paths.check(nowNanos, sender.address());
       }
     } else {

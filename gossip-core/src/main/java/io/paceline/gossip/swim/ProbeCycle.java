@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * by the end of the period, the member becomes suspect.
  *
  * <p>One round runs at a time. Rounds take longer for a distant member, and while local health is
- * degraded. One missed tick is made up for, because a failed round lasts until the next tick, and
- * would otherwise cost two intervals.
+ * degraded. The cycle catches up on one missed tick, because a failed round lasts until the next
+ * tick, and would otherwise cost two intervals.
  */
 final class ProbeCycle {
   private final SwimCore core;

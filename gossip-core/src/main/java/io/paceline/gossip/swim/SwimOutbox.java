@@ -22,8 +22,7 @@ public interface SwimOutbox {
 
   /**
    * Keep a stream open for as long as both sides want: it has no timeout, {@link #reply} does not
-   * close it, and it no longer counts against the limits of streams. The engine limits their
-   * number.
+   * close it, and it no longer counts against the stream limits. The engine limits their number.
    */
   void keepStream(StreamId stream);
 

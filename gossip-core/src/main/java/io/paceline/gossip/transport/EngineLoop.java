@@ -179,8 +179,7 @@ final class EngineLoop {
     endBatch();
   }
 
-  @SuppressWarnings(
-      "ReferenceEquality") // the engine's contract: the same object if nothing changed
+  @SuppressWarnings("ReferenceEquality") // the engine returns the same object if nothing changed
   private void publish(GossipEngine owned) {
     List<Member> members = owned.members();
     Member local = owned.localMember();

@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts faults by kind: those of peers and clients, and the bugs that they trigger. Each kind is
- * logged at once the first time and then at most every ten seconds, so that a remote party cannot
- * fill a disk. Thread-safe.
+ * Counts peer and client faults by kind, along with any bugs that they trigger. Each kind is logged
+ * at once the first time and then at most every ten seconds, so that a remote party cannot fill a
+ * disk. Thread-safe.
  *
  * <p>A kind consists only of constants, never of received text, so the number of kinds is bounded.
  */

@@ -177,7 +177,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
   public void channelRead(ChannelHandlerContext ctx, Object received) {
     ByteBuf in = (ByteBuf) received;
     try {
-      if (!complete) { // what follows a message is ignored
+      if (!complete) { // any bytes after the message are ignored
         onBytes(ctx, in);
       }
     } catch (WireFormatException e) {

@@ -110,7 +110,7 @@ final class PeerStreams implements PeerStream.Listener {
             if (!id.outgoing()) {
               open.put(id, stream);
             }
-            if (open.containsKey(id)) { // else the engine has closed it meanwhile
+            if (open.containsKey(id)) { // otherwise the engine has already closed it
               engine.onStream(nowNanos, id, message);
             }
           } finally {

@@ -177,7 +177,7 @@ public final class SeedResolver implements AutoCloseable {
         Found found = result.isDone() ? Found.NOTHING : find(seed);
         runOn(null);
         result.complete(found);
-      } catch (Exception | Error e) { // a provider is foreign code
+      } catch (Exception | Error e) { // a provider is application code, and may throw anything
         runOn(null);
         result.completeExceptionally(e);
       }

@@ -65,7 +65,7 @@ final class Lzw {
         write(bits);
       }
       byte[] compressed = Arrays.copyOf(out, size);
-      out = new byte[0]; // hold no large array longer than needed
+      out = new byte[0]; // don't retain a large array
       return compressed;
     }
 
@@ -213,7 +213,7 @@ final class Lzw {
         while (step()) {}
         return size == out.length ? out : Arrays.copyOf(out, size);
       } finally {
-        in = new byte[0]; // hold no large array longer than needed
+        in = new byte[0]; // don't retain a large array
         out = in;
       }
     }

@@ -54,7 +54,7 @@ final class MemberNames {
 
   private static boolean isPrintableAscii(byte[] bytes, int start, int length) {
     for (int i = start; i < start + length; i++) {
-      if (bytes[i] < 0x20 || bytes[i] == 0x7f) { // bytes of other characters are negative
+      if (bytes[i] < 0x20 || bytes[i] == 0x7f) { // non-ASCII bytes are negative
         return false;
       }
     }

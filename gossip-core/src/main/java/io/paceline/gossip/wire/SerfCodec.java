@@ -468,7 +468,7 @@ public final class SerfCodec {
     return new Event(event.name(), event.payload());
   }
 
-  // ---- filters of queries ----
+  // ---- query filters ----
 
   /*
    * The filters of a query.

@@ -20,7 +20,7 @@ public record WireOptions(
     boolean verifyIncoming,
     boolean verifyOutgoing) {
   public WireOptions {
-    Label unused = Label.of(label); // refuses one that is too long
+    Label unused = Label.of(label); // rejects a label that is too long
   }
 
   /** Returns the defaults of the Go peers: no label, no encryption, and compression on. */

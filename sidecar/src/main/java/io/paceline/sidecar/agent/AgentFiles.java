@@ -48,7 +48,7 @@ final class AgentFiles implements AutoCloseable {
   private final Map<String, PemTls> certificates;
   private final LoggingScheduler thread = new LoggingScheduler(new OwnedThreads("paceline-reload"));
 
-  // Written only on that thread.
+  // Written only on the reload thread.
   private volatile List<String> secretErrors = List.of();
   private volatile List<String> configErrors = List.of();
   private volatile Optional<String> diskProblem = Optional.empty();

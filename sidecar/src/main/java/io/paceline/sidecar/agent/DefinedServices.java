@@ -55,7 +55,7 @@ final class DefinedServices implements AutoCloseable {
   private final ScheduledExecutorService thread =
       new LoggingScheduler(new OwnedThreads("paceline-service-files"));
 
-  // Confined to that thread once it has started.
+  // Confined to the dedicated thread once it has started.
   private Set<String> checkIds = Set.of(); // registered checks that came from files
   private Set<String> serviceIds = Set.of(); // as of the last read of the files
   private @Nullable String seen;
@@ -150,7 +150,7 @@ final class DefinedServices implements AutoCloseable {
     }
     defined.forEach(this::register);
     all.nodeChecks().forEach(this::registerNodeCheck);
-    // The registry stores waiting changes together, and each write stores all services.
+    // The registry batches queued changes, which helps because each write stores all services.
     submitted.forEach(change -> await(change.what(), change.id(), change.done()));
     submitted.clear();
     serviceIds = defined.keySet();

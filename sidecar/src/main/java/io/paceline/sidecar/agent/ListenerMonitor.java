@@ -23,7 +23,7 @@ final class ListenerMonitor implements AutoCloseable {
 
   private static final long INTERVAL_SECONDS = 5;
 
-  /** Listens at another address, on the same port. A failure changes nothing. */
+  /** Rebinds to another address on the same port. On failure, the old listener stays open. */
   @FunctionalInterface
   interface Rebind {
     void to(InetAddress ip) throws IOException;

@@ -36,9 +36,9 @@ public final class MetricsApi {
   private final Supplier<Optional<String>> startupWait;
 
   /**
-   * Shows the metrics of the node, and those of the other components.
+   * Creates the endpoints for the metrics of the node and the other components.
    *
-   * @param catalog the one that clients read, with all its sources
+   * @param catalog the catalog that clients read, with all its sources
    * @param linksReady tells whether the links to other datacenters have finished starting
    * @param startupWait names a source of the agent's own services that has yet to be read
    */

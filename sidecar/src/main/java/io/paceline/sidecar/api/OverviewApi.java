@@ -39,7 +39,7 @@ public final class OverviewApi {
   /**
    * Creates the endpoint.
    *
-   * @param catalog the one that clients read, with all its sources
+   * @param catalog the catalog that clients read, with all its sources
    * @param encrypted whether the agent has a gossip key
    * @param problems what is wrong with this agent itself, apart from its catalog and its gossip
    */
@@ -128,7 +128,8 @@ public final class OverviewApi {
         node.warnings(),
         failures,
         history.down().stream()
-            .filter(one -> snapshot.service(one.service()).isAbsent()) // Consul may have one
+            // Skip services that still have an instance in Consul.
+            .filter(one -> snapshot.service(one.service()).isAbsent())
             .map(one -> new DownJson(one.service(), one.node(), one.since().toString()))
             .toList(),
         json(history.lost()),

@@ -59,7 +59,7 @@ public final class ServiceMetrics {
   /**
    * Returns the metrics of the services that this agent reports.
    *
-   * @param catalog the one that clients read, which may have more instances from Consul
+   * @param catalog the catalog that clients read, which may have more instances from Consul
    */
   public static List<Metric> of(GossipNode node, ServiceHistory history, CatalogFront catalog) {
     List<String> agents =

@@ -28,7 +28,8 @@ final class OutOfMemoryExit extends AppenderBase<ILoggingEvent> {
 
   private static final byte[] MESSAGE =
       Journal.asError("out of memory; exiting. Give the agent a larger heap.\n").getBytes(US_ASCII);
-  private static final int STATUS = ExitCode.UNAVAILABLE.status(); // the same as the JVM's
+  // The exit status that the JVM uses.
+  private static final int STATUS = ExitCode.UNAVAILABLE.status();
   private static final int PROBE_PIECES = 32;
   private static final int PROBE_PIECE_BYTES = 64 << 10;
 

@@ -128,7 +128,7 @@ public final class PacelineCommand implements Runnable {
 
   private static CommandLine commandLine(List<Class<?>> subcommands) {
     CommandLine commandLine = new CommandLine(new PacelineCommand());
-    // A reference to a method of picocli would keep its class out of the launcher's archive.
+    // A method reference to picocli would keep its class out of the launcher's CDS archive.
     for (Class<?> subcommand : subcommands) {
       commandLine.addSubcommand(subcommand);
     }

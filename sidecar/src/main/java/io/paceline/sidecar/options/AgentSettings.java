@@ -220,7 +220,7 @@ public final class AgentSettings {
               "'json' writes one object per line, with the fields '@timestamp', '@level',"
                   + " '@module', '@message' and 'stacktrace'.");
 
-  // Only Consul's keys set the following, so they have no flags.
+  // The following settings come only from Consul configuration keys, so they have no flags.
 
   static final Setting<List<String>> MORE_DNS = ofConsul("addresses.dns", list("ADDRESS"));
   static final Setting<List<String>> MORE_HTTP = ofConsul("addresses.http", list("ADDRESS"));

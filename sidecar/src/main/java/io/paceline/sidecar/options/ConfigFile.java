@@ -105,8 +105,8 @@ final class ConfigFile {
   }
 
   /**
-   * Returns whether this is one of Consul's keys that has a meaning in our file. A {@code data_dir}
-   * that was copied from Consul's file must not become the directory that we write.
+   * Returns whether this Consul key is also accepted in our file. A {@code data_dir} copied from a
+   * Consul configuration must not become the directory that we write to.
    */
   private static boolean isOfConsul(String key) {
     return ConsulKeys.isSection(key)

@@ -373,7 +373,7 @@ final class ConsulSettings {
         consul.text("acl.tokens.config_file_service_registration").or(() -> byDefault));
   }
 
-  // Consul's data directory, which is only read.
+  // Consul's data directory, which we never write to.
 
   private void inspectDirectories() {
     Path variables = Path.of(effective(AgentSettings.CONSUL_CONFIG_DIR).get(0), "consul.env");

@@ -80,7 +80,7 @@ public record HostAgent(InetSocketAddress address, Optional<Path> certificate) {
         .map(address -> Variables.withConsulScheme(address, environment::get));
   }
 
-  /** Returns whether a connection to the target would arrive at a listener of this host. */
+  /** Returns whether a connection to the target would arrive at a listener on this host. */
   static boolean reaches(HostAndPort target, String listener, int defaultPort) {
     try {
       InetSocketAddress own = LocalAddress.parse(listener, LocalAddress.loopback(defaultPort));

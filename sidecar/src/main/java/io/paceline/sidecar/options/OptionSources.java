@@ -68,8 +68,8 @@ public final class OptionSources {
   }
 
   /**
-   * Takes the servers from {@code CONSUL_HTTP_ADDR}. A shell often has that variable for other
-   * programs, so it never applies silently, and never turns TLS off.
+   * Takes the servers from {@code CONSUL_HTTP_ADDR}. That variable is often set for other programs,
+   * so it never applies silently, and never turns TLS off.
    */
   private void inheritServers(Map<String, String> environment, ConsulValues keys) {
     Optional<String> url = HostAgent.consulAddress(environment);

@@ -40,7 +40,7 @@ final class TestNetwork implements AutoCloseable {
   synchronized void separate(List<PeerAddress> side) {
     int number = ++lastSide;
     side.forEach(node -> sides.put(node, number));
-    notifyAll(); // nodes of different sides may be together now
+    notifyAll(); // nodes that were partitioned may now be on the same side
   }
 
   synchronized void heal() {
@@ -76,6 +76,6 @@ final class TestNetwork implements AutoCloseable {
       relays.clear();
       heal();
     }
-    open.forEach(StreamRelay::close); // without the lock, which their threads need
+    open.forEach(StreamRelay::close); // outside the lock, because the relay threads need it
   }
 }

@@ -80,7 +80,7 @@ final class Exports {
     directories.remove(topic);
   }
 
-  @SuppressWarnings("ReferenceEquality") // the catalog's contract
+  @SuppressWarnings("ReferenceEquality") // the catalog returns the same object if nothing changed
   void onCatalog(CatalogSnapshot snapshot) {
     CatalogSnapshot before = catalog;
     Freshness freshness = snapshot.freshness();

@@ -209,7 +209,7 @@ final class ImportedServices {
     count(counts, before, -1);
     count(counts, one.freshness, 1);
     if (isOld(before) != isOld(one.freshness)) {
-      show(one, Copy.EMPTY); // every instance gets or loses its mark
+      show(one, Copy.EMPTY); // every instance's stale flag changes
     }
     show(one, one.upstream.topic.copy());
     one.atOrigin = datacenter.atOrigin(one.shown, one.atOrigin);

@@ -105,7 +105,7 @@ public final class WanEngine {
   private final Standby standby;
   private final Links links;
 
-  // The parts read these through LocalMember.
+  // The engine's components read these fields through LocalMember.
   private LanPool pool;
   private FailoverPolicy policy;
   private Role role = Role.MEMBER;
@@ -382,7 +382,7 @@ public final class WanEngine {
 
   private void changePool(LanPool next) {
     LanPool before = pool;
-    if (next.localId() != before.localId()) { // another address or datacenter
+    if (next.localId() != before.localId()) { // the address or the datacenter has changed
       links.closeAll();
     }
     if (!next.datacenter().equals(before.datacenter())) {

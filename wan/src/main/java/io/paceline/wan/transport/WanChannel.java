@@ -194,7 +194,7 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
 
   private void onChallenge(Channel from, byte[] frame) throws WireFormatException {
     poolFrames.onChallenge(frame);
-    if (admitted) { // dialed: its own challenge came first
+    if (admitted) { // the dialing side has already sent its challenge
       sendEarly();
     } else {
       write(from, poolFrames.challenge());

@@ -181,7 +181,8 @@ public final class WanDriver implements Executor, AutoCloseable {
   @Override
   public void close() {
     try {
-      loop.submit(() -> {}).awaitUninterruptibly(DRAIN_MILLIS); // the last removals may be due
+      // The final removals may still need to be sent.
+      loop.submit(() -> {}).awaitUninterruptibly(DRAIN_MILLIS);
     } catch (RejectedExecutionException e) {
       LOG.debug("the node is already closed");
     }

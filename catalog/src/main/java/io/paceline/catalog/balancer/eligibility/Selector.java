@@ -305,7 +305,8 @@ public final class Selector {
   }
 
   private static long warmUpMillis(ServiceInstance instance) {
-    long seconds = Math.min(instance.warmUp().toSeconds(), 31_536_000L); // a year, against overflow
+    // Capped at a year to avoid overflow.
+    long seconds = Math.min(instance.warmUp().toSeconds(), 31_536_000L);
     return seconds * 1_000 + instance.warmUp().toMillisPart();
   }
 }

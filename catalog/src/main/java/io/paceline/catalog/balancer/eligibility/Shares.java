@@ -91,8 +91,8 @@ public final class Shares {
   }
 
   /**
-   * Returns when a drain, a warm-up or new round trips change the shares; {@link Long#MAX_VALUE} if
-   * only a change of the catalog does.
+   * Returns when the shares expire because of a drain, a warm-up or new RTT estimates, or {@link
+   * Long#MAX_VALUE} if they stay valid until the catalog changes.
    */
   public long validUntilEpochMillis() {
     return validUntilEpochMillis;

@@ -414,7 +414,8 @@ public final class Balancer {
 
   /** Only one thread renews the state at a time, so that no observations are lost. */
   private synchronized State renew() {
-    long changes = ejectionChanges.get(); // first: a change during this method must not be missed
+    // Read this first, so that a concurrent change is not missed.
+    long changes = ejectionChanges.get();
     CatalogSnapshot snapshot = catalog.snapshot();
     List<Origin> origins = Origin.allOf(service, snapshot);
     Freshness anywhere = snapshot.freshness(service);

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt of a request, at one instance. It counts as outstanding until it ends. End it when
+ * One attempt to send a request to an instance. It counts as outstanding until it ends. End it when
  * the response begins, so that a long stream does not look like a hung instance. An attempt only
  * observes: it has no timer, and never aborts a request. Thread-safe.
  */

@@ -18,16 +18,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class InstanceLoad {
   /*
-   * The cost is the number of calls that the instance would then have, times how much worse it
-   * certainly is than the service's other instances: in errors, in the duration of its calls, and
-   * in how long it has been silent.
+   * The cost is the number of calls that the instance would then have, multiplied by how much worse
+   * it is than the service's other instances in error rate, latency and time without a response.
+   * Only significant differences count. The strategy takes the lowest cost, so the smallest
+   * difference would give all calls to one instance. Therefore a factor is exactly 1 until the
+   * difference is too large to be chance, and similar instances are used round robin. No factor is
+   * below 1, so an instance that answers quickly with nonsense is not rewarded.
    *
-   * "Certainly" matters. The strategy takes the lowest cost, so the smallest difference would give
-   * all calls to one instance. Therefore a factor is exactly 1 until the difference is too large to
-   * be chance, and similar instances are used round robin. No factor is below 1, so an instance
-   * that answers quickly with nonsense is not rewarded.
-   *
-   * An instance that is avoided gets no calls that could clear it, so it gets trial calls:
+   * An instance that is avoided gets no calls that could show its recovery, so it gets trial calls:
    *
    * - A call that is overdue may be long, or the instance may hang. One trial tells them apart. If
    *   it succeeds, the long call no longer counts as load. If it is overdue too, the instance is
@@ -35,8 +33,8 @@ final class InstanceLoad {
    * - Any instance gets a trial 25 s after its last error, its last slow call, or its last call of
    *   any kind. A good response then clears the evidence against it.
    *
-   * During overload all costs are equal, which gives round robin. Avoiding a faulty instance
-   * would only make the queues of the working ones grow, until their calls time out too.
+   * During overload all costs are equal, which gives round robin. Avoiding a faulty instance would
+   * only make the queues of the working ones grow, until their calls time out too.
    *
    * The constants were chosen with the simulator: see docs/explanation/load-balancing.md.
    */
@@ -127,7 +125,7 @@ final class InstanceLoad {
   private volatile long heldSinceNanos;
 
   // Guarded by this.
-  private final Set<Call> running = new LinkedHashSet<>(); // without the long ones
+  private final Set<Call> running = new LinkedHashSet<>(); // excludes long-running calls
   private final Ejection ejection;
   private long lastBegun;
   private long lastAnswered;

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A service's instances with their loads and ejections at one moment, and the candidates that
- * follow from them. All work that grows with the service is done here, once for each change.
- * Thread-safe.
+ * follow from them. All work that scales with the number of instances is done here, once per
+ * change. Thread-safe.
  *
  * <p>An ejected instance counts as unhealthy. That one rule moves calls out of a subset, a zone and
  * a datacenter.
@@ -191,7 +191,8 @@ final class Roster {
     long first = 0;
     for (List<Chosen> datacenter : instances.values()) {
       for (Chosen instance : datacenter) {
-        instance.load().ejectIfHung(atNanos); // instances that hang together cost one roster
+        // Instances that hang at the same time cause only one rebuild.
+        instance.load().ejectIfHung(atNanos);
         long left = instance.load().ejectionLeftNanos(atNanos);
         if (left > 0) {
           ejected.put(Identity.of(instance.entry()), instance.load());

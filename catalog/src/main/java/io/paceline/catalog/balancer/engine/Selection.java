@@ -66,8 +66,9 @@ public final class Selection {
   }
 
   /**
-   * Returns when a drain, a warm-up, the end of an ejection or new round trips change this
-   * selection. It is absent if only a change of the catalog or a new ejection does.
+   * Returns when this selection expires because of a drain, a warm-up, the end of an ejection or
+   * new RTT estimates. Returns empty if it stays valid until the catalog changes or an instance is
+   * ejected.
    */
   public Optional<Instant> validUntil() {
     return validUntilEpochMillis == Long.MAX_VALUE

@@ -262,7 +262,8 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
         calls.add(call);
         changes.putAll(draft.changed());
         services = services.with(draft.changed());
-      } catch (Throwable e) { // the caller's code; even an Error belongs to the caller
+      } catch (Throwable e) {
+        // This runs the caller's code, so even an Error is passed to the caller.
         call.fail(e);
       }
     }
@@ -327,7 +328,7 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
           RegistryLog.onChange(id, before, now);
         });
     replace(latest);
-    batch.calls.forEach(pending::remove); // stored: close() must not fail them
+    batch.calls.forEach(pending::remove); // already stored, so close() must not fail these calls
     publish(batch.modified, reservation::publish)
         .whenComplete((ok, failure) -> batch.calls.forEach(call -> call.complete(failure)));
   }

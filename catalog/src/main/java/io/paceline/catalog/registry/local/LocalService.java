@@ -112,7 +112,7 @@ record LocalService(
     for (CheckReport given : described.checks()) {
       boolean ofNode = given.isNodeCheck() && described.externalNode().isEmpty();
       if (!ofNode && !running.contains(given.id())) {
-        results.add(given); // of a check that runs elsewhere
+        results.add(given); // the result of a check that runs elsewhere
       }
     }
     wanted.forEach(check -> results.add(result(check)));

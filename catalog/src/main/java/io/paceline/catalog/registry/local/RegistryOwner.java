@@ -46,7 +46,7 @@ public interface RegistryOwner {
 
   /**
    * Publishes services that need no reservation because they were admitted before: they have new
-   * results of checks, or are restored. Publications take effect in the order of the calls.
+   * check results, or are restored. Publications take effect in the order of the calls.
    *
    * @return completes when every reader at this node sees them
    */

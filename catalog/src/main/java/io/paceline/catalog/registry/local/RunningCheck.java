@@ -263,9 +263,11 @@ final class RunningCheck {
   // Probes and callbacks.
 
   private void run() {
-    nextRun = timer.schedule(delayNanos(), this::run); // first, so that no failure ends the check
+    // Do this first, so that a failure cannot stop the check.
+    nextRun = timer.schedule(delayNanos(), this::run);
     if (busy) {
-      if (awaited == null) { // else it is still within a timeout that exceeds the interval
+      // A run that is still awaited is within its timeout, which may exceed the interval.
+      if (awaited == null) {
         onResult(CheckResult.critical("the previous run has not ended yet"));
       }
     } else if (source instanceof Probe probe) {
@@ -341,7 +343,8 @@ final class RunningCheck {
     try {
       return requireNonNullElse(run.get(), CheckResult.critical("the callback returned null"));
     } catch (ExecutionException | InterruptedException e) {
-      if (e.getCause() instanceof Error error) { // its message alone does not locate it
+      // Log the stack trace, because the message alone does not locate the error.
+      if (e.getCause() instanceof Error error) {
         LOG.error("{} threw an error; marking the check as critical", check, error);
       }
       return CheckResult.critical(reason(requireNonNullElse(e.getCause(), e)));

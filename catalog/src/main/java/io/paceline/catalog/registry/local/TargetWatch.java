@@ -66,7 +66,7 @@ final class TargetWatch {
     }
     held = null;
     if (end == WatchEnd.LOST) {
-      runsToSkip = 1; // the run that follows at once, so that a server cannot cause a loop
+      runsToSkip = 1; // skips the immediate rerun, so that a server cannot cause a loop
       onLost.run();
     } else {
       runsToSkip = runsBetweenTries - 1;

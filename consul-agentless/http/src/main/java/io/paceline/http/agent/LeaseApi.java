@@ -146,7 +146,7 @@ public final class LeaseApi {
   }
 
   /** Removes an instance unless its application reconnects. The TTL check is the fallback. */
-  @SuppressWarnings("ReferenceEquality") // A later renewal has another future.
+  @SuppressWarnings("ReferenceEquality") // Each renewal has its own future, so compare by identity.
   private CompletableFuture<Void> expire(
       ScopedRegistry scoped, String id, CompletableFuture<HttpReply> reply) {
     return SharedThreads.completeAfter(RECONNECT_TIME, new CompletableFuture<Boolean>(), true)

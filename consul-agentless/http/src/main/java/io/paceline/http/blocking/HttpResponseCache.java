@@ -58,7 +58,7 @@ final class HttpResponseCache {
     }
     HttpReply reply = read.apply(call);
     if (catalog.snapshot().version() != before.version() || !current.equals(inputs.apply(before))) {
-      return new Response(reply, null); // they changed during the read
+      return new Response(reply, null); // the inputs changed during the read
     }
     Response response = new Response(reply, current);
     // Don't cache round-trip order or the age of stale data: both change without notice.

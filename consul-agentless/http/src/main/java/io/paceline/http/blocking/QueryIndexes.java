@@ -38,7 +38,7 @@ public final class QueryIndexes {
     this.account = heap.open(HeapShare.HTTP_INDEXES, BYTES_MAX);
   }
 
-  /** The response with its index. */
+  /** Returns the response with its index header added. */
   HttpReply indexed(HttpCall call, HttpReply reply) {
     boolean isStale = reply.headers().containsKey(BlockingQueries.STALE_HEADER);
     long index = index(call, ContentHash.of(reply.body()), isStale);

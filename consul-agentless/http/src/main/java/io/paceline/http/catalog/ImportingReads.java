@@ -36,7 +36,8 @@ public final class ImportingReads {
       if (!call.has("index")) {
         return reply;
       }
-      if (scope == Scope.LINKED) { // as for one service, an import may begin while it is held
+      // As with a single service, an import may start while the query is blocked.
+      if (scope == Scope.LINKED) {
         reply =
             reply.exceptionallyCompose(
                 unknown -> after(agent.services().loadAll(scope), call, read));

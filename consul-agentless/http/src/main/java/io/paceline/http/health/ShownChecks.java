@@ -66,7 +66,8 @@ public final class ShownChecks {
               : timed(CheckJson.of(entry.instance(), outputs.newest(entry, check))));
     }
     boolean known = checks.stream().anyMatch(check -> check.checkId().equals(SERF_HEALTH.id()));
-    if (!known && isMember(entry.node())) { // Consul's instances bring their own
+    // Instances from Consul already include their node checks.
+    if (!known && isMember(entry.node())) {
       checks.add(CheckJson.ofNode(entry.node().name(), SERF_HEALTH));
     }
     checks.sort(ORDER);

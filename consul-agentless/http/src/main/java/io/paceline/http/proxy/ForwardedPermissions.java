@@ -69,7 +69,7 @@ final class ForwardedPermissions {
       }
       return true;
     } catch (IOException | IllegalStateException e) {
-      return false; // Consul may read it differently
+      return false; // Consul might parse the body differently
     }
   }
 }

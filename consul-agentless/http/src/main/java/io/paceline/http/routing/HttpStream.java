@@ -83,7 +83,7 @@ public final class HttpStream {
   public void abort() {
     synchronized (this) {
       aborted = true;
-      parts.clear(); // or a client that does not read would keep its connection
+      parts.clear(); // otherwise a client that stops reading would keep its connection open
     }
     end();
   }

@@ -40,7 +40,8 @@ final class HostGuard {
     if (host.equalsIgnoreCase("localhost")) {
       return own.isLoopbackAddress() || own.isAnyLocalAddress();
     }
-    InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host); // never asks DNS
+    // Never does a DNS lookup.
+    InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
     if (literal != null) {
       return admits(literal);
     }

@@ -51,7 +51,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private final RequestReader reader;
   private final ResponseBudget responses;
   private final ReadDeadline deadline;
-  private final AtomicInteger streams; // of all connections
+  private final AtomicInteger streams; // shared by all connections
   private final Faults faults;
 
   private final Deque<Received> queue = new ArrayDeque<>();
@@ -210,7 +210,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private void resume(ChannelHandlerContext ctx, boolean sent) {
     if (sent) {
-      ctx.executor().execute(() -> answerNext(ctx)); // a flush within a flush would not write
+      ctx.executor().execute(() -> answerNext(ctx)); // a reentrant flush would not write anything
     } else {
       ctx.close();
     }

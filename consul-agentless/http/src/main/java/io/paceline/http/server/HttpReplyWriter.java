@@ -19,7 +19,7 @@ import io.paceline.http.routing.HttpReply;
 
 /**
  * Writes a complete response within the {@link ResponseBudget}. Netty copies what it is given, so a
- * large body is written in parts, each when the socket has taken the one before. Used on the
+ * large body is written in parts, each after the socket has accepted the previous one. Used on the
  * connection's event loop only.
  */
 final class HttpReplyWriter {
@@ -98,7 +98,7 @@ final class HttpReplyWriter {
             sent.setFailure(done.cause());
           } else if (rest.isReadable()) {
             budget.onProgress(ctx.channel());
-            ctx.executor().execute(this::writeParts); // a flush within a flush would not write
+            ctx.executor().execute(this::writeParts); // a reentrant flush would not write anything
           } else {
             sent.setSuccess();
           }

@@ -155,7 +155,7 @@ public final class HttpServer implements AutoCloseable {
    */
   public static HttpServer startForMetrics(
       InetSocketAddress address, HttpHandler handler, Faults faults) throws IOException {
-    HeapBudget heap = new HeapBudget(); // clients of the API must not displace the probes
+    HeapBudget heap = new HeapBudget(); // API clients must not crowd out the probes
 
     return new HttpServer(
         Protocol.METRICS,

@@ -25,8 +25,8 @@ import java.util.regex.Pattern;
  */
 public final class HttpTokens {
   /*
-   * A secret has 256 random bits, so a plain hash cannot be reversed, and the time of a lookup
-   * reveals at most a part of a hash.
+   * A secret has 256 random bits, so a plain hash cannot be reversed, and lookup timing leaks at
+   * most part of a hash.
    */
 
   public static final HttpTokens NONE = new HttpTokens(Map.of());

@@ -57,11 +57,11 @@ final class RequestReader {
   private final FairBudget<InetAddress> memory;
   private final InetAddress client;
 
-  private @Nullable HttpCall call; // without its body, while that is read
+  private @Nullable HttpCall call; // the request whose body is being read
   private boolean keepAlive;
   private BooleanSupplier tokenIsCurrent = () -> false;
   private ByteArrayOutputStream body = new ByteArrayOutputStream(0);
-  private int taken; // bytes of the budget, for all requests of this connection
+  private int taken; // bytes charged for all of this connection's requests
 
   // Non-body bytes read after and before the most recently decoded request head.
   private long headBytes;
@@ -213,9 +213,9 @@ final class RequestReader {
     return !ended;
   }
 
-  /** Returns the {@link #heapBytes} of a body that is no longer needed to the budget. */
+  /** Releases a body's {@link #heapBytes} back to the budget once the body is no longer needed. */
   void release(int bodyBytes) {
-    int bytes = Math.min(taken, bodyBytes); // nothing after the connection was closed
+    int bytes = Math.min(taken, bodyBytes); // zero once the connection is closed
     taken -= bytes;
     memory.release(client, bytes);
   }
@@ -227,7 +227,7 @@ final class RequestReader {
   }
 
   /**
-   * Brings the target into origin form (RFC 9112 section 3.2).
+   * Converts the request target to origin form (RFC 9112 section 3.2).
    *
    * <p>The authority of an absolute target replaces the {@code Host} header, as section 3.2.2
    * requires. Repeated slashes at the start, from a base URL that ends with one, count as one.

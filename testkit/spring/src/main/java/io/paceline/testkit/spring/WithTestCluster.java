@@ -30,6 +30,7 @@ import org.springframework.test.context.TestPropertySource;
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(ApplicationClusterExtension.class)
 @Import(IsolationRegistrar.class)
-@TestPropertySource(properties = "paceline.join=") // without it, a test runs no customizer
+// Without this property, tests skip the customizers.
+@TestPropertySource(properties = "paceline.join=")
 @ResourceLock("io.paceline.testkit.spring.WithTestCluster")
 public @interface WithTestCluster {}
