@@ -52,9 +52,7 @@ public final class BalancerReport {
   private void picks() throws RunnerException {
     Collection<RunResult> results = run(PickBenchmark.class);
     head("a pick, ns | 3 instances | 2000 instances | ratio (goal: at most 4)");
-    for (String pick : List.of("underLoad", "byKey", "withPreference", "armeria")) {
-      row(pick, nanos(results, pick, "3"), nanos(results, pick, "2000"));
-    }
+    cpuRows(results, "pick");
   }
 
   private void requests() throws RunnerException {
@@ -68,8 +66,8 @@ public final class BalancerReport {
       double requests = total(result, "requests");
       row(
           result.getParams().getParam(parameter),
-          total(result, "plainNanos") / requests,
-          total(result, "pacelineNanos") / requests);
+          total(result, "referenceNanos") / requests,
+          total(result, "measuredNanos") / requests);
     }
   }
 
@@ -94,18 +92,6 @@ public final class BalancerReport {
             options.build(),
             OutputFormatFactory.createFormatInstance(System.err, VerboseMode.NORMAL))
         .run();
-  }
-
-  /** Returns the score of the run whose method name and parameters match all the labels. */
-  private static double nanos(Collection<RunResult> results, String... labels) {
-    for (RunResult result : results) {
-      List<String> own = new ArrayList<>(List.of(result.getPrimaryResult().getLabel()));
-      result.getParams().getParamsKeys().forEach(key -> own.add(result.getParams().getParam(key)));
-      if (own.containsAll(List.of(labels))) {
-        return result.getPrimaryResult().getScore();
-      }
-    }
-    throw new IllegalArgumentException("no result for " + List.of(labels));
   }
 
   private static double total(RunResult result, String counter) {

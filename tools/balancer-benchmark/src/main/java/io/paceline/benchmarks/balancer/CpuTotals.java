@@ -10,14 +10,14 @@ import org.openjdk.jmh.annotations.State;
 @State(Scope.Thread)
 @AuxCounters(AuxCounters.Type.EVENTS)
 public class CpuTotals {
-  public long plainNanos;
-  public long pacelineNanos;
+  public long referenceNanos;
+  public long measuredNanos;
   public long requests;
 
   @Setup(Level.Iteration)
   public void reset() {
-    plainNanos = 0;
-    pacelineNanos = 0;
+    referenceNanos = 0;
+    measuredNanos = 0;
     requests = 0;
   }
 }

@@ -15,9 +15,12 @@ import io.paceline.catalog.balancer.engine.Balancer;
 import io.paceline.catalog.balancer.engine.CallAttempt;
 import io.paceline.testing.differential.Deployment;
 import io.paceline.testing.fakes.FakeSource;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -29,87 +32,90 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
+import org.openjdk.jmh.infra.Blackhole;
 
 /**
- * Measures the cost of picking an instance. Each Paceline pick also starts a request and completes
- * the oldest one, which keeps the load steady.
+ * Measures the CPU time of a pick at 2,000 instances against 3. Each Paceline pick also starts a
+ * request and completes the oldest one, which keeps the load steady. The two sizes alternate and
+ * warm up as in {@link RequestBenchmark}.
  */
-@BenchmarkMode(Mode.AverageTime)
-@Warmup(iterations = 3, time = 1)
-@Measurement(iterations = 2, time = 1)
+@BenchmarkMode(Mode.SingleShotTime)
+@Warmup(iterations = 3)
+@Measurement(iterations = 5)
 @Fork(value = 1, jvmArgsAppend = "-Xbatch")
+@State(Scope.Thread)
+@SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup
 public class PickBenchmark {
-  /** A chooser with its default settings. */
-  @State(Scope.Thread)
-  public static class Chooser {
-    @Param({"3", "2000"})
-    public int instances;
+  private static final List<String> KEYS =
+      IntStream.range(0, 100_000).mapToObj(i -> "user-" + i).toList();
+  private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
-    private final FakeSource source = new FakeSource();
-    private final Balancer balancer =
-        Balancer.of(ServiceChooser.builder(source.front(), Deployment.SERVICE).build());
-    private final Queue<CallAttempt> inFlight = new ArrayDeque<>();
-    private final List<String> keys =
-        IntStream.range(0, 65_536).mapToObj(i -> "user-" + i).toList();
-    private int turn;
+  @Param({"underLoad", "byKey", "withPreference", "armeria"})
+  public String pick;
 
-    @Setup
-    public void register() {
-      Instances.create(instances).forEach(instance -> source.put(instance.id(), instance));
+  private Function<String, Object> small;
+  private Function<String, Object> large;
+
+  @Setup
+  public void start() {
+    small = picker(3);
+    large = picker(2_000);
+  }
+
+  @Benchmark
+  public void alternate(CpuTotals totals, Blackhole sink) {
+    totals.referenceNanos += batchNanos(small, sink);
+    totals.measuredNanos += batchNanos(large, sink);
+    totals.requests += KEYS.size();
+  }
+
+  private static long batchNanos(Function<String, Object> picker, Blackhole sink) {
+    long before = THREADS.getCurrentThreadCpuTime();
+    for (String key : KEYS) {
+      sink.consume(picker.apply(key));
     }
+    return THREADS.getCurrentThreadCpuTime() - before;
+  }
 
-    void request(Routing routing) {
-      inFlight.add(balancer.choose(routing).orElseThrow().begin());
+  /** The routing is built for each request, as in an application. */
+  private Function<String, Object> picker(int instances) {
+    return switch (pick) {
+      case "underLoad" -> paceline(instances, key -> Routing.DEFAULT);
+      case "byKey" -> paceline(instances, key -> Routing.key(key));
+      case "withPreference" ->
+          paceline(instances, key -> Routing.prefer(ServiceFilter.tag(Instances.TAG)));
+      case "armeria" -> armeria(instances);
+      default -> throw new IllegalArgumentException("unknown pick " + pick);
+    };
+  }
+
+  /** A chooser with its default settings. */
+  private static Function<String, Object> paceline(
+      int instances, Function<String, Routing> routing) {
+    FakeSource source = new FakeSource();
+    Instances.create(instances).forEach(instance -> source.put(instance.id(), instance));
+    Balancer balancer =
+        Balancer.of(ServiceChooser.builder(source.front(), Deployment.SERVICE).build());
+    Queue<CallAttempt> inFlight = new ArrayDeque<>();
+    return key -> {
+      CallAttempt attempt = balancer.choose(routing.apply(key)).orElseThrow().begin();
+      inFlight.add(attempt);
       if (inFlight.size() > instances * Instances.IN_FLIGHT_EACH) {
         inFlight.remove().end(200);
       }
-    }
-
-    String nextKey() {
-      turn = (turn + 1) % keys.size();
-      return keys.get(turn);
-    }
+      return attempt;
+    };
   }
 
   /** Armeria's default strategy, which does not track requests. */
-  @State(Scope.Thread)
-  public static class Armeria {
-    @Param({"3", "2000"})
-    public int instances;
-
-    private final ClientRequestContext request =
-        ClientRequestContext.of(HttpRequest.of(HttpMethod.GET, "/"));
-    private EndpointGroup group = EndpointGroup.of();
-
-    @Setup
-    public void register() {
-      group =
-          EndpointGroup.of(
-              EndpointSelectionStrategy.weightedRoundRobin(),
-              Instances.create(instances).stream()
-                  .map(it -> Endpoint.of(it.address().orElseThrow(), it.port()))
-                  .toList());
-    }
-  }
-
-  @Benchmark
-  public void underLoad(Chooser chooser) {
-    chooser.request(Routing.DEFAULT);
-  }
-
-  @Benchmark
-  public void byKey(Chooser chooser) {
-    chooser.request(Routing.key(chooser.nextKey()));
-  }
-
-  /** The routing is built for each request, as an application would. */
-  @Benchmark
-  public void withPreference(Chooser chooser) {
-    chooser.request(Routing.prefer(ServiceFilter.tag(Instances.TAG)));
-  }
-
-  @Benchmark
-  public Endpoint armeria(Armeria armeria) {
-    return requireNonNull(armeria.group.selectNow(armeria.request));
+  private static Function<String, Object> armeria(int instances) {
+    ClientRequestContext request = ClientRequestContext.of(HttpRequest.of(HttpMethod.GET, "/"));
+    EndpointGroup group =
+        EndpointGroup.of(
+            EndpointSelectionStrategy.weightedRoundRobin(),
+            Instances.create(instances).stream()
+                .map(it -> Endpoint.of(it.address().orElseThrow(), it.port()))
+                .toList());
+    return key -> requireNonNull(group.selectNow(request));
   }
 }

@@ -76,8 +76,8 @@ public class RequestBenchmark {
   @Benchmark
   public void alternate(CpuTotals totals) throws Exception {
     for (int i = 0; i < BATCHES; i++) {
-      totals.plainNanos += batchNanos(plain);
-      totals.pacelineNanos += batchNanos(paceline);
+      totals.referenceNanos += batchNanos(plain);
+      totals.measuredNanos += batchNanos(paceline);
       totals.requests += CALLERS * REQUESTS_EACH;
     }
   }

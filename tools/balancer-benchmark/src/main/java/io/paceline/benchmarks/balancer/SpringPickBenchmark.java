@@ -74,8 +74,8 @@ public class SpringPickBenchmark {
 
   @Benchmark
   public void alternate(CpuTotals totals, Blackhole sink) {
-    totals.plainNanos += batchNanos(plain, sink);
-    totals.pacelineNanos += batchNanos(paceline, sink);
+    totals.referenceNanos += batchNanos(plain, sink);
+    totals.measuredNanos += batchNanos(paceline, sink);
     totals.requests += PICKS;
   }
 
