@@ -510,7 +510,7 @@ final class HttpTransportTest {
   }
 
   @Test
-  void reads_are_picked_round_robin_after_a_proxy_has_dropped_a_pipeline() throws ConsulException {
+  void reads_are_sent_one_by_one_after_a_proxy_has_dropped_a_pipeline() throws ConsulException {
     server.script(
         (request, out) -> server.received().size() < 3 || !ScriptedServer.write(out, 200, ""));
     await().until(pipeline(3).get(2)::isCompletedExceptionally);
