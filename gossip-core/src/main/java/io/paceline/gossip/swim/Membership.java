@@ -337,7 +337,8 @@ final class Membership {
    * If the name is the local member's, LocalNameConflict decides.
    *
    * "N1" and "n1" are one name in DNS, so between two Paceline members they conflict in the same
-   * way. A Serf agent would never give up its name for that reason. It is admitted beside the other member, and the catalog decides which of them has the name in DNS (rule M11).
+   * way. A Serf agent would never give up its name for that reason. It is admitted beside the other
+   * member, and the catalog decides which of them has the name in DNS (rule M11).
    */
 
   /**
