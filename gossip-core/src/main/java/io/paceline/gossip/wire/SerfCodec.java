@@ -462,10 +462,17 @@ public final class SerfCodec {
     return new EventsAt(lTime, events);
   }
 
-  /** Reads a remembered event, which has a subset of the fields of a gossiped one. */
   private static Event readEvent(MsgpackReader in) throws WireFormatException {
-    UserEventMessage event = readUserEvent(in);
-    return new Event(event.name(), event.payload());
+    String name = "";
+    Bytes payload = Bytes.EMPTY;
+    for (int entries = in.mapHeader(); entries > 0; entries--) {
+      switch (in.fieldName()) {
+        case "Name" -> name = in.string();
+        case "Payload" -> payload = in.bytes();
+        default -> in.skip();
+      }
+    }
+    return new Event(name, payload);
   }
 
   // ---- query filters ----

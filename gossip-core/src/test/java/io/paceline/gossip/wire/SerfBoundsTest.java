@@ -11,6 +11,7 @@ import io.paceline.gossip.message.SerfMessage.SerfState;
 import io.paceline.gossip.message.SerfMessage.SerfState.Event;
 import io.paceline.gossip.message.SerfMessage.SerfState.EventsAt;
 import io.paceline.gossip.message.SerfMessage.UserEventMessage;
+import io.paceline.testing.FuzzRules;
 import io.paceline.testing.Promise;
 import java.net.InetAddress;
 import java.util.Collections;
@@ -97,5 +98,17 @@ class SerfBoundsTest {
     assertTooLarge(state(0, 0, 5_001, two));
     assertRead(state(0, 0, 10_000, List.of()));
     assertTooLarge(state(0, 0, 10_001, List.of()));
+  }
+
+  @Test
+  void a_state_full_of_one_byte_events_stays_within_the_allocation_limit() {
+    MsgpackWriter out = new MsgpackWriter().rawByte(state(0, 0, 0, List.of()).type().code());
+    out.mapHeader(1).string("Events").arrayHeader(1);
+    out.mapHeader(1).string("Events").arrayHeader(10_000);
+    IntStream.range(0, 10_000).forEach(i -> out.mapHeader(0));
+    Bytes body = out.toBytes();
+
+    SerfMessage decoded = FuzzRules.decode(body.size(), () -> SerfCodec.decode(body));
+    assertThat(decoded).isNotNull();
   }
 }
