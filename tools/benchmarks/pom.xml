@@ -11,7 +11,7 @@
 
   <artifactId>paceline-benchmarks</artifactId>
   <name>Paceline benchmarks</name>
-  <description>JMH benchmarks, and scripts that measure Paceline and the alternatives side by side</description>
+  <description>Programs that measure Paceline and the alternatives side by side</description>
 
   <properties>
     <module.name>io.paceline.benchmarks</module.name>
@@ -52,15 +52,6 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
-      <version>${jmh.version}</version>
-    </dependency>
-    <dependency>
       <!-- javac needs the annotations that gson's class files refer to. -->
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
@@ -86,18 +77,6 @@
             </goals>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <annotationProcessorPaths combine.children="append">
-            <path>
-              <groupId>org.openjdk.jmh</groupId>
-              <artifactId>jmh-generator-annprocess</artifactId>
-              <version>${jmh.version}</version>
-            </path>
-          </annotationProcessorPaths>
-        </configuration>
       </plugin>
     </plugins>
   </build>

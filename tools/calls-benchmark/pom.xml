@@ -74,10 +74,6 @@
       <artifactId>paceline-jdk-http</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.paceline</groupId>
-      <artifactId>paceline-okhttp</artifactId>
-    </dependency>
-    <dependency>
       <!-- Ensures that the agent jar is built first. -->
       <groupId>io.paceline</groupId>
       <artifactId>paceline-sidecar</artifactId>
@@ -108,21 +104,12 @@
     </dependency>
 
     <dependency>
-      <!-- For its tables and statistics. -->
-      <groupId>io.paceline</groupId>
-      <artifactId>paceline-simulator</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.paceline</groupId>
       <artifactId>paceline-test-support</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dnsjava</groupId>
-      <artifactId>dnsjava</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

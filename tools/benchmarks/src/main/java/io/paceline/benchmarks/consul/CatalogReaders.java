@@ -3,18 +3,12 @@ package io.paceline.benchmarks.consul;
 import io.paceline.Paceline;
 import io.paceline.catalog.CatalogEvent;
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.catalog.front.Scope;
-import io.paceline.wiring.PacelineInternals;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -23,71 +17,42 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * of Consul services, which starts at {@code svc-(h * WATCHED)} for host {@code h}. Runs until the
  * process is killed.
  *
- * <pre>
- * CatalogReaders gossip HOSTS WATCHED SERVER   a Paceline member for each host, in one cluster
- * CatalogReaders all HOSTS WATCHED SERVER      the same, and each follows everything
- * CatalogReaders alone HOSTS WATCHED SERVER    Paceline members without gossip
- * CatalogReaders consul HOSTS WATCHED          blocking queries at Consul's clients on 127.0.1.N
- * </pre>
- *
- * <p>It prints {@code first THREADS} when the first watch has its instance, {@code up THREADS} when
- * all have, and {@code change} for each later change. {@code THREADS} counts all threads of the
- * JVM.
+ * <p>The arguments are {@code KIND WATCHED ENDPOINT...}, with one endpoint per host. A {@code
+ * paceline} host connects to a comma-separated list of servers, and a {@code consul} host sends
+ * blocking queries to its Consul agent. The program prints {@code ready} when all watches have
+ * loaded, and {@code change} for each later change.
  */
 public final class CatalogReaders {
-  private final String kind;
-  private final List<String> seeds = new ArrayList<>();
   private final Semaphore loaded = new Semaphore(0);
-
-  /** Runs all listeners on one thread, because a growing pool would distort the thread count. */
-  private final Executor listeners = Executors.newSingleThreadExecutor();
 
   /** A simulated host that can watch services. */
   private interface Host {
     void watch(String service);
   }
 
-  private CatalogReaders(String kind) {
-    this.kind = kind;
-  }
+  private CatalogReaders() {}
 
   public static void main(String[] args) throws Exception {
-    int hosts = Integer.parseInt(args[1]);
-    int watched = Integer.parseInt(args[2]);
-    CatalogReaders readers = new CatalogReaders(args[0]);
-    for (int h = 0; h < hosts; h++) {
-      Host host = args[0].equals("consul") ? readers.consulClient(h) : readers.member(h, args[3]);
+    int watched = Integer.parseInt(args[1]);
+    List<String> endpoints = List.of(args).subList(2, args.length);
+    CatalogReaders readers = new CatalogReaders();
+    for (int h = 0; h < endpoints.size(); h++) {
+      String endpoint = endpoints.get(h);
+      Host host =
+          args[0].equals("consul") ? readers.consulClient(endpoint) : readers.member(h, endpoint);
       for (int i = 0; i < watched; i++) {
         host.watch("svc-" + (h * watched + i));
-        if (h == 0 && i == 0) {
-          readers.report("first", 1);
-        }
       }
+      readers.loaded.acquire(watched);
     }
-    readers.report("up", hosts * watched - 1);
+    System.out.println("ready");
     Thread.currentThread().join();
   }
 
-  private void report(String stage, int watches) throws InterruptedException {
-    loaded.acquire(watches);
-    System.out.println(stage + " " + ManagementFactory.getThreadMXBean().getThreadCount());
-  }
-
-  private Host member(int number, String server) throws IOException {
-    Paceline.Builder builder =
-        Paceline.builder().environment().node(kind + number).consul(server).shutdownHook(false);
-    boolean gossips = !kind.equals("alone");
-    if (gossips) {
-      builder.bind("127.0.0.1:0").join(seeds.toArray(String[]::new));
-    }
-    Paceline member = builder.start();
-    if (gossips && seeds.isEmpty()) {
-      seeds.add("127.0.0.1:" + member.gossip().orElseThrow().address().getPort());
-    }
+  private Host member(int number, String servers) throws IOException {
+    Paceline member =
+        Paceline.builder().node("app" + number).consul(servers.split(",", -1)).start();
     member.register("app", 8080);
-    if (kind.equals("all")) {
-      PacelineInternals.runtime(member).catalog().retainAll(Scope.LOCAL);
-    }
     return service -> watch(member.catalog(), service);
   }
 
@@ -101,12 +66,11 @@ public final class CatalogReaders {
           } else if (!catalog.lookup(service).isEmpty() && first.getAndSet(false)) {
             loaded.release();
           }
-        },
-        listeners);
+        });
   }
 
-  private Host consulClient(int number) throws IOException, InterruptedException {
-    String client = "http://127.0.1." + (number + 1) + ":8500";
+  private Host consulClient(String agent) throws IOException, InterruptedException {
+    String client = "http://" + agent;
     HttpClient http = HttpClient.newHttpClient();
     HttpRequest register =
         HttpRequest.newBuilder(URI.create(client + "/v1/agent/service/register"))

@@ -6,12 +6,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A few rows of the matrix, once each, with the packaged sidecar in one cluster. */
+/** Injects network faults, crashes and restarts into a cluster of packaged agents. */
 class FaultMatrixIT {
   private static final int NODES = 4;
 
@@ -20,13 +19,11 @@ class FaultMatrixIT {
   @Test
   void a_cluster_tolerates_a_cut_link_and_detects_a_crash_and_a_moved_member() throws Exception {
     Network network = new Network(NODES);
-    try (AgentCluster cluster = new AgentCluster(sidecar(), "local", network, NODES, logs)) {
+    try (AgentCluster cluster = new AgentCluster("local", network, NODES, logs)) {
       assertThat(cluster.settle()).as("the cluster forms").isTrue();
       for (Row row :
           List.of(
-              HoldRow.oneWayCut(Duration.ofSeconds(8)),
-              new CrashRow(),
-              new RestartRow(false, true))) {
+              HoldRow.oneWayPartition(Duration.ofSeconds(8)), new CrashRow(), new RestartRow())) {
         Outcome outcome = row.run(cluster, new SplittableRandom(1));
         assertThat(outcome.asExpected()).as(row.name() + ": " + outcome).isTrue();
         assertThat(cluster.settle()).as("healed after " + row.name()).isTrue();
@@ -39,18 +36,11 @@ class FaultMatrixIT {
   @Test
   void a_rolling_restart_leaves_no_dns_response_without_a_healthy_instance() throws Exception {
     int nodes = GaplessRestartRow.OBSERVERS + 2;
-    try (AgentCluster cluster =
-        new AgentCluster(sidecar(), "wan", new Network(nodes), nodes, logs)) {
+    try (AgentCluster cluster = new AgentCluster("wan", new Network(nodes), nodes, logs)) {
       assertThat(cluster.settle()).as("the cluster forms").isTrue();
       Outcome outcome = new GaplessRestartRow().run(cluster, new SplittableRandom(1));
       assertThat(outcome.asExpected()).as("%s", outcome).isTrue();
     }
-  }
-
-  private static AgentKind sidecar() {
-    Path jar = Path.of("../../sidecar/target/paceline.jar").toAbsolutePath();
-    assertThat(jar).as("made in the package phase").exists();
-    return AgentKind.paceline(jar.toString(), Optional.empty());
   }
 
   /** Services replicate in both directions even if a firewall drops a member's UDP traffic. */

@@ -1,10 +1,15 @@
 package io.paceline.benchmarks.calls;
 
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** The requests that a caller process has logged, in completion order. Thread-safe. */
@@ -60,6 +65,19 @@ final class CallLog implements Predicate<String> {
     String[] words = text.split(" ", 3);
     List<Integer> ports = Arrays.stream(words[1].split(",")).map(Integer::valueOf).toList();
     return new Result(words[0], ports, words.length > 2 ? words[2] : "");
+  }
+
+  /** Describes how many requests each client sent, and lists the failures by cause. */
+  static String summarize(List<Call> calls) {
+    StringBuilder text = new StringBuilder();
+    calls.stream()
+        .collect(groupingBy(call -> call.result().client(), TreeMap::new, counting()))
+        .forEach((client, count) -> text.append("  " + count + " requests by " + client + "\n"));
+    calls.stream()
+        .filter(Call::failed)
+        .collect(groupingBy(Call::result, LinkedHashMap::new, counting()))
+        .forEach((result, count) -> text.append("  " + count + " failed: " + result + "\n"));
+    return text.toString();
   }
 
   synchronized int size() {

@@ -7,14 +7,14 @@ import java.util.function.Predicate;
 /** Counts the requests that the instances report having received. Thread-safe. */
 final class ExecutionLog implements Predicate<String> {
   private final Set<String> executed = new HashSet<>();
-  private int repetitions;
+  private int duplicates;
   private long healthChecks;
 
   /** Parses a line of an instance's output. */
   @Override
   public synchronized boolean test(String line) {
     if (line.startsWith("executed ")) {
-      repetitions += executed.add(line) ? 0 : 1;
+      duplicates += executed.add(line) ? 0 : 1;
       return true;
     }
     if (line.equals("checked")) {
@@ -30,8 +30,8 @@ final class ExecutionLog implements Predicate<String> {
   }
 
   /** Returns the number of duplicate executions across all instances. */
-  synchronized int repetitions() {
-    return repetitions;
+  synchronized int duplicates() {
+    return duplicates;
   }
 
   synchronized long healthChecks() {

@@ -6,79 +6,65 @@ import io.paceline.testing.RoutedNetwork;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.ObjDoubleConsumer;
 
 /**
- * A Spring application sends 200 POSTs a second to eight instances, which suffer random faults.
- * Each fault lasts 5 s. The next one begins when all instances get calls again. Not thread-safe.
+ * Injects random faults into the instances while a Spring application sends them POSTs. Each fault
+ * lasts 5 s, and the next one begins when all instances receive requests again. Not thread-safe.
  */
 final class FaultTrial {
-  static final int INSTANCES = 8;
   static final Duration FAULT = Duration.ofSeconds(5);
 
-  /**
-   * Has enough threads to sustain the rate even if half of the requests hang until they time out.
-   */
-  static final CallerProcess.Load LOAD = new CallerProcess.Load(200, 250, Duration.ofSeconds(2));
+  /** Enough threads for 200 requests per second, even if half of them hang until they time out. */
+  private static final int THREADS = 250;
 
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration IDLE = Duration.ofSeconds(10);
 
   /** The kinds of fault. The first five hit one instance. */
   enum Kind {
-    KILL("kill"),
-    STOP("stop"),
-    FREEZE("freeze"),
-    SILENCE("silent host"),
+    CRASH,
+    SHUTDOWN,
+    HANG,
+    UNREACHABLE,
     /** Only the caller cannot reach the instance. Its peers and the registry can. */
-    PARTITION("partition"),
+    PARTITION,
     /** Two or three instances fail at once, each with one of the single-instance faults. */
-    SEVERAL("several"),
-    HALF_SILENT("half silent"),
+    SEVERAL,
+    HALF_UNREACHABLE,
     /** A control that shows how many requests fail without any injected fault. */
-    NONE("no fault");
+    NONE;
 
-    static final List<Kind> SINGLE = List.of(KILL, STOP, FREEZE, SILENCE, PARTITION);
-
-    private final String label;
-
-    Kind(String label) {
-      this.label = label;
-    }
+    static final List<Kind> SINGLE = List.of(CRASH, SHUTDOWN, HANG, UNREACHABLE, PARTITION);
 
     String label() {
-      return label;
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
   }
 
   /**
    * A fault and the requests sent from just before it until the next fault.
    *
-   * @param ports the ports of the affected instances
    * @param effectiveNanos when the fault took effect; earlier requests count as in flight
    */
-  record Fault(Kind kind, List<Integer> ports, long effectiveNanos, List<Call> calls) {
-    List<Call> lost() {
-      return calls.stream().filter(Call::failed).toList();
-    }
-
-    boolean wasInFlight(Call call) {
-      return call.beganNanos() < effectiveNanos;
-    }
-
-    /** Returns the calls that began while the fault lasted. */
-    List<Call> during() {
-      return calls.stream()
-          .filter(call -> !wasInFlight(call))
-          .filter(call -> call.beganNanos() < effectiveNanos + FAULT.toNanos())
-          .toList();
+  record Fault(Kind kind, long effectiveNanos, List<Call> calls) {
+    void report(ObjDoubleConsumer<String> samples) {
+      List<Call> failed = calls.stream().filter(Call::failed).toList();
+      long inFlight = failed.stream().filter(call -> call.beganNanos() < effectiveNanos).count();
+      samples.accept(kind.label(), failed.size());
+      samples.accept(kind.label() + "-in-flight", (double) inFlight);
+      samples.accept(kind.label() + "-requests", calls.size());
+      if (kind != Kind.NONE) {
+        samples.accept("any", failed.size());
+      }
     }
   }
-
-  /** The injected faults, the number of duplicate executions, and the idle traffic per second. */
-  record Result(List<Fault> faults, int repetitions, double idleChecks, double idlePackets) {}
 
   private record Injection(Kind kind, List<Integer> ports, long fromNanos, long effectiveNanos) {}
 
@@ -89,26 +75,22 @@ final class FaultTrial {
   private final CallerProcess caller;
 
   /** The same seed gives each system the same faults. */
-  FaultTrial(OrdersDeployment deployment, RoutedNetwork network, long seed) throws Exception {
+  FaultTrial(OrdersDeployment deployment, RoutedNetwork network, int rate, long seed)
+      throws Exception {
     this.deployment = deployment;
     this.network = network;
     this.injector = new OrdersFaults(network, deployment.callerHost());
     this.random = new Random(seed);
-    this.caller = deployment.startCaller("/", LOAD);
+    this.caller = deployment.startCaller("/", new CallerProcess.Load(rate, THREADS, TIMEOUT));
   }
 
-  /** Runs the trial. Each round injects one fault of each kind, in random order. */
-  Result run(int rounds) throws Exception {
-    List<Injection> injections = new ArrayList<>();
-    for (int round = 0; round < rounds; round++) {
-      List<Kind> kinds = new ArrayList<>(List.of(Kind.values()));
-      Collections.shuffle(kinds, random);
-      for (Kind kind : kinds) {
-        injections.add(inject(kind));
-      }
+  /** Runs the control, injects the given number of faults, and logs why requests failed. */
+  void run(int count, ObjDoubleConsumer<String> samples) throws Exception {
+    List<Injection> injections = new ArrayList<>(List.of(inject(Kind.NONE)));
+    for (Kind kind : schedule(count)) {
+      injections.add(inject(kind));
     }
     List<Call> calls = caller.finish();
-    List<Fault> faults = new ArrayList<>();
     for (int i = 0; i < injections.size(); i++) {
       Injection it = injections.get(i);
       long to = i + 1 < injections.size() ? injections.get(i + 1).fromNanos : Long.MAX_VALUE;
@@ -116,23 +98,33 @@ final class FaultTrial {
           calls.stream()
               .filter(c -> c.beganNanos() >= it.fromNanos && c.beganNanos() < to)
               .toList();
-      faults.add(new Fault(it.kind, it.ports, it.effectiveNanos, own));
+      System.out.print(it.kind.label() + " " + it.ports + "\n" + CallLog.summarize(own));
+      new Fault(it.kind, it.effectiveNanos, own).report(samples);
     }
     deployment.awaitExecutions(calls);
-    return withIdleTraffic(faults);
+    measureIdleTraffic(samples);
+    samples.accept("duplicates", deployment.executions().duplicates());
   }
 
-  private Result withIdleTraffic(List<Fault> faults) throws Exception {
+  /** Returns shuffled rounds that each contain every kind of fault once. */
+  private List<Kind> schedule(int count) {
+    List<Kind> kinds = new ArrayList<>();
+    while (kinds.size() < count) {
+      List<Kind> round = new ArrayList<>(EnumSet.complementOf(EnumSet.of(Kind.NONE)));
+      Collections.shuffle(round, random);
+      kinds.addAll(round);
+    }
+    return kinds.subList(0, count);
+  }
+
+  private void measureIdleTraffic(ObjDoubleConsumer<String> samples) throws Exception {
     ExecutionLog executions = deployment.executions();
     long checks = executions.healthChecks();
     long packets = network.packets();
     Thread.sleep(IDLE.toMillis());
     double seconds = (double) IDLE.toSeconds();
-    return new Result(
-        faults,
-        executions.repetitions(),
-        (executions.healthChecks() - checks) / seconds,
-        (network.packets() - packets) / seconds);
+    samples.accept("idle-checks", (executions.healthChecks() - checks) / seconds);
+    samples.accept("idle-packets", (network.packets() - packets) / seconds);
   }
 
   private Injection inject(Kind kind) throws Exception {
@@ -145,7 +137,7 @@ final class FaultTrial {
     for (Instance instance : deployment.instances()) {
       caller.awaitResponseFrom(instance.port());
     }
-    Thread.sleep(LOAD.timeout().toMillis()); // let the affected requests finish
+    Thread.sleep(TIMEOUT.toMillis()); // let the affected requests finish
     List<Integer> ports = victims.keySet().stream().map(Instance::port).toList();
     return new Injection(kind, ports, from, effective);
   }
@@ -157,7 +149,7 @@ final class FaultTrial {
         switch (kind) {
           case NONE -> 0;
           case SEVERAL -> 2 + random.nextInt(2);
-          case HALF_SILENT -> shuffled.size() / 2;
+          case HALF_UNREACHABLE -> shuffled.size() / 2;
           default -> 1;
         };
     Map<Instance, Kind> victims = new LinkedHashMap<>();

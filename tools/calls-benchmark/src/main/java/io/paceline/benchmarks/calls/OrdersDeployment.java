@@ -4,8 +4,6 @@ import static io.paceline.benchmarks.calls.ProcessGroup.command;
 import static io.paceline.benchmarks.calls.ProcessGroup.java;
 
 import io.paceline.benchmarks.calls.apps.CallLoad;
-import io.paceline.benchmarks.calls.apps.PlainCaller;
-import io.paceline.benchmarks.calls.apps.PlainOrders;
 import io.paceline.benchmarks.calls.apps.SpringCaller;
 import io.paceline.benchmarks.calls.apps.SpringOrders;
 import io.paceline.testing.ChildProcess;
@@ -25,22 +23,7 @@ import java.util.List;
  */
 final class OrdersDeployment {
   /** A service instance. Its unique port identifies it in the caller's log. */
-  record Instance(Host host, int port, ChildProcess process) {
-    /** Waits until the instance is ready, and gives all its threads the normal CPU priority. */
-    Instance awaitStart() throws IOException {
-      process.awaitOutput(ProcessGroup.READY);
-      // Ignore the exit status: renice fails if a thread exits in the meantime.
-      host.namespace().run("sh", "-c", "cd " + process.procFolder() + "/task && renice 0 -p *");
-      return this;
-    }
-  }
-
-  /** What the caller and the instances are built with. */
-  enum Stack {
-    SPRING,
-    /** OkHttp and the JDK's server; only for Paceline. */
-    PLAIN
-  }
+  record Instance(Host host, int port, ChildProcess process) {}
 
   private static final int FIRST_PORT = 8081;
   private static final int PROXY_PORT = 8000;
@@ -56,8 +39,7 @@ final class OrdersDeployment {
       """
           .formatted(PROXY_PORT, CallLoad.CONNECT_TIMEOUT.toMillis());
 
-  private final Contestant system;
-  private final Stack stack;
+  private final SystemUnderTest system;
   private final ProcessGroup group;
   private final Installation programs;
   private final Host registryHost;
@@ -69,15 +51,13 @@ final class OrdersDeployment {
 
   /** Starts the system's server, if it has one, and the instances. Returns when they are ready. */
   OrdersDeployment(
-      Contestant system,
-      Stack stack,
+      SystemUnderTest system,
       int size,
       RoutedNetwork network,
       ProcessGroup group,
       Installation programs)
       throws IOException {
     this.system = system;
-    this.stack = stack;
     this.group = group;
     this.programs = programs;
     this.registryHost = network.addHost();
@@ -112,10 +92,7 @@ final class OrdersDeployment {
   /** Starts a caller that sends POSTs to this path, and waits until all instances get its calls. */
   CallerProcess startCaller(String path, CallerProcess.Load load) throws Exception {
     CallLog log = new CallLog();
-    List<String> command =
-        java(
-            load.properties(),
-            stack == Stack.SPRING ? springCaller(path) : plain(callerHost, PlainCaller.class));
+    List<String> command = java(load.properties(), springCaller(path));
     CallerProcess caller =
         new CallerProcess(group.start(callerHost.namespace(), "caller", command, log), log);
     caller.warmUp(instances.stream().map(Instance::port).toList());
@@ -124,28 +101,25 @@ final class OrdersDeployment {
   }
 
   /** Degrades or restores the first instance. The request path selects slowness or rejection. */
-  void turnBad(boolean isBad) throws IOException {
-    if (isBad) {
-      Files.createFile(badMarker(FIRST_PORT));
+  void setDegraded(boolean isDegraded) throws IOException {
+    if (isDegraded) {
+      Files.createFile(degradedMarker(FIRST_PORT));
     } else {
-      Files.delete(badMarker(FIRST_PORT));
+      Files.delete(degradedMarker(FIRST_PORT));
     }
   }
 
-  private Path badMarker(int port) {
-    return group.file("bad-" + port);
+  private Path degradedMarker(int port) {
+    return group.file("degraded-" + port);
   }
 
   /** Starts one instance. Starting all eight at once could exceed a registry's timeouts. */
   private void startInstance(Host host) throws IOException {
     int port = FIRST_PORT + instances.size();
-    // Use nice so that starting instances do not take CPU from those that are serving requests.
-    List<String> command =
-        stack == Stack.SPRING
-            ? java(springOrders(host, port))
-            : command("nice", java(plain(host, PlainOrders.class), port));
+    List<String> command = java(springOrders(host, port));
     ChildProcess process = group.start(host.namespace(), "orders-" + port, command, executions);
-    instances.add(new Instance(host, port, process).awaitStart());
+    process.awaitOutput(ProcessGroup.READY);
+    instances.add(new Instance(host, port, process));
   }
 
   private List<String> springCaller(String path) throws IOException {
@@ -161,13 +135,9 @@ final class OrdersDeployment {
     return command(
         List.of("-cp", classPath(), SpringOrders.class.getName()),
         List.of("--spring.application.name=orders", "--server.port=" + port),
-        List.of("--orders.print=true", "--orders.bad-marker=" + badMarker(port)),
+        List.of("--orders.print=true", "--orders.degraded-marker=" + degradedMarker(port)),
         "--spring.mvc.servlet.load-on-startup=1",
         properties(host));
-  }
-
-  private List<String> plain(Host host, Class<?> main) throws IOException {
-    return command("-cp", classPath(), main.getName(), host.address(), gossipKey, seeds());
   }
 
   private String seeds() {
@@ -176,18 +146,7 @@ final class OrdersDeployment {
 
   private void startServer() throws IOException {
     switch (system) {
-      case EUREKA, EUREKA_TUNED ->
-          start(
-                  registryHost,
-                  java(
-                      List.of("-cp", programs.classPath("eureka-server")),
-                      Installation.RIVALS + "EurekaRegistry",
-                      "--server.port=8761",
-                      "--eureka.client.register-with-eureka=false",
-                      "--eureka.client.fetch-registry=false",
-                      tuning().stream().filter(it -> it.startsWith("--eureka.server.")).toList()))
-              .awaitOutput(ProcessGroup.READY);
-      case CONSUL, CONSUL_TUNED ->
+      case CONSUL ->
           start(
                   registryHost,
                   command(
@@ -195,9 +154,8 @@ final class OrdersDeployment {
                       "-client=" + registryHost.address(),
                       "-hcl=disable_update_check=true connect{enabled=false}"))
               .awaitOutput("New leader elected");
-      case HAPROXY, HAPROXY_TUNED, HAPROXY_NO_KEEP_ALIVE ->
-          start(callerHost, command(programs.haproxy, "-db", "-f", writeProxyConfig()));
-      default -> {} // Paceline has no server
+      case HAPROXY -> start(callerHost, command("haproxy", "-db", "-f", writeProxyConfig()));
+      case PACELINE -> {} // Paceline has no server
     }
   }
 
@@ -216,38 +174,27 @@ final class OrdersDeployment {
 
   private String classPath() throws IOException {
     return switch (system) {
-      case EUREKA -> programs.classPath("eureka");
-      case EUREKA_TUNED -> programs.classPath("eureka-retry");
-      case CONSUL -> programs.classPath("consul");
-      case CONSUL_TUNED -> programs.classPath("consul-retry");
-      case HAPROXY, HAPROXY_TUNED, HAPROXY_NO_KEEP_ALIVE -> programs.classPath("spring");
-      default -> Installation.OWN_CLASS_PATH;
+      case CONSUL -> programs.classPath("spring-consul");
+      case HAPROXY -> programs.classPath("spring");
+      case PACELINE -> Installation.OWN_CLASS_PATH;
     };
   }
 
   /** Returns the address and tuning properties for the application on this host. */
   private List<String> properties(Host host) {
-    boolean isCaller = host.equals(callerHost);
     String registry = registryHost.address();
     List<String> addresses =
         switch (system) {
-          case EUREKA, EUREKA_TUNED ->
-              List.of(
-                  "--eureka.client.service-url.defaultZone=http://" + registry + ":8761/eureka/",
-                  "--eureka.instance.hostname=" + host.address(),
-                  // An early fetch would leave an empty list in the server's cache for 30 s.
-                  "--eureka.client.fetch-registry=" + isCaller,
-                  "--eureka.client.register-with-eureka=" + !isCaller);
-          case CONSUL, CONSUL_TUNED ->
+          case CONSUL ->
               List.of(
                   "--spring.cloud.consul.host=" + registry,
                   "--spring.cloud.consul.discovery.hostname=" + host.address(),
                   "--spring.cloud.consul.discovery.query-passing=true");
-          case HAPROXY, HAPROXY_TUNED, HAPROXY_NO_KEEP_ALIVE ->
+          case HAPROXY ->
               List.of(
                   "--spring.cloud.discovery.client.simple.instances.orders[0].uri=http://127.0.0.1:"
                       + PROXY_PORT);
-          default ->
+          case PACELINE ->
               List.of(
                   "--paceline.bind=" + host.address(),
                   "--paceline.key=" + gossipKey,

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Injects and repairs faults. Safe for concurrent use on different instances. */
+/** Injects and repairs faults. */
 record OrdersFaults(RoutedNetwork network, Host callerHost) {
   /** Blocks until the faults are repaired, and returns the time at which they had taken effect. */
   long inject(Map<Instance, Kind> victims) throws IOException, InterruptedException {
@@ -18,9 +18,9 @@ record OrdersFaults(RoutedNetwork network, Host callerHost) {
     for (var victim : victims.entrySet()) {
       Instance instance = victim.getKey();
       switch (victim.getValue()) {
-        case KILL -> instance.process().kill();
-        case STOP -> instance.process().terminate();
-        case FREEZE -> instance.process().signal("STOP");
+        case CRASH -> instance.process().kill();
+        case SHUTDOWN -> instance.process().terminate();
+        case HANG -> instance.process().signal("STOP");
         case PARTITION -> rules.addAll(RoutedNetwork.separate(callerHost, instance.host()));
         default -> rules.addAll(RoutedNetwork.silence(instance.host()));
       }
@@ -37,12 +37,12 @@ record OrdersFaults(RoutedNetwork network, Host callerHost) {
   }
 
   private static void repair(Instance instance, Kind kind) throws IOException {
-    if (kind == Kind.FREEZE) {
+    if (kind == Kind.HANG) {
       instance.process().signal("CONT");
-    } else if (kind == Kind.KILL || kind == Kind.STOP) {
+    } else if (kind == Kind.CRASH || kind == Kind.SHUTDOWN) {
       instance.process().awaitExit();
       instance.process().startAgain();
-      instance.awaitStart();
+      instance.process().awaitOutput(ProcessGroup.READY);
     }
   }
 }

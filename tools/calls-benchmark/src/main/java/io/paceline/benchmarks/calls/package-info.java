@@ -1,7 +1,6 @@
 /**
- * Counts failed calls, and times the removal of killed instances, for Paceline and the
- * alternatives. It starts real processes and reads what they print. An instance is identified by
- * its port.
+ * Counts failed requests for Paceline and the alternatives. It starts real processes and reads what
+ * they print. An instance is identified by its port.
  */
 @NullMarked
 package io.paceline.benchmarks.calls;

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
 import java.io.PrintStream;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -58,26 +59,34 @@ class CallCountingTest {
     assertThat(log.test("a line of a library")).isFalse();
 
     assertThat(log.calls()).isEqualTo(2);
-    assertThat(log.repetitions()).isOne();
+    assertThat(log.duplicates()).isOne();
     assertThat(log.healthChecks()).isOne();
   }
 
   @Test
-  void the_tables_tell_calls_in_flight_from_later_ones_and_show_the_cost_of_tuning() {
+  void a_fault_reports_its_failures_and_the_control_is_not_counted_as_a_fault() {
     List<Call> calls =
         List.of(call(9, 1, "reset"), call(11, 1, "timeout"), call(12, 2, ""), call(9_000, 1, ""));
-    List<Fault> faults =
-        List.of(
-            new Fault(Kind.KILL, List.of(1), 10 * MILLI, calls),
-            new Fault(Kind.KILL, List.of(1), 10 * MILLI, List.of()),
-            new Fault(Kind.HALF_SILENT, List.of(1), 10 * MILLI, calls));
-    FaultReport report = new FaultReport();
-    report.add(Contestant.CONSUL_TUNED, new FaultTrial.Result(faults, 3, 16, 80));
+    Map<String, Double> totals = new HashMap<>();
 
-    assertThat(report.tables().lines())
-        .contains(
-            "| Consul, tuned | 1.0 (0.5) |  |  |  |  |  | 2.0 (1.0) |  |",
-            "| Consul, tuned | 3 | 4 of 8 |  | 3 | 50.0 % | 14 | 16.0 | 80 |");
+    for (Kind kind : List.of(Kind.CRASH, Kind.NONE)) {
+      new Fault(kind, 10 * MILLI, calls)
+          .report((key, value) -> totals.merge(key, value, Double::sum));
+    }
+
+    assertThat(totals)
+        .containsAllEntriesOf(
+            Map.of(
+                "crash",
+                2.0,
+                "crash-in-flight",
+                1.0,
+                "crash-requests",
+                4.0,
+                "none",
+                2.0,
+                "any",
+                2.0));
   }
 
   private static Call call(long millis, int port, String error) {

@@ -127,26 +127,6 @@ public final class FleetRun {
     return traffic.bytes();
   }
 
-  /** Returns the bytes sent per member and change when an owner adds and removes many instances. */
-  public long burstBytes(int instances) {
-    VirtualNode owner = first.get(0);
-    simulation.run(SETTLE);
-    Traffic traffic = Traffic.of(simulation);
-    register(owner, instances);
-    settle();
-    List.copyOf(owner.services()).forEach(it -> owner.command(new Command.Deregister(it.id())));
-    settle();
-    return traffic.bytes() / first.size() / (2L * instances);
-  }
-
-  private void settle() {
-    simulation.run(SETTLE);
-    Agreement agreement = new Agreement(simulation);
-    if (!agreement.holds()) {
-      throw new InvariantViolation("the views differ: " + agreement.difference());
-    }
-  }
-
   /** Returns the factor by which idle traffic has grown, 15 minutes after members came and left. */
   public double idleGrowth(int formerMembers) {
     long before = idleBytes();

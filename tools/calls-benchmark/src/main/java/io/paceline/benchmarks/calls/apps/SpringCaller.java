@@ -35,7 +35,7 @@ public final class SpringCaller {
     return RestClient.builder().requestFactory(factory(transport(settings), TIMEOUT));
   }
 
-  /** A plain client for Eureka's own requests, which must not be load-balanced. */
+  /** A plain client for a registry's own requests, which must not be load-balanced. */
   @Bean
   @Primary
   RestClient.Builder plain() {

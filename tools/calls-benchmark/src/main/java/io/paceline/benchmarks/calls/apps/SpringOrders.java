@@ -26,7 +26,7 @@ public final class SpringOrders {
   private final ApplicationContext context;
   private final String port;
   private final boolean prints;
-  private final Path badMarker;
+  private final Path degradedMarker;
   private final Duration stopDelay;
 
   private volatile boolean isStopping;
@@ -35,7 +35,7 @@ public final class SpringOrders {
     this.context = context;
     this.port = settings.getRequiredProperty("server.port");
     this.prints = settings.getProperty("orders.print", Boolean.class, false);
-    this.badMarker = Path.of(settings.getProperty("orders.bad-marker", "bad"));
+    this.degradedMarker = Path.of(settings.getProperty("orders.degraded-marker", "degraded"));
     this.stopDelay = settings.getProperty("orders.stop-delay", Duration.class, Duration.ZERO);
   }
 
@@ -48,13 +48,13 @@ public final class SpringOrders {
 
   @PostMapping("/slow")
   String slow() throws InterruptedException {
-    Thread.sleep(Files.exists(badMarker) ? 200 : 2);
+    Thread.sleep(Files.exists(degradedMarker) ? 200 : 2);
     return port;
   }
 
   @PostMapping("/rejecting")
   ResponseEntity<String> rejecting() throws InterruptedException {
-    if (Files.exists(badMarker)) {
+    if (Files.exists(degradedMarker)) {
       return ResponseEntity.status(HttpStatus.TOO_MANY_REQUESTS).body(port);
     }
     Thread.sleep(2);

@@ -1,0 +1,101 @@
+"""Starts the members of any of the membership systems, and timestamps what they report.
+
+A member is named after its advertised IP:PORT. The Java programs take the arguments BIND_IP SEED,SEED NAME..., and run one member
+per name. They print "view MEMBER NAME..." when a member list changes. Those that take part in the propagation benchmark also read
+"MEMBER CHANGE" from standard input, and print "saw MEMBER CHANGE" when the change arrives. Serf logs the same information.
+"""
+import re
+import time
+from collections import defaultdict
+
+from .programs import ALTERNATIVES, CLASS_PATH, LIBRARIES, SERF, output
+from .trial import await_true
+
+# The optimizing compiler is off, because its background work would delay the other members on the same cores.
+JAVA = ('java', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1')
+
+
+class Cluster:
+    def __init__(self, trial, system):
+        self.trial, self.system = trial, system
+        self.processes = {}
+        self._views = {}
+        self._arrivals = defaultdict(dict)
+
+    def await_agreement(self):
+        """Waits until every member lists exactly the running members, and returns when the last view changed."""
+        running = set(self.processes)
+        await_true(f'the {self.system} members to agree', lambda: all(self._views[name][0] == running for name in running))
+        return max(self._views[name][1] for name in running)
+
+    def kill(self, name):
+        self.processes.pop(name).stop()
+
+    def propagate(self, origin, change):
+        """Makes a change, and returns the seconds that it took to reach each of the other members."""
+        others, arrivals = set(self.processes) - {origin}, self._arrivals[change]
+        began = self._publish(origin, change)
+        await_true(f'{change} to reach all {self.system} members', lambda: all(name in arrivals for name in others))
+        return [arrivals[name] - began for name in others]
+
+    def _start_process(self, names, command, on_line):
+        self._views.update(dict.fromkeys(names, (set(), 0)))
+        self.processes.update(dict.fromkeys(names, self.trial.start(f'{self.system}-{names[0]}', command, on_line)))
+
+    def _on_view(self, member, view):
+        if view != self._views[member][0]:
+            self._views[member] = view, time.monotonic()
+
+    def _on_change(self, member, change):
+        self._arrivals[change].setdefault(member, time.monotonic())
+
+
+class JavaCluster(Cluster):
+    def start(self, names, bind, seeds, prefix=(), jvm_options=()):
+        if self.system == 'Paceline':
+            program = CLASS_PATH, 'io.paceline.benchmarks.membership.PacelineMember'
+        else:
+            library = self.system.lower()
+            program = f'{ALTERNATIVES}:{(ALTERNATIVES / f"{library}.txt").read_text()}', LIBRARIES[library][1]
+        self._start_process(names, [*prefix, *JAVA, *jvm_options, '-cp', *program, bind, ','.join(seeds), *names], self._on_line)
+
+    def _on_line(self, line):
+        match line.split():
+            case ['view', member, *view]:
+                self._on_view(member, set(view))
+            case ['saw', member, change]:
+                self._on_change(member, change)
+
+    def _publish(self, origin, change):
+        began = time.monotonic()
+        self.processes[origin].stdin.write(f'{origin} {change}\n')
+        return began
+
+
+class SerfCluster(Cluster):
+    def start(self, names, bind, seeds, prefix=(), jvm_options=()):
+        for name in names:
+            command = [*prefix, SERF, 'agent', f'-node={name}', f'-advertise={name}', f'-bind={bind}:{name.split(":")[1]}',
+                       self._rpc_option(name), '-retry-interval=1s', *(f'-retry-join={seed}' for seed in seeds)]
+            self._start_process([name], command, lambda line, member=name: self._on_line(member, line))
+
+    @staticmethod
+    def _rpc_option(name):
+        return f'-rpc-addr=127.0.0.2:{name.split(":")[1]}'
+
+    def _on_line(self, member, line):
+        if event := re.search(r'EventMember(Join|Failed): (\S+)', line):
+            view = self._views[member][0]
+            self._on_view(member, view | {event[2]} if event[1] == 'Join' else view - {event[2]})
+        elif event := re.search(r'user-event: (\S+)$', line):
+            self._on_change(member, event[1])
+
+    def _publish(self, origin, change):
+        # The clock starts at the origin's log entry, which excludes the startup of the command.
+        output(SERF, 'event', '-coalesce=false', self._rpc_option(origin), change)
+        await_true(f'{origin} to log {change}', lambda: origin in self._arrivals[change])
+        return self._arrivals[change][origin]
+
+
+def new_cluster(trial, system):
+    return (SerfCluster if system == 'Serf' else JavaCluster)(trial, system)

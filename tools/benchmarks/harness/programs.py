@@ -1,0 +1,77 @@
+"""Builds the programs under test, and provides their command lines."""
+import os
+import shutil
+import subprocess
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parents[1]
+ROOT = HERE.parents[1]
+TARGET = HERE / 'target'
+CACHE = Path(os.environ.get('XDG_CACHE_HOME', Path.home() / '.cache')) / 'paceline'
+MATPLOTLIB = CACHE / 'matplotlib/packages'
+SERF = CACHE / 'serf-0.11.0/serf'
+CONSUL = CACHE / 'consul-1.14.11/consul'
+JAR = ROOT / 'sidecar/target/paceline.jar'
+LAUNCHER = TARGET / 'launcher/bin/paceline'
+ALTERNATIVES = TARGET / 'alternatives'
+CLASS_PATH = f'{TARGET}/classes:{JAR}:{ROOT}/tools/simulator/target/classes'
+
+# For each class path: its profiles in alternatives/pom.xml, and the program to compile against it.
+LIBRARIES = {
+    'hazelcast': ('hazelcast', 'HazelcastMember'),
+    'jgroups': ('jgroups', 'JGroupsMember'),
+    'scalecube': ('scalecube', 'ScaleCubeMember'),
+    'spring': ('spring', None),
+    'spring-consul': ('spring,consul', None),
+}
+
+
+def output(*command, stdin=''):
+    """Runs a command to completion, and returns its output."""
+    result = subprocess.run(list(map(str, command)), input=stdin, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    if result.returncode:
+        raise RuntimeError(f'{" ".join(result.args)} failed:\n{result.stdout}')
+    return result.stdout.strip()
+
+
+def build(needs):
+    """Builds Paceline and the given extras, each of which is "launcher" or a key of LIBRARIES."""
+    print('=== build', flush=True)
+    if not os.environ.get('BUILT'):
+        output(*'mvn -B -q package dependency:build-classpath -Dmdep.outputFile=target/cp.txt -DskipTests'.split(),
+               '-Pbenchmarks', '-pl', 'tools/benchmarks,tools/calls-benchmark', '-am')
+    if 'launcher' in needs and _is_outdated(stamp := TARGET / 'launcher/built', JAR, *ROOT.glob('deploy/launcher/*')):
+        shutil.rmtree(stamp.parent, ignore_errors=True)
+        output('deploy/launcher/build', JAR, stamp.parent)
+        stamp.touch()
+    for name in needs & set(LIBRARIES):
+        profiles, program = LIBRARIES[name]
+        pom, source, jars = HERE / 'alternatives/pom.xml', HERE / f'alternatives/{program}.java', ALTERNATIVES / f'{name}.txt'
+        if _is_outdated(jars, pom):
+            output('mvn', '-B', '-q', '-f', pom, '-P' + profiles, 'dependency:build-classpath', f'-Dmdep.outputFile={jars}')
+            jars.touch()
+        if program and _is_outdated(ALTERNATIVES / f'{program}.class', source, jars):
+            output('javac', '-proc:none', '-d', ALTERNATIVES, '-cp', jars.read_text(), source)
+
+
+def _is_outdated(product, *sources):
+    return not product.exists() or any(source.stat().st_mtime > product.stat().st_mtime for source in sources)
+
+
+def versions():
+    """Returns the versions of the installed programs. The commit pins those of the Java libraries."""
+    packages = output('dpkg-query', '-W', '-f', '${Package}-${Version} ', 'knot', 'haproxy', 'dnsperf', 'wrk')
+    return [output('java', '--version').splitlines()[1], SERF.parent.name, CONSUL.parent.name, *packages.split()]
+
+
+def paceline_agent(ip, *options, program=(LAUNCHER,)):
+    return [*program, 'agent', '--node=n' + ip.replace('.', '-'), f'--bind={ip}:7946', f'--dns={ip}:8600', f'--http={ip}:8500', *options]
+
+
+def consul_agent(ip, *options):
+    return [CONSUL, 'agent', '-node=n' + ip.replace('.', '-'), f'-bind={ip}', f'-client={ip}', '-log-level=warn', '-retry-interval=1s',
+            '-hcl=connect{enabled=false} disable_update_check=true', *options]
+
+
+def serf_agent(ip, seed):
+    return [SERF, 'agent', f'-node={ip}', f'-bind={ip}', f'-rpc-addr={ip}:7373', f'-retry-join={seed}', '-retry-interval=1s']

@@ -1,0 +1,88 @@
+"""Time to detect a crash and a power loss.
+
+All clusters run at once, because they mostly wait for timers. No process starts while a detection is being timed.
+"""
+import os
+import time
+from pathlib import Path
+
+from harness.cluster import new_cluster
+from harness.results import Metric
+from harness.trial import await_true, ip
+
+MINUTES = 12
+SECTION = 'benchmarks.md#failure-detection'
+SYSTEMS = {'Paceline': [], 'Serf': [], 'ScaleCube': ['scalecube'], 'Hazelcast': ['hazelcast'], 'JGroups': ['jgroups']}
+METRICS = {
+    'crash': Metric('Crash', 'ms', 'All members detect a killed process'),
+    'power-loss': Metric('Power loss', 's', 'All members detect a host that lost power'),
+}
+CHART = list(METRICS)
+
+
+class Host:
+    """A network namespace for one member. The namespace of the benchmark routes between the hosts."""
+
+    def __init__(self, trial, subnet):
+        self.address = f'{subnet}.2'
+        self.member = f'{self.address}:7946'
+        holder = trial.start('hosts', ['unshare', '--net', 'cat'])
+        namespace = f'/proc/{holder.pid}/ns/net'
+        await_true('a new namespace', lambda: os.readlink(namespace) != os.readlink('/proc/self/ns/net'))
+        self._enter = 'nsenter', f'--net={namespace}'
+        ip(f'link add v{subnet} up type veth peer name eth0 netns {holder.pid}', f'address add {subnet}.1/24 dev v{subnet}')
+        ip('link set lo up', 'link set eth0 up', f'address add {self.address}/24 dev eth0', f'route add default via {subnet}.1', prefix=self._enter)
+
+    def start_member(self, cluster, seeds):
+        cluster.start([self.member], self.address, seeds, self._enter, ['-Xmx128m', '-Dscalecube.suspicionMult=1'])
+
+    def drop_packets(self, enabled):
+        """Controls whether the router drops the packets of this host, which it does without an ICMP error."""
+        ip(*(f'rule {"add" if enabled else "del"} {direction} {self.address} blackhole' for direction in ('from', 'to')))
+
+
+def start_missing_members(clusters):
+    for cluster, hosts in clusters.items():
+        seeds = list(cluster.processes) or [hosts[0].member]
+        for host in hosts:
+            if host.member not in cluster.processes:
+                host.start_member(cluster, seeds)
+    for cluster in clusters:
+        cluster.await_agreement()
+
+
+def time_detection(trial, clusters, victim, loses_power):
+    """Kills one member of each cluster, and returns the detection time of each system in seconds."""
+    began = {}
+    for cluster, hosts in reversed(clusters.items()):
+        # The pause keeps one system's reaction from delaying that of the next, and varies the phase of the timers.
+        time.sleep(trial.random.uniform(0.5, 1))
+        cluster.await_agreement()
+        if loses_power:
+            hosts[victim].drop_packets(True)
+        began[cluster] = time.monotonic()
+        cluster.kill(hosts[victim].member)
+    seconds = {cluster.system: cluster.await_agreement() - began[cluster] for cluster in clusters}
+    if loses_power:
+        for hosts in clusters.values():
+            hosts[victim].drop_packets(False)
+    return seconds
+
+
+def measure(trial):
+    members = trial.size(6, 4)
+    Path('/proc/sys/net/ipv4/ip_forward').write_text('1')
+    clusters = {new_cluster(trial, system): [Host(trial, f'10.{number}.{n}') for n in range(members)] for number, system in enumerate(trial.systems)}
+    for cluster, hosts in clusters.items():
+        # Members that start without a running seed would form separate clusters.
+        start_missing_members({cluster: hosts[:1]})
+        start_missing_members({cluster: hosts})
+    for number in range(trial.size(20, 2)):
+        start_missing_members(clusters)
+        time.sleep(4)  # lets the new JVMs go idle, and the failure detectors connect
+        first, second = trial.random.sample(range(members), 2)
+        for system, seconds in time_detection(trial, clusters, first, loses_power=False).items():
+            trial.record(system, 'crash', seconds * 1000)
+        for system, seconds in time_detection(trial, clusters, second, loses_power=True).items():
+            trial.record(system, 'power-loss', seconds)
+        print(f'finished round {number + 1}', flush=True)

@@ -1,0 +1,63 @@
+"""Time until a change reaches all members, on loopback and with network delay."""
+import socket
+import statistics
+import sys
+import time
+
+from harness.cluster import new_cluster
+from harness.results import Metric
+from harness.trial import await_true, ip
+
+MINUTES = 7
+SECTION = 'benchmarks.md#propagation'
+SYSTEMS = {'Paceline': [], 'Serf': [], 'ScaleCube': ['scalecube']}
+METRICS = {
+    'loopback-half': Metric('Half of the members, on loopback', 'ms'),
+    'loopback-all': Metric('All members, on loopback', 'ms'),
+    'delay-half': Metric('Half of the members, with a 20 ms round trip', 'ms'),
+    'delay-all': Metric('All members, with a 20 ms round trip', 'ms', 'A change reaches 60 members, with a 20 ms round trip'),
+}
+CHART = ['loopback-all', 'delay-all']
+
+MIRROR = 'tests/fakes/src/main/resources/io/paceline/testing/differential/mirror.py'
+# The address that the members bind, and the one that they advertise. The mirror delivers packets for 10.77.2.2 to 10.77.0.1 after 10 ms.
+NETWORKS = {'loopback': ('127.0.0.1', '127.0.0.1'), 'delay': ('10.77.0.1', '10.77.2.2')}
+
+
+def one_way_millis(bind, advertised):
+    with socket.socket(type=socket.SOCK_DGRAM) as probe:
+        probe.settimeout(10)
+        probe.bind((bind, 0))
+        began = time.monotonic()
+        probe.sendto(b'x', (advertised, probe.getsockname()[1]))
+        probe.recv(1)
+        return (time.monotonic() - began) * 1000
+
+
+def measure_cluster(trial, system, network):
+    bind, advertised = NETWORKS[network]
+    names = [f'{advertised}:{8000 + n}' for n in range(trial.size(60, 4))]
+    cluster = new_cluster(trial, system)
+    cluster.start(names, bind, names[:1])
+    cluster.await_agreement()
+    time.sleep(trial.size(15, 1))  # lets the retransmissions of the join broadcasts finish
+    for number in range(trial.size(3, 1)):
+        cluster.propagate(names[number], f'warm-up-{number}')
+    for number in range(trial.size(30, 2)):
+        time.sleep(trial.random.uniform(0.7, 0.9))
+        seconds = cluster.propagate(trial.random.choice(names), f'change-{number}')
+        trial.record(system, f'{network}-half', statistics.median(seconds) * 1000)
+        trial.record(system, f'{network}-all', max(seconds) * 1000)
+        trial.record(system, f'{network}-one-way-ms', one_way_millis(bind, advertised))
+    for name in names:
+        cluster.kill(name)
+
+
+def measure(trial):
+    trial.start('mirror', [sys.executable, MIRROR])
+    await_true('the mirror', lambda: socket.if_nametoindex('mirror'))
+    ip('address add 10.77.0.1/16 dev mirror', 'link set mirror txqueuelen 10000 up')
+    for system in trial.systems:
+        for network in NETWORKS:
+            measure_cluster(trial, system, network)
+        trial.save()

@@ -1,0 +1,46 @@
+"""Failed requests under random faults.
+
+The Java programs are in tools/calls-benchmark.
+"""
+from statistics import mean
+
+from harness.cluster import JAVA
+from harness.programs import ALTERNATIVES, CONSUL, ROOT
+from harness.results import Metric
+
+MINUTES = 30
+SECTION = 'failed-calls.md#random-faults'
+SYSTEMS = {'Paceline': [], 'Consul': ['spring-consul'], 'HAProxy': ['spring']}
+FAULTS = {
+    'shutdown': 'Graceful shutdown',
+    'crash': 'Crash',
+    'hang': 'Hang',
+    'unreachable': 'Unreachable host',
+    'partition': 'Partition',
+    'several': 'Several faults at once',
+    'half-unreachable': 'Half of the hosts unreachable',
+    'none': 'No fault',
+}
+METRICS = {
+    'any': Metric('Any fault', 'failures', 'Failed requests per fault, at 200 requests per second (mean)', mean),
+    **{key: Metric(title, 'failures', average=mean) for key, title in FAULTS.items()},
+    'duplicates': Metric('Duplicate executions', 'total'),
+    'idle-checks': Metric('Health checks while idle', 'per second'),
+    'idle-packets': Metric('Packets while idle', 'per second'),
+}
+CHART = ['any', 'hang', 'several']
+
+
+def run_calls_benchmark(trial, *options):
+    target = ROOT / 'tools/calls-benchmark/target'
+    for system in trial.systems:
+        trial.record_output(system, [
+            *JAVA, '-Xmx256m', '-cp', f'{target}/classes:{(target / "cp.txt").read_text().strip()}', 'io.paceline.benchmarks.calls.CallsBenchmark',
+            f'--system={system}', f'--logs={trial.folder / system}', f'--alternatives={ALTERNATIVES}', f'--consul={CONSUL}', *options])
+        trial.save()
+        print(f'finished {system}', flush=True)
+
+
+def measure(trial):
+    run_calls_benchmark(trial, '--trial=faults', f'--seed={trial.seed}', f'--faults={trial.size(35, 2)}',
+                        f'--instances={trial.size(8, 3)}', f'--rate={trial.size(200, 20)}')

@@ -1,0 +1,120 @@
+"""CPU load that clients put on the Consul servers.
+
+Each kind of client has its own datacenter. The datacenters run at once, so that they are measured under the same conditions.
+"""
+import time
+
+from harness import agents
+from harness.cluster import JAVA
+from harness.programs import CLASS_PATH, consul_agent
+from harness.report import BASELINE
+from harness.results import Metric
+from harness.trial import await_true
+
+DIRECT, PROXIED, AGENTS = 'Paceline', 'Paceline behind HAProxy', 'Consul agents'
+
+MINUTES = 5
+SECTION = 'benchmarks.md#load-on-the-consul-servers'
+SYSTEMS = {DIRECT: [], PROXIED: [], AGENTS: [], BASELINE: []}
+METRICS = {
+    'idle': Metric('Server CPU time while idle', 'ms/s'),
+    'changing': Metric('Server CPU time with a change every 3 s', 'ms/s', 'CPU load on the Consul servers while the catalog changes'),
+}
+CHART = list(METRICS)
+
+WATCHES_PER_HOST = 10
+SERVICES_PER_NODE = 10
+CHANGES_PER_SAMPLE = 3
+CHANGE_INTERVAL = 3
+
+
+def set_service(number, port):
+    service = {'ID': f'svc-{number}', 'Service': f'svc-{number}', 'Port': port, 'Tags': ['prod'], 'Meta': {'version': f'1.{number}'}}
+    return {'Service': {'Verb': 'set', 'Node': f'host-{number // SERVICES_PER_NODE}', 'Service': service}}
+
+
+class Datacenter:
+    def __init__(self, trial, system, network):
+        self.trial, self.system, self.network = trial, system, network
+        self.ips = [f'{network}.0.{n + 1}' for n in range(trial.size(3, 1))]
+        self.client_output = []
+        # The simulated hosts share one source address, so direct connections need a higher limit than Consul's default of 200.
+        limit = f'-hcl=limits{{http_max_conns_per_client={4000 if system == DIRECT else 200}}}'
+        self.servers = [self._start_consul(ip, '-server', f'-bootstrap-expect={len(self.ips)}', limit) for ip in self.ips]
+
+    def _start_consul(self, ip, *options):
+        return self.trial.start(ip, consul_agent(ip, f'-data-dir={self.trial.scratch / ip}', f'-retry-join={self.ips[0]}', *options))
+
+    def write(self, *operations):
+        agents.request(self.ips[0], '/v1/txn', operations)
+
+    def fill(self, services):
+        agents.await_catalog(self.ips[0])
+        for node in range(services // SERVICES_PER_NODE):
+            operations = [{'Node': {'Verb': 'set', 'Node': {'Node': f'host-{node}', 'Address': f'10.1.0.{node + 1}'}}}]
+            for number in range(node * SERVICES_PER_NODE, (node + 1) * SERVICES_PER_NODE):
+                check = {'Node': f'host-{node}', 'CheckID': f'svc-{number}', 'Name': 'health', 'ServiceID': f'svc-{number}', 'Status': 'passing'}
+                operations += [set_service(number, 8080), {'Check': {'Verb': 'set', 'Check': check}}]
+            self.write(*operations)
+
+    def _start_agents(self, hosts):
+        ips = [f'{self.network}.1.{n + 1}' for n in range(hosts)]
+        for ip in ips:
+            self._start_consul(ip)
+            agents.await_catalog(ip)
+        return [f'{ip}:8500' for ip in ips]
+
+    def _start_proxy(self):
+        ip = f'{self.network}.2.1'
+        config = ['global', 'maxconn 2000', 'listen consul', 'mode http', 'timeout connect 5s', 'timeout client 11m', 'timeout server 11m',
+                  f'bind {ip}:8500', *(f'server {server} {server}:8500' for server in self.ips), '']
+        self.trial.start('haproxy', ['haproxy', '-db', '-f', self.trial.write('haproxy.cfg', '\n'.join(config))])
+        agents.await_catalog(ip)
+        return f'{ip}:8500'
+
+    def start_clients(self, hosts):
+        if self.system == AGENTS:
+            kind, endpoints = 'consul', self._start_agents(hosts)
+        elif self.system == PROXIED:
+            kind, endpoints = 'paceline', [self._start_proxy()] * hosts
+        else:
+            kind, endpoints = 'paceline', [','.join(f'{ip}:8500' for ip in self.ips)] * hosts
+        command = [*JAVA, '-cp', CLASS_PATH, 'io.paceline.benchmarks.consul.CatalogReaders', kind, WATCHES_PER_HOST, *endpoints]
+        self.trial.start(f'clients-{self.network}', command, self.client_output.append)
+        await_true(f'the watches of {self.system}', lambda: 'ready' in self.client_output)
+
+    def cpu_seconds(self):
+        return sum(server.cpu_seconds() for server in self.servers)
+
+
+def take_sample(trial, datacenters, metric, step):
+    began, before = time.monotonic(), [each.cpu_seconds() for each in datacenters]
+    for _ in range(CHANGES_PER_SAMPLE):
+        step()
+        time.sleep(CHANGE_INTERVAL)
+    for each, cpu in zip(datacenters, before):
+        trial.record(each.system, metric, (each.cpu_seconds() - cpu) * 1000 / (time.monotonic() - began))
+
+
+def measure(trial):
+    services, hosts, samples = trial.size((1000, 30, 10), (30, 2, 1))
+    datacenters = [Datacenter(trial, system, f'127.{number}') for number, system in enumerate(trial.systems, 1)]
+    with_clients = [each for each in datacenters if each.system != BASELINE]
+    for each in datacenters:
+        each.fill(services)
+    for each in with_clients:
+        each.start_clients(hosts)
+    time.sleep(trial.size(45, 1))  # behind a proxy, Paceline polls until the catalog has been quiet for 30 s
+    changes = trial.random.sample(range(services), samples * CHANGES_PER_SAMPLE)
+    watched = sum(number < hosts * WATCHES_PER_HOST for number in changes)
+
+    def change():
+        operation = set_service(changes.pop(), 80)
+        for datacenter in datacenters:
+            datacenter.write(operation)
+
+    for metric, step in ('idle', lambda: None), ('changing', change):
+        for _ in range(samples):
+            take_sample(trial, datacenters, metric, step)
+    for each in with_clients:
+        await_true(f'{each.system} to see {watched} changes', lambda: each.client_output.count('change') >= watched)

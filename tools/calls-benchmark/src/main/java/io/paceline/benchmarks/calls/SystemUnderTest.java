@@ -1,0 +1,40 @@
+package io.paceline.benchmarks.calls;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+
+/** The systems that are compared, each with its tuning files. */
+@SuppressWarnings("ImmutableEnumChecker") // List.of
+enum SystemUnderTest {
+  PACELINE("paceline.properties"),
+  CONSUL("consul.properties"),
+  HAPROXY("haproxy.cfg", "haproxy.properties");
+
+  private final List<String> tuningFiles;
+
+  SystemUnderTest(String... tuningFiles) {
+    this.tuningFiles = List.of(tuningFiles);
+  }
+
+  /** Returns the settings, one per line, from the tuning files with the given suffix. */
+  List<String> tuning(String suffix) {
+    return tuningFiles.stream()
+        .filter(name -> name.endsWith(suffix))
+        .flatMap(name -> resource("/tuning/" + name).lines())
+        .filter(line -> !line.isBlank() && !line.startsWith("#"))
+        .toList();
+  }
+
+  private static String resource(String name) {
+    try (InputStream in =
+        Objects.requireNonNull(SystemUnderTest.class.getResourceAsStream(name), name)) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
