@@ -21,7 +21,11 @@ public record JGroupsMember(String name) implements Receiver {
     set(stack, "TCP", "tcp_nodelay", "true");
     set(stack, "FD_ALL3", "interval", "1000");
     set(stack, "FD_ALL3", "timeout", "5000");
-    set(stack, "VERIFY_SUSPECT2", "timeout", "50");
+    // With 50 ms, healthy members were excluded on a busy machine.
+    set(stack, "VERIFY_SUSPECT2", "timeout", "200");
+    // Faster merges only shorten the setup between measurements.
+    set(stack, "MERGE3", "min_interval", "2000");
+    set(stack, "MERGE3", "max_interval", "5000");
     JChannel channel = new JChannel(stack).name(name);
     // The address carries the name, because a view can arrive before the logical names do.
     channel.addAddressGenerator(

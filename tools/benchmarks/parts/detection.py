@@ -10,7 +10,7 @@ from harness.cluster import new_cluster
 from harness.results import Metric
 from harness.trial import await_true, ip
 
-MINUTES = 12
+MINUTES = 14
 SECTION = 'benchmarks.md#failure-detection'
 SYSTEMS = {'Paceline': [], 'Serf': [], 'ScaleCube': ['scalecube'], 'Hazelcast': ['hazelcast'], 'JGroups': ['jgroups']}
 METRICS = {
@@ -70,7 +70,7 @@ def time_detection(trial, clusters, victim, loses_power):
 
 
 def measure(trial):
-    members = trial.size(6, 4)
+    members = trial.size(6, 5)
     Path('/proc/sys/net/ipv4/ip_forward').write_text('1')
     clusters = {new_cluster(trial, system): [Host(trial, f'10.{number}.{n}') for n in range(members)] for number, system in enumerate(trial.systems)}
     for cluster, hosts in clusters.items():

@@ -43,4 +43,4 @@ def run_calls_benchmark(trial, *options):
 
 def measure(trial):
     run_calls_benchmark(trial, '--trial=faults', f'--seed={trial.seed}', f'--faults={trial.size(35, 2)}',
-                        f'--instances={trial.size(8, 3)}', f'--rate={trial.size(200, 20)}')
+                        f'--instances={trial.size(8, 2)}', f'--rate={trial.size(200, 20)}')

@@ -1,4 +1,4 @@
-/** The processes that {@code tools/benchmarks/consul/load} compares with Consul's own agents. */
+/** The processes that {@code tools/benchmarks/run servers} compares with Consul's own agents. */
 @NullMarked
 package io.paceline.benchmarks.consul;
 

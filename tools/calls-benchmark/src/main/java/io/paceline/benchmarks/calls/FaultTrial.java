@@ -148,7 +148,7 @@ final class FaultTrial {
     int count =
         switch (kind) {
           case NONE -> 0;
-          case SEVERAL -> 2 + random.nextInt(2);
+          case SEVERAL -> Math.min(2 + random.nextInt(2), shuffled.size());
           case HALF_UNREACHABLE -> shuffled.size() / 2;
           default -> 1;
         };
