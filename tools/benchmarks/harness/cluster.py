@@ -13,6 +13,8 @@ from .trial import await_true
 
 # The optimizing compiler is off, because its background work would delay the other members on the same cores.
 JAVA = ('java', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1')
+# The namespaces cannot reach a DNS server, so a library's reverse lookup would block for seconds.
+NO_DNS = '-Djdk.net.hosts.file=/etc/hosts'
 
 
 class Cluster:
@@ -57,7 +59,7 @@ class JavaCluster(Cluster):
         else:
             library = self.system.lower()
             program = f'{ALTERNATIVES}:{(ALTERNATIVES / f"{library}.txt").read_text()}', LIBRARIES[library][1]
-        self._start_process(names, [*prefix, *JAVA, *jvm_options, '-cp', *program, bind, ','.join(seeds), *names], self._on_line)
+        self._start_process(names, [*prefix, *JAVA, NO_DNS, *jvm_options, '-cp', *program, bind, ','.join(seeds), *names], self._on_line)
 
     def _on_line(self, line):
         match line.split():

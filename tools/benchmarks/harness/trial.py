@@ -34,7 +34,7 @@ class Process(subprocess.Popen):
         with self.stdout, self.log.open('a', buffering=1) as log:
             for line in self.stdout:
                 on_line(line.strip())
-                log.write(line)
+                log.write(f'{time.monotonic():.3f} {line}')
 
     def stop(self):
         """Sends SIGKILL to the process and its children, and waits for it to exit."""
