@@ -19,9 +19,9 @@ public record JGroupsMember(String name) implements Receiver {
     set(stack, "TCP", "bind_addr", args[0]);
     set(stack, "TCP", "bind_port", name.split(":")[1]);
     set(stack, "TCP", "tcp_nodelay", "true");
+    set(stack, "FD_SOCK2", "port_range", "0");
     set(stack, "FD_ALL3", "interval", "1000");
     set(stack, "FD_ALL3", "timeout", "5000");
-    // With 50 ms, healthy members were excluded on a busy machine.
     set(stack, "VERIFY_SUSPECT2", "timeout", "200");
     // Faster merges only shorten the setup between measurements.
     set(stack, "MERGE3", "min_interval", "2000");

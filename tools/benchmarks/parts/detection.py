@@ -41,10 +41,13 @@ class Host:
         ip(*(f'rule {"add" if enabled else "del"} {direction} {self.address} blackhole' for direction in ('from', 'to')))
 
 
-def start_missing_members(clusters):
+def start_missing_members(clusters, limit=None):
     for cluster, hosts in clusters.items():
         seeds = list(cluster.processes) or [hosts[0].member]
-        for host in hosts:
+        if cluster.system == 'JGroups':
+            # TCPPING also uses this list to look up the addresses of members, so the list must be complete.
+            seeds = [host.member for host in hosts]
+        for host in hosts[:limit]:
             if host.member not in cluster.processes:
                 host.start_member(cluster, seeds)
     for cluster in clusters:
@@ -75,7 +78,7 @@ def measure(trial):
     clusters = {new_cluster(trial, system): [Host(trial, f'10.{number}.{n}') for n in range(members)] for number, system in enumerate(trial.systems)}
     for cluster, hosts in clusters.items():
         # Members that start without a running seed would form separate clusters.
-        start_missing_members({cluster: hosts[:1]})
+        start_missing_members({cluster: hosts}, limit=1)
         start_missing_members({cluster: hosts})
     for number in range(trial.size(20, 2)):
         start_missing_members(clusters)
