@@ -24,7 +24,7 @@ public record JGroupsMember(String name) implements Receiver {
     set(stack, "FD_SOCK2", "port_range", "0");
     set(stack, "FD_ALL3", "interval", "1000");
     set(stack, "FD_ALL3", "timeout", "5000");
-    set(stack, "VERIFY_SUSPECT2", "timeout", "200");
+    set(stack, "VERIFY_SUSPECT2", "timeout", "50");
     // Faster merges only shorten the setup between measurements.
     set(stack, "MERGE3", "min_interval", "2000");
     set(stack, "MERGE3", "max_interval", "5000");

@@ -54,7 +54,8 @@ def measure_cluster(trial, system, network):
 
 
 def measure(trial):
-    trial.start('mirror', [sys.executable, MIRROR])
+    # The mirror stands in for the network, so it must not wait for CPU time behind the members.
+    trial.start('mirror', ['nice', '-n', '-20', sys.executable, MIRROR])
     await_true('the mirror', lambda: socket.if_nametoindex('mirror'))
     ip('address add 10.77.0.1/16 dev mirror', 'link set mirror txqueuelen 10000 up')
     for system in trial.systems:
