@@ -40,6 +40,13 @@ public final class CatalogActivity {
     return ConsulRequest.get(timeout, "health", "checks", "_probe").indexOnly();
   }
 
+  /** Like {@link #indexRequest}, for the leader's index. It may hang, so it is not pipelined. */
+  public static ConsulRequest leaderIndexRequest(Duration timeout) {
+    return ConsulRequest.get(timeout, "health", "checks", "_probe")
+        .matchingNoNode()
+        .with(ReadConsistency.CONSISTENT);
+  }
+
   /** Reads the index or waits for it to change, unless that is in progress. */
   void poll(ConsulAddress server) {
     if (quiet && !blocking.isOpen()) {

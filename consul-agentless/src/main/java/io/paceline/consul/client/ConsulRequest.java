@@ -130,8 +130,13 @@ public record ConsulRequest(
   }
 
   /** Returns this read with a filter that no node matches, which makes it cheap for a server. */
+  ConsulRequest matchingNoNode() {
+    return with("node-meta", "_none:_none");
+  }
+
+  /** Returns a cheap stale read of this query's index. */
   ConsulRequest indexOnly() {
-    return with("node-meta", "_none:_none").with(ReadConsistency.STALE).with(Reuse.PIPELINED);
+    return matchingNoNode().with(ReadConsistency.STALE).with(Reuse.PIPELINED);
   }
 
   /** Returns the escaped path and query. They contain no secret, so they may be logged. */

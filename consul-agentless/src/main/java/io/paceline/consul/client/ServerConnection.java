@@ -19,6 +19,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.paceline.consul.client.WireRequest.Pool;
+import io.paceline.consul.client.WireRequest.Reuse;
 import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.PoolAgent;
 import io.paceline.consul.status.ConsulException;
@@ -99,8 +100,8 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
     Exchange last = exchanges.peekLast();
     return (channel == null || channel.isActive())
         && (last == null
-            || (last.request.reuse().isPipelined()
-                && last.request.reuse() == next.request.reuse()));
+            || (last.request.reuse() == Reuse.PIPELINED
+                && next.request.reuse() == Reuse.PIPELINED));
   }
 
   void send(Exchange next) {

@@ -98,7 +98,7 @@ public final class WatchScheduler {
     private int running;
 
     Lane(Reuse reuse) {
-      this.runningMax = reuse.isPipelined() ? PIPELINED_MAX : UNPIPELINED_MAX;
+      this.runningMax = reuse == Reuse.PIPELINED ? PIPELINED_MAX : UNPIPELINED_MAX;
     }
 
     void add(Read read) {

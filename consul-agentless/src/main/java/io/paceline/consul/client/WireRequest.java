@@ -34,14 +34,8 @@ public record WireRequest(
      * answers from memory.
      */
     PIPELINED,
-    /** Like {@link #PIPELINED}, but in a separate pipeline, because the leader may not respond. */
-    PIPELINED_TO_LEADER,
     /** Always opens a new connection, to test whether the server still accepts connections. */
-    NEVER;
-
-    boolean isPipelined() {
-      return this == PIPELINED || this == PIPELINED_TO_LEADER;
-    }
+    NEVER
   }
 
   /**

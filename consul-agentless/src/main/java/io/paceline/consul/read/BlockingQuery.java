@@ -11,7 +11,6 @@ import io.paceline.common.ratelimit.TokenBucket;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.ServerKind;
-import io.paceline.consul.client.WireRequest.Reuse;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulAddress;
@@ -43,9 +42,8 @@ import org.jspecify.annotations.Nullable;
  *       emptied is an error.
  *   <li>A result with a lower index than the known one is confirmed in the same way: the server may
  *       be behind.
- *   <li>No result is current before one has come from the leader, because a restarted server knows
- *       a leader before it has replayed its log. The first request is therefore a consistent read.
- *       If the leader does not respond, a stale read supplies the instances until it confirms them.
+ *   <li>No result is current before one has come from a server that has passed the {@link
+ *       CatchUpCheck}, or from the leader. Until then, its instances are shown as stale.
  *   <li>Data may be lost if the leader confirms a lower index, or that a service has vanished
  *       during a failure. The result is then stale until the owners have had time to register
  *       again.
@@ -97,13 +95,13 @@ final class BlockingQuery {
   private ConsulIndex index = ConsulIndex.START;
   private long sentAt;
   private boolean blocking;
-  private boolean firstFromLeader; // until the first response or failure
+  private boolean serverCaughtUp; // when the current request was sent
   private boolean needsConfirmation;
 
   private @Nullable List<ServiceEntry> entries;
   private long entriesIndex;
   private @Nullable LeaderContact contact; // null while there are no entries
-  private boolean unconfirmed; // until a result has come from the leader
+  private boolean unconfirmed; // until a result has come from an up-to-date server
   private @Nullable LeaderContact lastProbe;
   private @Nullable Kind failure;
   private String lastError = "";
@@ -130,7 +128,6 @@ final class BlockingQuery {
     this.idleRateLimit = new TokenBucket(1 / 15.0, 1);
     this.idleSince = nowNanos;
     this.unconfirmed = kind == ServerKind.CONSUL;
-    this.firstFromLeader = unconfirmed;
   }
 
   /** Reserves a request under the rate limit, and returns how long to wait before sending it. */
@@ -155,35 +152,27 @@ final class BlockingQuery {
     }
     sentAt = nowNanos;
     blocking = !needsConfirmation && !index.isStart();
-    ConsulRequest request = read(mode());
-    if (hasFallback()) {
-      // The fallback aborts a read that hangs, so it cannot stall the pipeline for long.
-      return request.with(Reuse.PIPELINED_TO_LEADER);
-    }
+    ConsulRequest request =
+        ConsulRequest.get(config.requestTimeout(), path.toArray(String[]::new)).with(mode());
     return blocking ? request.blocking(index.value(), wait.get()) : request;
-  }
-
-  /** Returns a non-blocking request in the given mode. */
-  ConsulRequest read(ReadConsistency mode) {
-    return ConsulRequest.get(config.requestTimeout(), path.toArray(String[]::new)).with(mode);
   }
 
   /** Returns the consistency mode of the current request. */
   private ReadConsistency mode() {
-    if (firstFromLeader || needsConfirmation) {
+    if (needsConfirmation) {
       return ReadConsistency.CONSISTENT;
     }
     return blocking && kind == ServerKind.CONSUL ? ReadConsistency.STALE : consistency;
   }
 
-  /** Returns whether a stale read may replace the current request, which needs the leader. */
-  boolean hasFallback() {
-    return firstFromLeader && consistency == ReadConsistency.STALE;
+  /** Returns whether the next result can be current only if its server has caught up. */
+  boolean dependsOnCatchUp() {
+    return unconfirmed && !needsConfirmation;
   }
 
-  /** Stops expecting the first result from the leader, which then has to confirm it later. */
-  void fallBack() {
-    firstFromLeader = false;
+  /** Sets whether the server of the next request is known to have caught up with the leader. */
+  void setServerCaughtUp(boolean value) {
+    serverCaughtUp = value;
   }
 
   /** Returns whether the next request has to confirm the last response with the leader. */
@@ -216,11 +205,10 @@ final class BlockingQuery {
     // A server fills in the headers before it blocks, and again only after a change.
     long sampledAt = blocking && foundIndex == entriesIndex ? sentAt : nowNanos;
     LeaderContact sample = LeaderContact.of(requireNonNull(server), sampledAt, headers, mode);
-    boolean mayBeReplaying = unconfirmed && sample.leaderKnown();
+    boolean mayBeReplaying = unconfirmed && !serverCaughtUp && sample.leaderKnown();
     boolean mayBeBehind =
         foundIndex < entriesIndex
             || (entries != null && changed && (found.isEmpty() || mode != consistency));
-    firstFromLeader = false;
     needsConfirmation = kind == ServerKind.CONSUL && !confirmed && (mayBeReplaying || mayBeBehind);
     if (needsConfirmation && (mayBeBehind || found.isEmpty())) {
       return false;
@@ -229,7 +217,7 @@ final class BlockingQuery {
       dataLostAt = OptionalLong.of(nowNanos);
     }
     observe(sample);
-    unconfirmed &= !confirmed;
+    unconfirmed &= !confirmed && !serverCaughtUp;
     failure = null;
     unknownToAgent = false;
     if (!needsConfirmation) {
@@ -265,7 +253,6 @@ final class BlockingQuery {
   long onFailure(ConsulException e) {
     failure = e.kind();
     lastError = ServerMonitor.detail(e);
-    fallBack();
     unknownToAgent |= isUnknownToAgent(failure);
     if (e.kind() != Kind.OVERLOADED || needsConfirmation) {
       index = ConsulIndex.START; // the index is meaningless on another server, or after a restore

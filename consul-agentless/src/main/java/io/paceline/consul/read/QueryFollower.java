@@ -6,11 +6,10 @@ import io.paceline.consul.client.ConsulDriver;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.ServerKind;
-import io.paceline.consul.config.ReadConsistency;
+import io.paceline.consul.read.CatchUpCheck.Status;
 import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
-import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,26 +23,22 @@ import org.slf4j.event.Level;
 final class QueryFollower {
   private static final Logger log = LoggerFactory.getLogger(QueryFollower.class);
 
-  /**
-   * How long a first read waits for the leader before a stale read races it (a hedged request).
-   * Without a leader, a server would hold it for 7 s. The read is not aborted, because the server
-   * may only be far away.
-   */
-  private static final Duration HEDGE_DELAY = Duration.ofMillis(500);
-
   /** The collaborators that all followers of a catalog share. */
   record Context(
-      ServerKind kind, ConsulDriver driver, ServerMonitor monitor, ReconnectJitter jitter) {}
+      ServerKind kind,
+      ConsulDriver driver,
+      ServerMonitor monitor,
+      CatchUpCheck catchUp,
+      ReconnectJitter jitter) {}
 
   private final Context context;
   private final CatalogPart part;
   private final BlockingQuery query;
   private final Consumer<QueryFollower> onChange;
   private final Alarm pause;
-  private final Alarm hedge;
   private CatalogPart.@Nullable Result result;
   private Pending<CatalogPart.Result> request = Pending.none();
-  private Pending<CatalogPart.Result> fallback = Pending.none();
+  private Pending<?> check = Pending.none();
   private long failedAt;
   private int failures; // since the last result
   private boolean failsEverywhere;
@@ -58,7 +53,6 @@ final class QueryFollower {
     this.query = query;
     this.onChange = onChange;
     this.pause = new Alarm(context.driver(), this::send);
-    this.hedge = new Alarm(context.driver(), this::sendFallback);
   }
 
   void start() {
@@ -133,28 +127,20 @@ final class QueryFollower {
 
   private void send() {
     backingOff = false;
-    ConsulAddress server = context.monitor().server();
-    if (context.monitor().isOutage()) {
-      query.fallBack();
+    if (query.dependsOnCatchUp()) {
+      Pending<Status> status = context.catchUp().status();
+      check = status;
+      status.onResult(this::read, e -> read(Status.UNKNOWN));
+    } else {
+      read(Status.UNKNOWN);
     }
-    if (query.hasFallback()) {
-      hedge.set(HEDGE_DELAY.toNanos());
-    }
-    request = part.read(server, query.next(server, now()));
-    request.onResult(found -> onResult(server, found), e -> onFailure(server, e));
   }
 
-  private void sendFallback() {
+  private void read(Status status) {
     ConsulAddress server = context.monitor().server();
-    fallback = part.read(server, query.read(ReadConsistency.STALE));
-    fallback.onResult(
-        found -> {
-          query.fallBack();
-          onResult(server, found);
-        },
-        e ->
-            log.debug(
-                "could not read {}; still waiting for the leader: {}", query, e.getMessage()));
+    query.setServerCaughtUp(status == Status.CAUGHT_UP);
+    request = part.read(server, query.next(server, now()));
+    request.onResult(found -> onResult(server, found), e -> onFailure(server, e));
   }
 
   private void onResult(ConsulAddress server, CatalogPart.Result found) {
@@ -210,8 +196,7 @@ final class QueryFollower {
   /** Aborts the request in progress, or the pause before the next one. */
   void close() {
     pause.cancel();
-    hedge.cancel();
     request.cancel();
-    fallback.cancel();
+    check.cancel();
   }
 }

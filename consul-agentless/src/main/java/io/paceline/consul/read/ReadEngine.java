@@ -60,6 +60,7 @@ final class ReadEngine {
   private final Interest interest;
   private final MemorySource published;
   private final ServerMonitor monitor;
+  private final CatchUpCheck catchUp;
   private final SessionWatch sessions;
   private final SnapshotPublisher publisher;
   private final QueryFollower.Context context;
@@ -82,11 +83,16 @@ final class ReadEngine {
     this.tick = new Alarm(servers.driver(), this::onTick);
     this.update = new Alarm(servers.driver(), this::update);
     this.monitor = new ServerMonitor(servers, config.maxStale(), this::onProbed);
-    this.sessions = new SessionWatch(servers, monitor, this::onVerdict);
+    this.catchUp = new CatchUpCheck(servers, monitor);
+    this.sessions = new SessionWatch(servers, monitor, catchUp, this::onVerdict);
     this.publisher = new SnapshotPublisher(servers, published, sessions::corrected);
     this.context =
         new QueryFollower.Context(
-            servers.kind(), servers.driver(), monitor, new ReconnectJitter(servers.random()));
+            servers.kind(),
+            servers.driver(),
+            monitor,
+            catchUp,
+            new ReconnectJitter(servers.random()));
     this.server = monitor.server();
     if (config.followAll()) {
       interest.onWatch(ALL);
@@ -134,6 +140,7 @@ final class ReadEngine {
 
   private void onProbed() {
     followSelectedServer();
+    catchUp.onProbed();
     LeaderContact probed = monitor.contact();
     if (probed != null && monitor.isInContact()) {
       servers.watches().onProbe(probed.server(), probed.index(), monitor.interval());
@@ -347,6 +354,7 @@ final class ReadEngine {
     running.values().forEach(QueryFollower::close);
     servers.watches().onCatalogClosed();
     sessions.close();
+    catchUp.close();
     monitor.close();
     tick.cancel();
     update.cancel();

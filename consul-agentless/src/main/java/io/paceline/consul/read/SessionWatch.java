@@ -86,6 +86,7 @@ final class SessionWatch {
 
   private final ServerGroup servers;
   private final ServerMonitor monitor;
+  private final CatchUpCheck catchUp;
   private final Consumer<String> onVerdict;
   private final Alarm nextList;
   private final Map<Key, Owner> owners = new LinkedHashMap<>();
@@ -106,9 +107,14 @@ final class SessionWatch {
    *
    * @param onVerdict receives the name of each query that must be shown again, or may now be shown
    */
-  SessionWatch(ServerGroup servers, ServerMonitor monitor, Consumer<String> onVerdict) {
+  SessionWatch(
+      ServerGroup servers,
+      ServerMonitor monitor,
+      CatchUpCheck catchUp,
+      Consumer<String> onVerdict) {
     this.servers = servers;
     this.monitor = monitor;
+    this.catchUp = catchUp;
     this.onVerdict = onVerdict;
     // An agent has already checked the sessions, using its own token and gossip.
     this.hasLiveMember = node -> servers.kind() == ServerKind.AGENT;
@@ -273,23 +279,17 @@ final class SessionWatch {
       return;
     }
     Owner owner = toRead.iterator().next();
-    nodeRead =
-        mayHaveSession(owner, ReadConsistency.STALE)
-            .then(alive -> alive ? Pending.of(true) : recheckAtLeader(owner));
+    nodeRead = catchUp.status().then(status -> mayHaveSession(owner, status));
     nodeRead.onResult(alive -> onNode(owner, alive), this::onNodeFailure);
   }
 
-  /** Reads a missing session again, because the node may be newer than this server's state. */
-  private Pending<Boolean> recheckAtLeader(Owner owner) {
-    return owner.verdict != Verdict.ENDED && monitor.isInContact()
-        ? mayHaveSession(owner, ReadConsistency.CONSISTENT)
-        : Pending.of(false);
-  }
-
-  private Pending<Boolean> mayHaveSession(Owner owner, ReadConsistency mode) {
+  private Pending<Boolean> mayHaveSession(Owner owner, CatchUpCheck.Status status) {
     if (!OneService.canRead(owner.node.name())) {
       return Pending.of(true);
     }
+    // A server that is behind may not have the session of a node that the leader has reported.
+    ReadConsistency mode =
+        status == CatchUpCheck.Status.BEHIND ? ReadConsistency.CONSISTENT : ReadConsistency.STALE;
     return servers
         .sendTo(monitor.server(), get("session", "node", owner.node.name()).with(mode))
         .map(response -> servers.mayHide(response.headers()) || hasSession(response, owner));

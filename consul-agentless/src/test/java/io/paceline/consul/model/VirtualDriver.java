@@ -72,6 +72,9 @@ public final class VirtualDriver implements ConsulDriver {
   /** The time that a request needs to reach a server, and a response to return. */
   public Duration latency = Duration.ofMillis(1);
 
+  /** The additional time that the response to a request needs, because of its size. */
+  public Function<ConsulRequest, Duration> transferTime = request -> Duration.ZERO;
+
   /** The addresses of servers that this process's requests do not reach, so they time out. */
   public final Set<String> silentServers = new LinkedHashSet<>();
 
@@ -245,9 +248,19 @@ public final class VirtualDriver implements ConsulDriver {
       ModelRequest sent =
           new ModelRequest(
               request.method().name(), request.target(), token.secret(), request.body());
-      closeAtServer = server.get().receive(sent, response -> overTheLink(() -> onEnd(response)));
+      closeAtServer = server.get().receive(sent, this::transfer);
       if (!calls.contains(this)) {
         closeAtServer.run();
+      }
+    }
+
+    private void transfer(Optional<ModelResponse> response) {
+      Duration time = transferTime.apply(request);
+      Runnable lastByte = () -> overTheLink(() -> onEnd(response));
+      if (time.isZero()) {
+        lastByte.run();
+      } else {
+        consul.time().after(time, lastByte);
       }
     }
 

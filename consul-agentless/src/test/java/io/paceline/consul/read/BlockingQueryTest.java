@@ -101,6 +101,7 @@ final class BlockingQueryTest {
 
   @BeforeEach
   void askFirstServer() {
+    web.setServerCaughtUp(true);
     ask(A);
   }
 
@@ -125,8 +126,9 @@ final class BlockingQueryTest {
   }
 
   @Test
-  void first_result_with_a_leader_is_confirmed_after_a_fallback() throws ConsulException {
-    web.fallBack();
+  void first_result_with_a_leader_is_confirmed_unless_the_server_has_caught_up()
+      throws ConsulException {
+    web.setServerCaughtUp(false);
     answer(headers(5, false, 0, false), List.of(entry("in the snapshot")));
     assertThat(freshness().isStale()).isTrue();
 
@@ -144,6 +146,7 @@ final class BlockingQueryTest {
   void empty_first_result_after_a_failure_is_unknown_until_it_is_confirmed()
       throws ConsulException {
     failAfter(Duration.ZERO, broken());
+    web.setServerCaughtUp(false);
     ask(A);
     answer(index(7), List.of());
     assertThat(freshness().isUnknown()).isTrue();
@@ -157,6 +160,7 @@ final class BlockingQueryTest {
   @Promise("A5")
   void first_result_after_a_failure_is_confirmed_by_the_leader() throws ConsulException {
     failAfter(Duration.ZERO, broken());
+    web.setServerCaughtUp(false);
     ask(A);
     answer(index(7), List.of(entry("ended")));
     assertThat(freshness().isStale()).isTrue();
@@ -168,7 +172,7 @@ final class BlockingQueryTest {
 
   @Test
   void first_query_does_not_block_and_later_ones_go_on_at_the_index() throws ConsulException {
-    assertThat(ask(A).target()).isEqualTo("/v1/health/service/web?consistent");
+    assertThat(ask(A).target()).isEqualTo("/v1/health/service/web?stale");
     answer(index(42), ONE);
     assertThat(ask(A).target()).isEqualTo("/v1/health/service/web?stale&index=42&wait=55000ms");
     assertThat(ask(A).deadline()).isGreaterThan(Duration.ofMillis(55_000 * 17 / 16));
@@ -379,6 +383,7 @@ final class BlockingQueryTest {
   @Test
   void known_leader_means_nothing_on_a_default_read() throws ConsulException {
     BlockingQuery fresh = followed(ReadConsistency.DEFAULT);
+    fresh.setServerCaughtUp(true);
     fresh.next(A, clock.getAsLong());
     fresh.onResponse(clock.getAsLong(), index(1), ONE);
     fresh.next(B, clock.getAsLong());

@@ -476,17 +476,17 @@ final class ReadEngineTest {
 
   @Test
   @Promise("A5")
-  void first_lookup_gets_the_state_of_the_leader_with_one_request() {
+  void first_current_result_at_a_lagging_server_is_the_state_of_the_leader() {
     startAtLaggingFollower();
     put(consul, "web", 81);
     put(consul, "new", 80);
 
     reader.current("web");
     assertThat(port("web")).isEqualTo(81);
-    assertThat(reader.requests("/service/web")).hasSize(1);
+    assertThat(reader.requests("/service/web?consistent")).hasSize(1);
     assertThat(reader.current("new").entries()).hasSize(1);
 
-    reader.pass(61); // the follower catches up
+    reader.pass(75); // the follower catches up, and passes the next check
     reader.driver.requests.clear();
     reader.pass(120);
     assertThat(reader.driver.requests).allMatch(request -> request.contains("stale"));
@@ -499,6 +499,7 @@ final class ReadEngineTest {
     follower.setIsolated(true);
     put(consul, "web", 81);
     reader.pass(15);
+    reader.driver.requests.clear();
     reader.within(1, () -> reader.catalog.lookup("web").freshness().isStale());
     assertThat(reader.requests("consistent")).isEmpty();
 
@@ -513,6 +514,7 @@ final class ReadEngineTest {
     List<String> names = IntStream.range(0, 100).mapToObj(i -> "s" + i).toList();
     names.forEach(name -> put(consul, name, 80));
     consul.servers().forEach(server -> server.setIsolated(true));
+    reader = new ReadingProcess(consul);
 
     names.forEach(reader.catalog::lookup);
 
@@ -521,12 +523,35 @@ final class ReadEngineTest {
   }
 
   @Test
-  void first_result_from_a_distant_leader_is_current() {
+  void first_lookups_at_a_distant_server_cost_one_stale_read_each_and_are_never_stale() {
+    List<String> names = IntStream.range(0, 150).mapToObj(i -> "s" + i).toList();
+    names.forEach(name -> put(consul, name, 80));
+    reader = new ReadingProcess(consul);
     reader.driver.latency = Duration.ofMillis(400);
 
-    reader.within(1, () -> !reader.catalog.lookup("web").isEmpty());
+    names.forEach(reader.catalog::lookup);
 
-    assertThat(reader.shown("web").freshness().isCurrent()).isTrue();
+    reader.within(
+        5,
+        () -> {
+          assertThat(names).noneMatch(name -> reader.shown(name).freshness().isStale());
+          return names.stream().allMatch(name -> reader.shown(name).freshness().isCurrent());
+        });
+    assertThat(reader.requests("/service/"))
+        .filteredOn(read -> !read.contains("index=") && !read.contains("node-meta"))
+        .hasSameSizeAs(names);
+    assertThat(reader.requests("consistent")).singleElement().asString().contains("_probe");
+  }
+
+  @Test
+  void slow_transfer_of_the_whole_catalog_is_requested_once() {
+    reader = new ReadingProcess(consul);
+    reader.driver.transferTime =
+        request -> Duration.ofSeconds(request.target().contains(EVERYTHING) ? 3 : 0);
+
+    followEverything();
+
+    assertThat(reader.requests(EVERYTHING)).filteredOn(read -> !read.contains("index=")).hasSize(1);
   }
 
   @Test
@@ -635,10 +660,11 @@ final class ReadEngineTest {
     reader.pass(2);
     ModelServer first =
         consul.servers().stream().filter(one -> one.openRequests() > 0).findFirst().orElseThrow();
+    reader.driver.requests.clear();
     reader.driver.refusal =
         request ->
             Optional.of(VirtualDriver.error(503, "No server is available to handle this request."))
-                .filter(error -> reader.requests("_probe").size() == 2);
+                .filter(error -> reader.requests("_probe").size() == 1);
 
     reader.within(30, () -> first.openRequests() == 0);
     put(consul, "web", 81);

@@ -76,6 +76,19 @@ final class SessionWatchTest {
     assertThat(offered).containsOnly(false);
   }
 
+  @ParameterizedTest
+  @CsvSource({"0", "1"})
+  void ended_session_does_not_make_a_lookup_wait_for_a_lost_leader(int uptimeSeconds) {
+    putOfMember(consul, "a", "web");
+    ReadingProcess reader = new ReadingProcess(consul);
+    reader.pass(uptimeSeconds);
+    consul.servers().forEach(server -> server.setIsolated(true));
+
+    reader.within(1, () -> !reader.catalog.lookup("web").entries().isEmpty());
+
+    assertThat(offers(reader.shown("web"))).isFalse();
+  }
+
   @Test
   void node_that_is_newer_than_the_list_of_sessions_is_never_shown_as_critical() {
     putOfMember(consul, "a", "web");

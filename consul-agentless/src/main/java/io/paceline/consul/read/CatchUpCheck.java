@@ -1,0 +1,153 @@
+package io.paceline.consul.read;
+
+import io.paceline.consul.client.Alarm;
+import io.paceline.consul.client.CatalogActivity;
+import io.paceline.consul.client.ConsulRequest;
+import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.Pending;
+import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.client.ServerKind;
+import io.paceline.consul.settings.ConsulAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Checks that the selected server has reached the leader's catalog index (rule A5), because a
+ * restarted server knows a leader before it has replayed its log. A passed check holds until a
+ * server fails or another one is selected. This class is confined to the driver thread.
+ */
+final class CatchUpCheck {
+  // Once the server has responded, a check may take this long plus a few of its round trips.
+  // Without a leader, the server would hold the consistent read for 7 s.
+  private static final long TIMEOUT_NANOS = Duration.ofMillis(500).toNanos();
+  private static final int TIMEOUT_ROUND_TRIPS = 4;
+
+  /** The pause between reads of the server's index. A follower learns of a commit in that time. */
+  private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
+
+  enum Status {
+    /** The server or the leader has not responded. */
+    UNKNOWN,
+    BEHIND,
+    CAUGHT_UP
+  }
+
+  private final ServerGroup servers;
+  private final ServerMonitor monitor;
+  private final Alarm timeout;
+  private final Alarm poll;
+  private final List<Pending<Status>> waiting = new ArrayList<>();
+  private Pending<ConsulResponse> leaderRead = Pending.none();
+  private Pending<ConsulResponse> serverRead = Pending.none();
+  private ConsulAddress server;
+  private int failuresAtStart = -1; // before the first check
+  private boolean running;
+  private long leaderIndex;
+  private long serverIndex;
+  private Status status = Status.UNKNOWN;
+
+  CatchUpCheck(ServerGroup servers, ServerMonitor monitor) {
+    this.servers = servers;
+    this.monitor = monitor;
+    this.server = monitor.server();
+    this.timeout = new Alarm(servers.driver(), this::finish);
+    this.poll = new Alarm(servers.driver(), this::readServerIndex);
+  }
+
+  /** Returns the status of the selected server, after a check if one is due or in progress. */
+  Pending<Status> status() {
+    if (monitor.isOutage()) {
+      return Pending.of(Status.UNKNOWN);
+    }
+    if (isObsolete()) {
+      start();
+    }
+    if (!running) {
+      return Pending.of(status);
+    }
+    Pending<Status> result = new Pending<>();
+    waiting.add(result);
+    return result;
+  }
+
+  /** Checks a server that has not passed yet, so that lookups rarely have to wait for that. */
+  void onProbed() {
+    if (monitor.isInContact() && (isObsolete() || status != Status.CAUGHT_UP)) {
+      start();
+    }
+  }
+
+  private boolean isObsolete() {
+    return !server.equals(monitor.server()) || failuresAtStart != monitor.failures();
+  }
+
+  private void start() {
+    if (servers.kind() == ServerKind.AGENT || (running && server.equals(monitor.server()))) {
+      return;
+    }
+    close();
+    running = true;
+    status = Status.UNKNOWN;
+    server = monitor.server();
+    failuresAtStart = monitor.failures();
+    leaderRead =
+        servers.sendTo(server, CatalogActivity.leaderIndexRequest(servers.requestDeadline()));
+    readServerIndex();
+    compareAfter(leaderRead, headers -> leaderIndex = headers.index().orElse(0));
+  }
+
+  private void readServerIndex() {
+    long sentAt = servers.nanoTime();
+    ConsulRequest request = CatalogActivity.indexRequest(servers.requestDeadline());
+    serverRead = servers.sendTo(server, request);
+    compareAfter(
+        serverRead,
+        headers -> {
+          serverIndex = headers.index().orElse(0);
+          long roundTrip = servers.nanoTime() - sentAt;
+          boolean hasLeader = headers.knownLeader().orElse(true);
+          timeout.setNoLaterThan(hasLeader ? TIMEOUT_NANOS + TIMEOUT_ROUND_TRIPS * roundTrip : 0);
+        });
+  }
+
+  private void compareAfter(
+      Pending<ConsulResponse> read, Consumer<ConsulResponse.Headers> onHeaders) {
+    read.onResult(
+        response -> {
+          onHeaders.accept(response.headers());
+          if (!leaderRead.isOpen() && !serverRead.isOpen()) {
+            compare();
+          }
+        },
+        e -> finish());
+  }
+
+  private void compare() {
+    if (serverIndex >= leaderIndex) {
+      status = Status.CAUGHT_UP;
+      finish();
+    } else {
+      status = Status.BEHIND;
+      poll.set(POLL_NANOS);
+    }
+  }
+
+  private void finish() {
+    close();
+    Status found = isObsolete() ? Status.UNKNOWN : status;
+    List<Pending<Status>> released = List.copyOf(waiting);
+    waiting.clear();
+    released.forEach(one -> one.complete(found));
+  }
+
+  /** Aborts the check in progress, which does not count as a failure of the server. */
+  void close() {
+    running = false;
+    leaderRead.cancel();
+    serverRead.cancel();
+    timeout.cancel();
+    poll.cancel();
+  }
+}
