@@ -276,11 +276,12 @@ final class ProbeCycle {
     }
 
     /**
-     * Returns the effect of a failed round on local health (Lifeguard). Missing nacks count against
-     * it. If no nack was expected, the failure itself does.
+     * Returns the effect of a failed round on local health (Lifeguard). One timely nack proves that
+     * this member is responsive, so the others may be missing only because of a partition (rule
+     * M5).
      */
     int healthDelta() {
-      return nacksExpected > 0 ? Math.max(0, nacksExpected - ping.nacks()) : 1;
+      return ping.nacks() > 0 ? 0 : Math.max(1, nacksExpected);
     }
 
     /** Returns a record of the missing acks, for the suspicion history. */

@@ -129,8 +129,9 @@ class ProbeCycleTest {
   }
 
   @Test
-  void nacks_preserve_local_health() {
-    a.knows("b", "c");
+  @Promise("M5")
+  void one_nack_of_several_preserves_local_health() {
+    a.knows("b", "c", "d");
     Ping ping = a.passUntilPing();
     a.pass(600);
     a.receive(C, new Nack(ping.seqNo()));

@@ -41,7 +41,7 @@ public enum Mechanism {
   ADDRESS_REUSE_GUARD,
   /** Rule M9: a dead member is alive again only after an ack. */
   VERIFIED_RETURN,
-  /** Rule M5: a member with an input backlog restarts a suspicion instead of letting it expire. */
+  /** Rule M5: a member that gets no nack at all slows its probes and restarts its suspicions. */
   LAG_AWARE_SUSPICION,
   /** Rule S1: members watch each other through idle connections, and report crashes. */
   CRASH_WATCHES,
@@ -96,7 +96,9 @@ public enum Mechanism {
       case VERIFIED_RETURN ->
           List.of(in("Membership", "needsVerification", getsZeroFrom("isDown")));
       case LAG_AWARE_SUSPICION ->
-          List.of(in("Suspicions$Timer", "onTimeout", getsZeroFrom("getAsBoolean")));
+          List.of(
+              in("ProbeCycle$Round", "healthDelta", delegatesTo(PlainSwim.class)),
+              in("Suspicions$Timer", "onTimeout", getsZeroFrom("getAsBoolean")));
       case CRASH_WATCHES ->
           List.of(
               in("CrashReports", "isCandidate", doesNothing()),

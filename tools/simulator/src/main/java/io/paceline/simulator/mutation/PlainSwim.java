@@ -7,8 +7,8 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * The behavior of memberlist before Lifeguard, where a {@link Mechanism} has replaced it. Only
- * mutated engines call these methods, in place of their own methods with the same names.
+ * The behavior of memberlist or plain SWIM, where a {@link Mechanism} has replaced it. Only mutated
+ * engines call these methods, in place of their own methods with the same names.
  */
 public final class PlainSwim {
   private PlainSwim() {}
@@ -16,6 +16,14 @@ public final class PlainSwim {
   /** A round of probing lasts one interval, regardless of the local health. */
   public static long roundNanos(Object probeCycle) {
     return intervalNanos(probeCycle);
+  }
+
+  /** Each missing nack degrades local health, even if other nacks have arrived. */
+  public static int healthDelta(Object probeRound) {
+    Internals round = new Internals(probeRound);
+    int expected = (int) round.get("nacksExpected").value();
+    int received = (int) round.get("ping").get("nacks").value();
+    return expected > 0 ? Math.max(0, expected - received) : 1;
   }
 
   /** Gossip follows a ticker with a random phase. */
