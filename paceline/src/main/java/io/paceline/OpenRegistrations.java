@@ -38,7 +38,7 @@ final class OpenRegistrations {
 
   /**
    * Creates an empty set. The supplier {@code shown} returns a future that completes when the
-   * member's catalog shows what the registry has published.
+   * member's catalog reflects what the registry has published.
    */
   OpenRegistrations(
       ManagedRegistry registry,
@@ -111,8 +111,9 @@ final class OpenRegistrations {
   }
 
   /**
-   * Applies a change unless the registration has ended, and returns whether it did. The instance
-   * may also have been removed, or have lost its ID to another owner, through the registry.
+   * Applies a change unless the registration has ended, and returns whether it did. A registration
+   * also ends if the registry was used directly to remove its instance or to give its ID to another
+   * owner.
    */
   private synchronized CompletableFuture<Boolean> changeIfOpen(
       ServiceRegistration registration, Consumer<RegistryDraft> change) {

@@ -41,8 +41,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Service discovery in this process: gossip, a DNS server, multicast DNS and Consul, whichever of
- * these are configured. All of them use one {@link #catalog} and one {@link #registry}.
+ * Runs service discovery in this process. Depending on the configuration, this includes gossip, a
+ * DNS server, multicast DNS and Consul. All of them share one {@link #catalog} and one {@link
+ * #registry}.
  *
  * <pre>{@code
  * try (Paceline paceline = Paceline.builder().join("seeds.example.net").keyFile(key).start()) {
@@ -51,16 +52,16 @@ import java.util.concurrent.ConcurrentHashMap;
  * }
  * }</pre>
  *
- * <p>It starts in two steps. {@link Builder#prepare} binds the ports, but announces nothing. {@link
+ * <p>Startup has two steps. {@link Builder#prepare} binds the ports, but announces nothing. {@link
  * #activate} then makes the member visible in multicast DNS, in Consul and to its peers. So a
- * process that cannot start leaves nothing behind. It is closed when the JVM exits.
+ * process that cannot start leaves nothing behind. The member is closed when the JVM exits.
  *
- * <p>Thread-safe; a method blocks only if it says so. All threads are daemon threads, so they do
- * not keep the JVM alive. After {@link #close}, they have ended, and lookups and registrations
- * throw {@link IllegalStateException}.
+ * <p>Thread-safe; a method blocks only if its documentation says so. All threads are daemon
+ * threads, so they do not keep the JVM alive. After {@link #close}, all threads have ended, and
+ * lookups and registrations throw {@link IllegalStateException}.
  */
 public final class Paceline implements AutoCloseable {
-  /** The default of {@link Builder#dc}, which is the same as Consul's. */
+  /** The default value for {@link Builder#dc}, which is the same as Consul's. */
   public static final String DEFAULT_DATACENTER = Settings.DEFAULT_DATACENTER;
 
   static {
@@ -82,7 +83,10 @@ public final class Paceline implements AutoCloseable {
             runtime.registry(), runtime.catalog().source()::caughtUp, runtime.consul());
   }
 
-  /** Returns a builder with the defaults: a cluster of one on loopback, without DNS or Consul. */
+  /**
+   * Returns a builder with the default settings, which create a single-member cluster on loopback,
+   * without DNS or Consul.
+   */
   public static Builder builder() {
     return new Builder();
   }
@@ -90,10 +94,10 @@ public final class Paceline implements AutoCloseable {
   /**
    * Makes a {@linkplain Builder#prepare prepared} member visible: it starts multicast DNS,
    * registers in Consul and joins the seeds, without waiting for any of them. {@link Builder#start}
-   * includes this step. If it fails, the member is {@linkplain #abort aborted}.
+   * includes this step. If activation fails, the member is {@linkplain #abort aborted}.
    *
-   * @throws IllegalStateException if it is active or closed already, or if the JVM is exiting and
-   *     {@link Builder#shutdownHook} is on
+   * @throws IllegalStateException if the member is already active or closed, or if the JVM is
+   *     exiting and {@link Builder#shutdownHook} is on
    */
   public void activate() {
     runtime.activate();
@@ -102,9 +106,10 @@ public final class Paceline implements AutoCloseable {
   /**
    * Registers an instance at this process's address. Its ID is the service's name. Each additional
    * port of the service becomes another instance, with the ID {@code NAME-2}, {@code NAME-3} and so
-   * on. It blocks and fails as {@link #register(ServiceInstance, HealthCheck...)} does.
+   * on. This method blocks and throws exceptions as {@link #register(ServiceInstance,
+   * HealthCheck...)} does.
    *
-   * @param port 1 to 65535
+   * @param port the service's port, from 1 to 65535
    */
   public ServiceRegistration register(String service, int port) {
     Arguments.require(port != 0, "port", port, "be the one that the server has bound");
@@ -114,8 +119,8 @@ public final class Paceline implements AutoCloseable {
   /**
    * Registers an instance, or replaces the one with the same ID. It blocks until the instance is
    * stored and published locally, but waits for neither peers nor Consul; see {@link
-   * ServiceRegistration#awaitConsul}. {@link #registry} can register without blocking, and make
-   * other changes.
+   * ServiceRegistration#awaitConsul}. Use {@link #registry} to register without blocking, or to
+   * make other changes.
    *
    * @param checks the health checks, which run in this process
    * @return a handle that drains and removes the instance. You can ignore it if the instance runs
@@ -123,7 +128,7 @@ public final class Paceline implements AutoCloseable {
    * @throws IllegalArgumentException if the instance exceeds a gossip limit or violates a Consul
    *     rule
    * @throws UncheckedIOException if the data directory could not be written
-   * @throws IllegalStateException if this is closed
+   * @throws IllegalStateException if this member is closed
    */
   public ServiceRegistration register(ServiceInstance instance, HealthCheck... checks) {
     return registrations.register(instance, List.of(checks));
@@ -131,10 +136,10 @@ public final class Paceline implements AutoCloseable {
 
   /**
    * Returns the load balancer for a service: {@link ServiceChooser#call} calls an instance, and
-   * {@link ServiceChooser#await} waits for one. All callers share one chooser for each name, which
-   * is kept until this is closed. So do not pass names that a remote party chooses. For a chooser
-   * with a zone, a filter or a strategy, pass the {@link #catalog} to {@link
-   * ServiceChooser#builder}.
+   * {@link ServiceChooser#await} waits for one. All callers share one chooser for each name.
+   * Choosers are kept until this member is closed, so do not pass names that a remote party
+   * controls. For a chooser with a zone, a filter or a strategy, pass the {@link #catalog} to
+   * {@link ServiceChooser#builder}.
    *
    * @throws IllegalArgumentException if no service can have this name, for example an empty one
    */
@@ -146,8 +151,8 @@ public final class Paceline implements AutoCloseable {
 
   /**
    * Returns the catalog of the cluster and of linked datacenters. {@link Builder#catalogSource}
-   * decides whether it includes Consul's services. If it does not, the {@code consul} service lists
-   * the members.
+   * decides whether the catalog includes Consul's services. If they are not included, the {@code
+   * consul} service lists the members.
    */
   public ServiceCatalog catalog() {
     return runtime.catalog();
@@ -172,17 +177,17 @@ public final class Paceline implements AutoCloseable {
   }
 
   /**
-   * Returns the name of this member's datacenter. A process that uses Consul without gossip and DNS
-   * learns it from the first instance that it reads.
+   * Returns the name of this member's datacenter. A process that uses Consul without gossip or DNS
+   * learns the name from the first instance that it reads.
    */
   public String datacenter() {
     return runtime.datacenter();
   }
 
   /**
-   * Returns the gossip node, for members, events, queries and keys. It is closed with this object.
-   * It is absent if this process uses only {@linkplain Builder#consul(String...) Consul} or
-   * {@linkplain Builder#agent agents}.
+   * Returns the gossip node, which gives access to members, events, queries and keys. It is closed
+   * with this object. It is absent if this process uses only {@linkplain Builder#consul(String...)
+   * Consul} or {@linkplain Builder#agent agents}.
    */
   public Optional<GossipNode> gossip() {
     return runtime.gossip();
@@ -198,8 +203,8 @@ public final class Paceline implements AutoCloseable {
    * callers stop sending requests, and then leaves the cluster. The catalog and DNS still answer
    * afterwards.
    *
-   * @return a future that completes as {@link GossipNode#leave} does, up to 5 s later if Consul is
-   *     slow
+   * @return a future that completes as {@link GossipNode#leave} does, or up to 5 s later if Consul
+   *     is slow
    */
   public CompletableFuture<Void> leave() {
     return runtime.leave();
@@ -207,8 +212,8 @@ public final class Paceline implements AutoCloseable {
 
   /**
    * Drains and leaves as {@link #leave} does, and stops everything. Stop your servers afterwards.
-   * It blocks for at most 5 s for Consul or an agent, and then as {@link GossipNode#close} does.
-   * Idempotent.
+   * This method waits at most 5 s for Consul or an agent, and then blocks as {@link
+   * GossipNode#close} does. Idempotent.
    */
   @Override
   public void close() {
@@ -262,20 +267,21 @@ public final class Paceline implements AutoCloseable {
 
     /**
      * Sets the member's name, which must be unique in the cluster and in Consul. Default: the host
-     * name with a suffix, which is random, or derived from the path of the data directory if there
-     * is one.
+     * name with a suffix. The suffix is derived from the data directory's path, or is random if
+     * there is no data directory.
      */
     public Builder node(String name) {
       return set(Settings.NODE, name);
     }
 
     /**
-     * Sets the address for gossip, UDP and TCP: {@code ADDRESS[:PORT]}, {@code PORT} for the
-     * default address, or {@code :PORT} for all addresses. An interface or a CIDR block can be used
-     * in place of the address; port 0 selects a free port.
+     * Sets the address that gossip binds to, for both UDP and TCP. The format is {@code
+     * ADDRESS[:PORT]}, {@code PORT} for the default address, or {@code :PORT} for all addresses. An
+     * interface or a CIDR block can be used in place of the address; port 0 selects a free port.
      *
-     * <p>Default: all addresses with {@link #keyFile} or {@link #key}, and otherwise 127.0.0.1. The
-     * port is then 7946, or a free one if that is in use and {@link #advertise} is not set.
+     * <p>Default: all addresses if {@link #keyFile} or {@link #key} is set, and otherwise
+     * 127.0.0.1. In both cases the port is 7946, or a free port if 7946 is in use and {@link
+     * #advertise} is not set.
      */
     public Builder bind(String address) {
       return set(Settings.BIND, address);
@@ -284,8 +290,8 @@ public final class Paceline implements AutoCloseable {
     /**
      * Sets the address that peers and callers connect to: {@code ADDRESS[:PORT]}, where an
      * interface or a CIDR block can be used in place of the address. Default: the bound address, or
-     * a private address of this host if all are bound. Without gossip, the default is the address
-     * from which this host reaches Consul or the agents.
+     * a private address of this host if gossip is bound to all addresses. Without gossip, the
+     * default is the address from which this host reaches Consul or the agents.
      */
     public Builder advertise(String address) {
       return set(Settings.ADVERTISE, address);
@@ -326,7 +332,7 @@ public final class Paceline implements AutoCloseable {
 
     /**
      * Sets the datacenter, which must be a single DNS label. With Consul, it must match the
-     * servers. Default: the servers' datacenter, or dc1 without Consul.
+     * servers' datacenter. Default: the servers' datacenter, or dc1 without Consul.
      */
     public Builder dc(String name) {
       return set(Settings.DC, name);
@@ -334,8 +340,8 @@ public final class Paceline implements AutoCloseable {
 
     /**
      * Sets the directory that persists known peers and rotated keys across restarts. The
-     * application's registrations are not persisted: they end with its process. The directory is
-     * created if necessary. Default: nothing is stored.
+     * application's registrations are not persisted, because they end when the process exits. The
+     * directory is created if necessary. Default: nothing is stored.
      */
     public Builder dataDir(Path directory) {
       return set(Settings.DATA_DIR, directory);
@@ -349,16 +355,16 @@ public final class Paceline implements AutoCloseable {
     // ---- Security ----
 
     /**
-     * Sets the cluster's key, in a file from {@code paceline keygen} that other users cannot read.
-     * Default: none, which confines gossip to this host.
+     * Sets the file that contains the cluster's key, as generated by {@code paceline keygen}. The
+     * file must not be readable by other users. Default: none, which confines gossip to this host.
      */
     public Builder keyFile(Path file) {
       return set(Settings.KEY_FILE, file);
     }
 
     /**
-     * Sets the cluster's key instead of {@link #keyFile}: 16, 24 or 32 bytes in Base64, or a JSON
-     * array of such keys with the primary first.
+     * Sets the cluster's key directly, as an alternative to {@link #keyFile}. The value is 16, 24
+     * or 32 bytes in Base64, or a JSON array of such keys with the primary first.
      */
     public Builder key(String text) {
       return set(Settings.KEY, text);
@@ -390,7 +396,10 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.DNS, address);
     }
 
-    /** Adds a DNS server at this port of 127.0.0.1, UDP and TCP; 0 selects a free port. */
+    /**
+     * Adds a DNS server that listens on this UDP and TCP port on 127.0.0.1. Port 0 selects a free
+     * port.
+     */
     public Builder dns(int port) {
       return dns("127.0.0.1:" + Arguments.uint16("DNS port", port));
     }
@@ -400,7 +409,7 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.DNS_DOMAIN, List.of(domains));
     }
 
-    /** Omits instances that have a warning from DNS responses. Default: false. */
+    /** Sets whether DNS responses omit instances whose health status is warning. Default: false. */
     public Builder dnsOnlyPassing(boolean on) {
       return set(Settings.DNS_ONLY_PASSING, on);
     }
@@ -423,12 +432,15 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.DNS_NEGATIVE_TTL, ttl);
     }
 
-    /** Sets whether DNS answers from a stale catalog, or responds with SERVFAIL. Default: true. */
+    /**
+     * Sets whether the DNS server may answer from a stale catalog. If not, it responds with
+     * SERVFAIL. Default: true.
+     */
     public Builder dnsAllowStale(boolean allowed) {
       return set(Settings.DNS_ALLOW_STALE, allowed);
     }
 
-    /** Sets how long DNS answers from a stale catalog. Default: ten years. */
+    /** Sets how long the DNS server keeps answering from a stale catalog. Default: ten years. */
     public Builder dnsMaxStale(Duration time) {
       return set(Settings.DNS_MAX_STALE, time);
     }
@@ -441,7 +453,7 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.DNS_RECURSOR, List.of(servers));
     }
 
-    /** Limits the records of one type in a response; 0 means no limit. Default: 100. */
+    /** Limits the number of records of one type in a response; 0 means no limit. Default: 100. */
     public Builder dnsRecordLimit(int count) {
       return set(Settings.DNS_RECORD_LIMIT, count);
     }
@@ -451,13 +463,17 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.DNS_TXT_TAGS_AND_META, on);
     }
 
-    /** Answers with the instances that are nearest to the client. Default: false. */
+    /**
+     * Makes the DNS server answer with the instances that are nearest to the client. Default:
+     * false.
+     */
     public Builder dnsNear(boolean on) {
       return set(Settings.DNS_NEAR, on);
     }
 
     /**
-     * Limits the UDP responses per second to one public network; 0 means no limit. Default: 1000.
+     * Limits the number of UDP responses sent per second to any one public network; 0 means no
+     * limit. Default: 1000.
      */
     public Builder dnsRateLimit(int count) {
       return set(Settings.DNS_RATE_LIMIT, count);
@@ -482,13 +498,13 @@ public final class Paceline implements AutoCloseable {
 
     /**
      * Sets the Consul servers, each as {@code [https://]HOST[:PORT]}. The local services are
-     * registered there, and the catalog includes Consul's services. Unreachable servers only delay
-     * that. All other Consul settings require this one.
+     * registered there, and the catalog includes Consul's services. If the servers are unreachable,
+     * both are merely delayed. All other Consul settings require this one.
      *
      * <p>Gossip then runs only if there are seeds or a key, or if {@link #bind} or {@link
-     * #consulLan} is called too. Without it, no gossip port is opened, and it takes up to a minute
-     * instead of seconds until a crashed process is marked critical. A process that registers no
-     * service gets no node in Consul.
+     * #consulLan} is called too. Without gossip, no gossip port is opened, and it takes up to a
+     * minute instead of seconds until a crashed process is marked critical. A process that
+     * registers no service gets no node in Consul.
      */
     public Builder consul(String... servers) {
       return set(Settings.CONSUL, List.of(servers));
@@ -499,7 +515,10 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.CONSUL_TOKEN_FILE, file);
     }
 
-    /** Sets the Consul ACL token instead of {@link #consulTokenFile}. Default: none. */
+    /**
+     * Sets the Consul ACL token directly, as an alternative to {@link #consulTokenFile}. Default:
+     * none.
+     */
     public Builder consulToken(String secret) {
       return set(Settings.CONSUL_TOKEN, ConsulToken.of(secret));
     }
@@ -530,8 +549,8 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Names the services that have instances in both gossip and Consul: names, prefixes such as
-     * {@code web*}, or {@code *}. Default: none.
+     * Names the services that have instances in both gossip and Consul. Each entry is a name, a
+     * prefix such as {@code web*}, or {@code *}. Default: none.
      */
     public Builder consulMerge(String... services) {
       return set(Settings.CONSUL_MERGE, List.of(services));
@@ -542,15 +561,15 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.CONSUL_CONSISTENCY, mode);
     }
 
-    /** Sets how far a server may lag behind its leader. Default: 30 seconds. */
+    /** Sets how far a Consul server may lag behind its leader. Default: 30 seconds. */
     public Builder consulMaxStale(Duration time) {
       return set(Settings.CONSUL_MAX_STALE, time);
     }
 
     /**
      * Sets how many blocking queries on Consul's catalog this process may hold, from 0 to 64. Each
-     * takes a connection, and further services are polled. Default: 64, or 0 behind a proxy or a
-     * load balancer, whose clients share the servers' connection limit.
+     * query uses a connection. Services beyond the limit are polled. Default: 64, or 0 behind a
+     * proxy or a load balancer, whose clients share the servers' connection limit.
      */
     public Builder consulMaxWatches(int limit) {
       return set(Settings.CONSUL_MAX_WATCHES, limit);
@@ -558,7 +577,7 @@ public final class Paceline implements AutoCloseable {
 
     /**
      * Sets whether to register the local services in Consul, and to mark dead peers critical there.
-     * It needs a token with write access. Default: true.
+     * This requires a token with write access. Default: true.
      */
     public Builder consulRegister(boolean register) {
       return set(Settings.CONSUL_REGISTER, register);
@@ -599,7 +618,8 @@ public final class Paceline implements AutoCloseable {
 
     /**
      * Names the linked datacenters; all others are refused. The list may include the local one. A
-     * gateway candidate does not start without it, and other members learn it from the candidates.
+     * gateway candidate does not start without this list. Other members learn the list from the
+     * candidates.
      */
     public Builder wanDatacenters(String... datacenters) {
       return set(Settings.WAN_DATACENTERS, List.of(datacenters));
@@ -607,7 +627,8 @@ public final class Paceline implements AutoCloseable {
 
     /**
      * Lets other datacenters import these services: {@code web}, {@code web*}, {@code *} or {@code
-     * tag:public}. With a suffix, as in {@code web@berlin}, only that datacenter may.
+     * tag:public}. With a suffix, as in {@code web@berlin}, only that datacenter may import the
+     * service.
      */
     public Builder wanExport(String... services) {
       return set(Settings.WAN_EXPORT, List.of(services));
@@ -621,7 +642,10 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.WAN_IMPORT, List.of(services));
     }
 
-    /** Sets the address for links between datacenters. Default: port 8302 of {@link #bind}. */
+    /**
+     * Sets the address for links between datacenters. Default: port 8302 on the {@link #bind}
+     * address.
+     */
     public Builder wanBind(String address) {
       return set(Settings.WAN_BIND, address);
     }
@@ -633,7 +657,10 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.WAN_ADVERTISE, address);
     }
 
-    /** Sets the PEM file with the CA of all gateways. Links beyond loopback require it. */
+    /**
+     * Sets the PEM file with the CA for all gateway certificates. It is required for links on
+     * non-loopback addresses.
+     */
     public Builder wanCaFile(Path file) {
       return set(Settings.WAN_CA_FILE, file);
     }
@@ -653,7 +680,7 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.WAN_VERIFY_NAMES, on);
     }
 
-    /** Connects only to the addresses of {@link #wanJoin}, and not to other gateways. */
+    /** Connects only to the addresses given to {@link #wanJoin}, and not to other gateways. */
     public Builder wanJoinOnly(boolean on) {
       return set(Settings.WAN_JOIN_ONLY, on);
     }
@@ -683,9 +710,9 @@ public final class Paceline implements AutoCloseable {
      * services that it uses, and none from a linked datacenter.
      *
      * <p>The agent lists an instance on its own node, with the ID {@code ID@NAME}, where the name
-     * is that of {@link #node}. It removes the instance a second after this process was killed. Of
-     * the other settings, only {@link #node}, {@link #dc}, {@link #advertise} and those that begin
-     * with {@code agent} may be given.
+     * is the one set with {@link #node}. If this process is killed, the agent removes the instance
+     * a second later. Of the other settings, only {@link #node}, {@link #dc}, {@link #advertise}
+     * and those that begin with {@code agent} may be given.
      */
     public Builder agent(String... addresses) {
       return set(Settings.AGENT, List.of(addresses));
@@ -696,7 +723,10 @@ public final class Paceline implements AutoCloseable {
       return set(Settings.AGENT_TOKEN_FILE, file);
     }
 
-    /** Sets the token for the agents instead of {@link #agentTokenFile}. Default: none. */
+    /**
+     * Sets the token for the agents directly, as an alternative to {@link #agentTokenFile}.
+     * Default: none.
+     */
     public Builder agentToken(String secret) {
       return set(Settings.AGENT_TOKEN, ConsulToken.of(secret));
     }
@@ -719,18 +749,21 @@ public final class Paceline implements AutoCloseable {
 
     /**
      * Takes settings from the environment: {@code PACELINE_WAN_JOIN} for {@link #wanJoin}, and so
-     * on. They override earlier calls, so call it last. An empty variable counts as absent. If no
-     * Consul token is set, it is read from {@code CONSUL_HTTP_TOKEN_FILE} or {@code
-     * CONSUL_HTTP_TOKEN}.
+     * on. The variables override earlier calls, so call this method last. An empty variable counts
+     * as absent. If no Consul token is set, it is read from {@code CONSUL_HTTP_TOKEN_FILE} or
+     * {@code CONSUL_HTTP_TOKEN}.
      *
-     * @throws IllegalArgumentException naming a variable that is invalid, or that has the prefix
-     *     but is not a setting of this builder, such as {@code PACELINE_HTTP}
+     * @throws IllegalArgumentException if a variable is invalid, or has the prefix but is not a
+     *     setting of this builder, such as {@code PACELINE_HTTP}. The message names the variable
      */
     public Builder environment() {
       return environment(System.getenv());
     }
 
-    /** Like {@link #environment()}, with these variables instead of the process's. */
+    /**
+     * Like {@link #environment()}, but reads the given variables instead of the process
+     * environment.
+     */
     public Builder environment(Map<String, String> variables) {
       Variables.read(variables, values);
       return this;
@@ -738,9 +771,10 @@ public final class Paceline implements AutoCloseable {
 
     /**
      * Sets whether the member {@linkplain Paceline#leave leaves} when the JVM exits, for instance
-     * after SIGTERM. The exit waits as long as a close would. The DNS servers stop, but lookups in
-     * Java work until the end. Closing the member removes the hook. Turn it off if a framework
-     * closes its components in order. Default: true.
+     * after SIGTERM. This delays the exit for as long as closing the member would take. The DNS
+     * servers stop, but lookups in Java keep working until the process exits. Closing the member
+     * removes the hook. Turn the hook off if a framework closes its components in order. Default:
+     * true.
      */
     public Builder shutdownHook(boolean value) {
       shutdownHook = value;
@@ -748,10 +782,11 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Checks the settings and reads their files, without binding a port. It may block to resolve
-     * names.
+     * Checks the settings and reads the files that they refer to, without binding a port. It may
+     * block to resolve names.
      *
-     * @throws IllegalArgumentException naming the invalid value and the rule
+     * @throws IllegalArgumentException if a value is invalid. The message names the value and the
+     *     rule that it violates
      * @throws IOException if the key file is unusable, or this host lacks a configured address
      */
     public void validate() throws IOException {
@@ -760,8 +795,8 @@ public final class Paceline implements AutoCloseable {
 
     /**
      * Binds the ports, but stays invisible to peers and Consul until {@link Paceline#activate}. In
-     * between, a process can start other servers that may fail. It blocks and fails as {@link
-     * #start} does.
+     * between, a process can start other servers that may fail. This method blocks and throws
+     * exceptions as {@link #start} does.
      */
     public Paceline prepare() throws IOException {
       RequiredLibraries.requireHostResolver();
@@ -773,13 +808,16 @@ public final class Paceline implements AutoCloseable {
     }
 
     /**
-     * Starts the member, and blocks until the ports are bound. It joins the seeds and reaches
-     * Consul in the background. With gossip, DNS or {@link #dc}, it first waits up to 5 seconds for
-     * the datacenter of the Consul servers. After a failure, no port is bound and no thread runs.
+     * Starts the member, and blocks until the ports are bound. The member joins the seeds and
+     * connects to Consul in the background. If gossip, DNS or {@link #dc} is configured, this
+     * method first waits up to 5 seconds for the Consul servers to report their datacenter. If
+     * startup fails, no ports stay bound and no threads keep running.
      *
-     * @throws java.net.BindException naming the address that could not be bound
+     * @throws java.net.BindException if an address could not be bound. The message names the
+     *     address
      * @throws IOException if the key file, the data directory or a TLS file cannot be used
-     * @throws IllegalArgumentException naming the invalid value and the rule
+     * @throws IllegalArgumentException if a value is invalid. The message names the value and the
+     *     rule that it violates
      */
     public Paceline start() throws IOException {
       Paceline paceline = prepare();

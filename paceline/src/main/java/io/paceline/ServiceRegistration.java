@@ -14,8 +14,8 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * An instance that {@link Paceline#register} has registered. To stop its server without failing
- * requests, close the registration first and stop the server afterwards. You need not close it if
- * the instance runs until {@link Paceline#close}, which drains all instances.
+ * requests, close the registration first and stop the server afterwards. You do not need to close
+ * the registration if the instance runs until {@link Paceline#close}, which drains all instances.
  *
  * <p>A registration ends when it is closed, when a later call of {@code register} replaces its
  * instance, or when its ID is deregistered or given to another service. Its methods then do
@@ -41,12 +41,12 @@ public final class ServiceRegistration implements AutoCloseable {
 
   /**
    * Blocks until Consul's catalog has the instance, on a node that is alive. Whatever the outcome,
-   * the instance stays registered in this process, which keeps trying to write it.
+   * the instance stays registered in this process, which keeps trying to write it to Consul.
    *
    * @return this registration
    * @throws ConsulException if the servers reject the instance, its node or the node's session. The
    *     kind is {@code DENIED} if the token lacks a permission, and the message has Consul's reason
-   * @throws TimeoutException if no server has accepted or rejected it in time
+   * @throws TimeoutException if no server has accepted or rejected the instance in time
    * @throws IllegalStateException if the member does not register in Consul or is closed, or if the
    *     instance is no longer registered
    */
@@ -88,8 +88,9 @@ public final class ServiceRegistration implements AutoCloseable {
   }
 
   /**
-   * {@linkplain #drain Drains} the instance, and then removes it with its health checks. It blocks
-   * as the drain does. Idempotent; it does nothing after the member is closed.
+   * {@linkplain #drain Drains} the instance, and then removes it with its health checks. Blocks for
+   * as long as the drain does. This method is idempotent, and does nothing after the member is
+   * closed.
    *
    * @throws java.io.UncheckedIOException if the data directory could not be written
    */

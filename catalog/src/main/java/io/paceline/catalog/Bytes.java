@@ -19,7 +19,7 @@ public final class Bytes {
     this.value = value;
   }
 
-  /** Returns a copy of the array's content. Later changes to the array do not affect it. */
+  /** Returns a copy of the array's content. Later changes to the array do not affect the copy. */
   public static Bytes copyOf(byte[] value) {
     return value.length == 0 ? EMPTY : new Bytes(value.clone());
   }

@@ -29,8 +29,8 @@ public interface CatalogSnapshot {
   long version();
 
   /**
-   * Returns the freshness of {@link #services} and {@link #nodes}. Unless it is current, a name
-   * that they lack may still exist.
+   * Returns the freshness of {@link #services} and {@link #nodes}. Unless these lists are current,
+   * a name that is missing from them may still exist.
    */
   Freshness freshness();
 
@@ -88,16 +88,16 @@ public interface CatalogSnapshot {
   }
 
   /**
-   * Returns the freshness of the list of {@link #remotes}. At startup, it is unknown until a
-   * gateway has listed them, or the wait for that has timed out. A datacenter that is not in the
-   * list may then still exist.
+   * Returns the freshness of the list of {@link #remotes}. At startup, the list is unknown until a
+   * gateway has sent it or the wait times out. Until then, a datacenter that is not in the list may
+   * still exist.
    */
   default Freshness remotesFreshness() {
     return Freshness.CURRENT;
   }
 
   /**
-   * Returns the {@link #remotes} if the service may fail over, and otherwise none. Services
+   * Returns the {@link #remotes} if the service may fail over, or an empty list otherwise. Services
    * protected by Consul ACLs never fail over.
    */
   default List<RemoteDatacenter> failoverOrder(String service) {

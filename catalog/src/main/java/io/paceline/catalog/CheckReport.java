@@ -128,8 +128,8 @@ public abstract class CheckReport {
     public abstract Builder output(String value);
 
     /**
-     * Sets the {@link CheckReport#definition}, which every member can read. Default: empty, which
-     * means none.
+     * Sets the {@link CheckReport#definition}, which every member can read. If it is unset or
+     * empty, the check has no definition.
      */
     public Builder definition(String value) {
       return definition(Arguments.unlessEmpty("definition", value));

@@ -38,7 +38,7 @@ public abstract class HostAndPort {
   /**
    * Creates an address from a host, without brackets, and a port. The host is not validated.
    *
-   * @throws IllegalArgumentException unless the port is 0 to 65535
+   * @throws IllegalArgumentException if the port is outside the range 0 to 65535
    */
   public static HostAndPort of(String host, int port) {
     return new AutoValue_HostAndPort(host, Arguments.uint16("port", port));
@@ -48,7 +48,7 @@ public abstract class HostAndPort {
    * Parses the address of a peer or server to connect to. A port alone stands for {@code
    * localhost}.
    *
-   * @param defaultPort the port if none is written
+   * @param defaultPort the port to use if the text has none
    * @throws IllegalArgumentException if the text is not a valid address
    */
   public static HostAndPort parse(String text, int defaultPort) {
@@ -66,9 +66,9 @@ public abstract class HostAndPort {
   /**
    * Parses an address of this host to listen on. A CIDR block may take the place of the host, as in
    * {@code 10.0.0.0/8} or {@code [fd00::/8]:7946}. A port alone stands for all addresses of this
-   * host; {@link #host} is empty then. Port 0 stands for any free port.
+   * host; {@link #host} is empty in that case. Port 0 stands for any free port.
    *
-   * @param defaultPort the port if none is written
+   * @param defaultPort the port to use if the text has none
    * @throws IllegalArgumentException if the text is not a valid address
    */
   public static HostAndPort parseLocal(String text, int defaultPort) {

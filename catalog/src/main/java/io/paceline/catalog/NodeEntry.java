@@ -51,8 +51,8 @@ public abstract class NodeEntry {
   public abstract Map<String, String> taggedAddresses();
 
   /**
-   * Returns the checks of the node itself, including its maintenance. For a node with instances
-   * this may be empty, because each instance has a copy of them.
+   * Returns the checks of the node itself, including its maintenance check. For a node with
+   * instances the list may be empty, because each instance has a copy of these checks.
    */
   public abstract List<CheckReport> checks();
 
@@ -73,7 +73,7 @@ public abstract class NodeEntry {
   public abstract static class Builder {
     Builder() {}
 
-    /** Sets Consul's node ID. Default: empty, which means none. */
+    /** Sets Consul's node ID. If it is unset or empty, the node has no ID. */
     public Builder id(String value) {
       return id(Arguments.unlessEmpty("id", value));
     }
@@ -84,7 +84,7 @@ public abstract class NodeEntry {
     /** Sets the metadata. Default: none. */
     public abstract Builder meta(Map<String, String> value);
 
-    /** Sets the additional addresses, by tag. Default: none. */
+    /** Sets the additional addresses, keyed by tag. Default: none. */
     public abstract Builder taggedAddresses(Map<String, String> value);
 
     /** Sets {@link NodeEntry#crashed()}. Default: false. */

@@ -10,9 +10,9 @@ public interface RemoteDatacenter {
   String name();
 
   /**
-   * Returns the services that the local member imports from this datacenter, regardless of health,
-   * and their nodes. A service that the datacenter may have is unknown until it is imported. The
-   * lists of services and nodes are unknown unless all services are imported.
+   * Returns the services that the local member imports from this datacenter, including their nodes
+   * and any unhealthy instances. A service that the datacenter may have is unknown until it is
+   * imported. The lists of services and nodes are unknown unless all services are imported.
    */
   CatalogSnapshot catalog();
 
@@ -25,14 +25,15 @@ public interface RemoteDatacenter {
 
   /**
    * Returns whether the datacenter exported a service at the last contact, or true if that is not
-   * known. An unreachable datacenter makes only these names unknown in {@link
+   * known. If the datacenter is unreachable, only such services are reported as unknown by {@link
    * CatalogSnapshot#freshness(String)}.
    */
   boolean mayHave(String service);
 
   /**
-   * Returns the services that the datacenter exports to this one, ordered by name, each with the
-   * sorted tags of its exported instances. Every member has this list without importing anything.
+   * Returns the services that the datacenter exports to the local datacenter, ordered by name, each
+   * with the sorted tags of its exported instances. Every member has this list without importing
+   * anything.
    */
   Map<String, List<String>> directory();
 
@@ -40,8 +41,9 @@ public interface RemoteDatacenter {
   Freshness directoryFreshness();
 
   /**
-   * Returns whether lookups may fail over to this datacenter. They may not if a failover order is
-   * configured and does not list it. It can still be read by its name.
+   * Returns whether lookups may fail over to this datacenter. Failover is not allowed if a failover
+   * order is configured and does not list this datacenter. The datacenter can still be queried by
+   * name.
    */
   boolean allowsFailover();
 

@@ -24,9 +24,10 @@ public interface ServiceCatalog {
    * Returns a future that completes when the catalog can be served, that is, when {@link
    * CatalogSnapshot#sourceFreshness()} is no longer unknown. That usually means that the first
    * complete catalog has arrived, but a member that cannot find its peers becomes ready and stale
-   * after 20 seconds. It does not complete while the seeds reject the member, or while its agent or
-   * Consul is unreachable, so wait for it with a timeout. Canceling it ends only this wait. It
-   * fails with an {@link IllegalStateException} if the catalog is closed first.
+   * after 20 seconds. The future does not complete while the seeds reject the member, or while the
+   * member's agent or Consul is unreachable, so wait for it with a timeout. Canceling it ends only
+   * this wait. The future fails with an {@link IllegalStateException} if the catalog is closed
+   * first.
    */
   CompletableFuture<Void> ready();
 
@@ -34,10 +35,10 @@ public interface ServiceCatalog {
    * Returns the instances of a service, regardless of health. For a service with local instances,
    * the call takes no lock and allocates nothing.
    *
-   * <p>The instances are those of one datacenter: the local one while it has a passing instance,
-   * and otherwise the nearest linked one that has one. If no datacenter has a passing instance, the
-   * same rule is applied to instances with a warning, then to stale ones, and then to draining
-   * ones.
+   * <p>All instances come from one datacenter. The local datacenter is used as long as it has a
+   * passing instance. Otherwise, the nearest linked datacenter with a passing instance is used. If
+   * no datacenter has a passing instance, the same rule is applied to instances with a warning,
+   * then to stale ones, and then to draining ones.
    *
    * @throws IllegalStateException if the catalog is closed
    */
@@ -46,7 +47,7 @@ public interface ServiceCatalog {
   /**
    * Returns the instances of a service that pass a filter; see {@link ServiceFilter}. Only those
    * instances count when the datacenter is chosen. The view is absent if no instance passes the
-   * filter, and unknown if one might.
+   * filter, and unknown if the catalog may be missing a matching instance.
    *
    * @throws IllegalStateException if the catalog is closed
    */
@@ -73,8 +74,8 @@ public interface ServiceCatalog {
   Subscription watch(String service, ServiceListener listener, Executor executor);
 
   /**
-   * Like {@link #watch(String, ServiceListener, Executor)}, on Paceline's shared daemon threads.
-   * The listener may block; that delays no other listener.
+   * Like {@link #watch(String, ServiceListener, Executor)}, but runs the listener on Paceline's
+   * shared daemon threads. The listener may block without delaying other listeners.
    */
   Subscription watch(String service, ServiceListener listener);
 
@@ -90,14 +91,14 @@ public interface ServiceCatalog {
    * after each change, always on the executor and one call at a time. A slow listener skips
    * snapshots. Exceptions are logged; the listener keeps receiving snapshots.
    *
-   * <p>The watch requests all services of the local datacenter. Consul's servers then send their
+   * <p>The watch requests all services of the local datacenter. The Consul servers then send their
    * whole catalog after each change, which is expensive for them.
    */
   Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor);
 
   /**
-   * Like {@link #watchAll(Consumer, Executor)}, on Paceline's shared daemon threads. The listener
-   * may block; that delays no other listener.
+   * Like {@link #watchAll(Consumer, Executor)}, but runs the listener on Paceline's shared daemon
+   * threads. The listener may block without delaying other listeners.
    */
   Subscription watchAll(Consumer<? super CatalogSnapshot> listener);
 

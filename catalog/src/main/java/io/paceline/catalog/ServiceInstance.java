@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** One running copy of a service; immutable. Its identity in a cluster is {@code (node, id)}. */
+/** One running copy of a service. Its identity in a cluster is {@code (node, id)}. Immutable. */
 @AutoValue
 public abstract class ServiceInstance {
   private static final int NO_PORT = -1;
@@ -43,17 +43,20 @@ public abstract class ServiceInstance {
   /** Returns the service's name, which need not be a DNS label. */
   public abstract String service();
 
-  /** Returns the id, unique among the owner's instances. */
+  /** Returns the ID, which is unique among the owner's instances. */
   public abstract String id();
 
   /** Returns the name of the instance's node. It is always present after registration. */
   public abstract Optional<String> node();
 
-  /** Returns the instance's node if no member runs there, as for a managed database. */
+  /**
+   * Returns the instance's node if no member runs on that node, for example if the instance is a
+   * managed database.
+   */
   public abstract Optional<NodeEntry> externalNode();
 
   /**
-   * Returns the IP address or host name that was registered; absent if the instance is at its
+   * Returns the IP address or host name that was registered, or empty if the instance uses its
    * node's address. To connect, use {@link ServiceEntry#address} and {@link ServiceEntry#port}.
    */
   public abstract Optional<String> address();
@@ -61,7 +64,7 @@ public abstract class ServiceInstance {
   /** Returns the port, or 0 for a service without one. */
   public abstract int port();
 
-  /** Returns further addresses by tag, for instance {@code wan}. */
+  /** Returns additional addresses, keyed by a tag such as {@code wan}. */
   public abstract Map<String, HostAndPort> taggedAddresses();
 
   /** Returns whether the service uses TCP or UDP. */
@@ -85,7 +88,9 @@ public abstract class ServiceInstance {
   /** Returns the instance's share of the traffic. */
   public abstract Weights weights();
 
-  /** Returns the instance's failure domain, for zone preference. */
+  /**
+   * Returns the instance's failure domain, which lets callers prefer instances in their own zone.
+   */
   public abstract Optional<String> zone();
 
   /** Returns when the instance's drain time ends, or empty if it is not draining. */
@@ -122,7 +127,10 @@ public abstract class ServiceInstance {
         "");
   }
 
-  /** Leaves out meta, attributes and checks, which can be long and may hold secrets. */
+  /**
+   * Describes the instance. Metadata, attributes and checks are omitted, because they can be long
+   * and may hold secrets.
+   */
   final String describe(String location, String flags) {
     return "%s %s%s (%s%s%s)"
         .formatted(
@@ -159,8 +167,8 @@ public abstract class ServiceInstance {
     }
 
     /**
-     * Sets the node's name, which registration otherwise fills in. An empty string clears it, and
-     * an external node overrides it.
+     * Sets the node's name, which registration otherwise fills in. An empty string clears the name.
+     * If an external node is set, that node's name is used instead.
      */
     public Builder node(String value) {
       return setNode(
@@ -186,7 +194,7 @@ public abstract class ServiceInstance {
       return setPort(Arguments.uint16("port", value));
     }
 
-    /** Sets additional addresses, by tag. Default: none. */
+    /** Sets additional addresses, keyed by tag. Default: none. */
     public Builder taggedAddresses(Map<String, HostAndPort> value) {
       return setTaggedAddresses(OrderedMap.copyOf(value));
     }
@@ -216,7 +224,7 @@ public abstract class ServiceInstance {
       return setAttributes(value);
     }
 
-    /** Sets the contents of the TXT record from keys with text values. */
+    /** Sets the contents of the TXT record from a map of keys to text values. */
     public Builder attributes(Map<String, String> value) {
       return attributes(TxtAttributes.of(value));
     }

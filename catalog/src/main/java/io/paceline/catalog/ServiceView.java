@@ -34,7 +34,7 @@ public abstract class ServiceView {
     return new AutoValue_ServiceView(service, SortedTree.immutable(entries), freshness);
   }
 
-  /** Returns the service's name, in the letter case of its first instance. */
+  /** Returns the service's name, capitalized as in its first instance. */
   public abstract String service();
 
   /** Returns the instances, regardless of health. */

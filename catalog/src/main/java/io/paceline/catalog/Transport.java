@@ -2,7 +2,7 @@ package io.paceline.catalog;
 
 import java.util.Locale;
 
-/** The transport protocol of a service, the second label of an RFC 6763 service type. */
+/** The transport protocol of a service, which is the second label of an RFC 6763 service type. */
 public enum Transport {
   /** TCP, with the label {@code _tcp}. */
   TCP,

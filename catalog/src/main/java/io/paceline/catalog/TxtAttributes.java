@@ -19,7 +19,7 @@ import java.util.Optional;
  */
 @AutoValue
 public abstract class TxtAttributes {
-  /** No attributes: a TXT record with one empty string. */
+  /** An empty set of attributes, which is encoded as a TXT record with one empty string. */
   public static final TxtAttributes NONE = new AutoValue_TxtAttributes(Bytes.EMPTY);
 
   /**
@@ -84,7 +84,7 @@ public abstract class TxtAttributes {
    * Creates the attributes. If several keys differ only in case, the first is kept (RFC 6763
    * section 6.4).
    *
-   * @throws IllegalArgumentException if all together exceed {@link #BYTES_MAX}
+   * @throws IllegalArgumentException if the total size of the attributes exceeds {@link #BYTES_MAX}
    */
   public static TxtAttributes of(List<Attribute> entries) {
     Map<String, Attribute> unique = new LinkedHashMap<>();
@@ -115,8 +115,8 @@ public abstract class TxtAttributes {
 
   /**
    * Returns the strings, each prefixed with its length, as in the data of a TXT record (RFC 1035
-   * section 3.3.14). Every member holds the attributes of all instances, and objects would take ten
-   * times the memory.
+   * section 3.3.14). Attributes are stored in this form because every member holds them for all
+   * instances, and separate objects would take ten times the memory.
    */
   abstract Bytes data();
 
@@ -130,12 +130,12 @@ public abstract class TxtAttributes {
     return data().isEmpty();
   }
 
-  /** Returns whether the key is there, with or without a value. */
+  /** Returns whether the key is present, with or without a value. */
   public boolean contains(String key) {
     return entries().stream().anyMatch(e -> Names.equal(e.key(), key));
   }
 
-  /** Returns the value of a key as UTF-8 text; absent if the key is missing or has no value. */
+  /** Returns the value of a key as UTF-8 text, or empty if the key is missing or has no value. */
   public Optional<String> text(String key) {
     return entries().stream()
         .filter(e -> Names.equal(e.key(), key))

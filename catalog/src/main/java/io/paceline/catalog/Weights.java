@@ -9,7 +9,7 @@ import io.paceline.common.validation.Arguments;
  */
 @AutoValue
 public abstract class Weights {
-  /** Weight 1 in both states, Consul's default. */
+  /** The default weights, which are 1 in both states, as in Consul. */
   public static final Weights DEFAULT = of(1, 1);
 
   Weights() {}
@@ -17,7 +17,7 @@ public abstract class Weights {
   /**
    * Creates the weights for the two usable states.
    *
-   * @throws IllegalArgumentException unless both are 0 to 65535
+   * @throws IllegalArgumentException if either weight is outside the range 0 to 65535
    */
   public static Weights of(int passing, int warning) {
     return new AutoValue_Weights(

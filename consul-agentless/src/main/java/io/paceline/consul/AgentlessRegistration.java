@@ -6,14 +6,15 @@ import io.paceline.consul.status.ConsulException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Registers this process's services directly with the Consul servers, under its own node. The node
- * is created with the first service. An instance is re-registered whenever it goes missing from the
- * catalog, until it is deregistered (Consul: anti-entropy). Unreachable servers only delay
- * registrations.
+ * Registers this process's services directly with the Consul servers, on a node dedicated to this
+ * process. The node is created with the first service. An instance is re-registered whenever it
+ * goes missing from the catalog, until it is deregistered (Consul: anti-entropy). Unreachable
+ * servers only delay registrations.
  *
- * <p>The process renews a session while it runs. If it is killed, the session ends, and its
- * instances count as critical. Older servers do not mark them critical, so each registration also
- * marks and later removes the nodes of killed peers, if its token has write permission for them.
+ * <p>The process renews a session while it runs. If the process is killed, the session ends and the
+ * process's instances count as critical. Older servers do not mark them critical, so each
+ * registration also marks and later removes the nodes of killed peers, if its token has write
+ * permission for them.
  *
  * <p>Thread-safe. Only {@link #close} blocks. Futures complete on shared threads, so chained
  * callbacks may block.

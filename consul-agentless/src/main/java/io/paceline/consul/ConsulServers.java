@@ -43,13 +43,14 @@ public final class ConsulServers implements AutoCloseable {
 
   /**
    * Returns Consul's catalog, which serves lookups from memory. The first call starts its blocking
-   * queries. It is {@linkplain ServiceCatalog#ready ready} when a server has responded.
+   * queries. The catalog is {@linkplain ServiceCatalog#ready ready} when a server has responded.
    *
    * <p>The catalog follows the services that are watched or were recently looked up. Any other
-   * service is unknown: its first lookup starts following it, and {@link ServiceCatalog#load} waits
-   * for the response. While no server with a leader is reachable, the catalog shows the last known
-   * state as stale. Up to 64 services have a blocking query each, or fewer if other processes share
-   * the connection limit. The others are polled after the catalog has changed.
+   * service is unknown at first. Looking it up makes the catalog follow it, and {@link
+   * ServiceCatalog#load} waits for the response. While no server with a leader is reachable, the
+   * catalog shows the last known state as stale. Up to 64 services have a blocking query each, or
+   * fewer if other processes share the connection limit. The others are polled after the catalog
+   * has changed.
    *
    * <p>The lists of services and nodes are unknown unless {@link ServiceCatalog#watchAll} makes the
    * catalog follow everything. A server then sends the whole catalog after every change.

@@ -20,8 +20,8 @@ import java.util.Map;
  * DNS service discovery and reverse names, and holds no records of its own. It listens for UDP and
  * TCP on one port.
  *
- * <p>If a service is registered with a host name, the server resolves it. Servers for the same
- * catalog share a cache memory budget, but no other state.
+ * <p>If a service is registered with a host name, the server resolves that name. Servers for the
+ * same catalog share a cache memory budget, but no other state.
  *
  * <p>Thread-safe. The server uses daemon threads.
  */
@@ -92,15 +92,18 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /**
-     * Sets the local node in the catalog, whose address is published for the name server. By
-     * default, the bound address is published.
+     * Sets the name of the local node in the catalog. That node's address is published as the name
+     * server's address. By default, the bound address is published.
      */
     public Builder node(String name) {
       config.node(name);
       return this;
     }
 
-    /** Sets the datacenter that is assumed for names without one. Default: {@code dc1}. */
+    /**
+     * Sets the datacenter that is assumed for names that do not specify a datacenter. Default:
+     * {@code dc1}.
+     */
     public Builder dc(String name) {
       config.dc(name);
       return this;
@@ -146,8 +149,8 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /**
-     * Sets the TTL of a service, or of all services with a prefix if the name ends in {@code *}.
-     * The exact name wins, then the longest prefix.
+     * Sets the TTL of a service, or of all services with a prefix if the name ends in {@code *}. An
+     * exact match takes precedence, followed by the longest matching prefix.
      */
     public Builder serviceTtl(String service, Duration ttl) {
       serviceTtls.put(requireNonNull(service, "service"), requireNonNull(ttl, "ttl"));
@@ -189,8 +192,8 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /**
-     * Limits the records of one type in a response; 0 means no limit. Beyond the limit, each client
-     * gets a stable subset. Default: 100, the most that BIND accepts by default.
+     * Limits the number of records of one type in a response; 0 means no limit. Beyond the limit,
+     * each client gets a stable subset. Default: 100, the most that BIND accepts by default.
      */
     public Builder recordLimit(int count) {
       config.recordLimit(count);

@@ -30,8 +30,8 @@ public final class MdnsBridge implements AutoCloseable {
    * Returns a builder for the bridge of one node.
    *
    * @param node the name of the local node in the catalog
-   * @param catalog the catalog with the instances to publish. It must include the registry's
-   *     services
+   * @param catalog the catalog with the instances to publish. The catalog must include the
+   *     registry's services
    * @param registry the local node's registry, which receives the imported instances
    * @throws IllegalArgumentException if the registry was not created by Paceline. Other registries
    *     cannot distinguish imports from the application's own instances

@@ -57,8 +57,8 @@ public interface GossipNode extends AutoCloseable {
   String name();
 
   /**
-   * Returns the address that is advertised to peers, with the port that was actually bound. It
-   * changes if the node is bound to a wildcard address and the host's address changes.
+   * Returns the address that is advertised to peers, with the port that was actually bound. The
+   * address changes if the node is bound to a wildcard address and the host's address changes.
    */
   InetSocketAddress address();
 
@@ -94,7 +94,8 @@ public interface GossipNode extends AutoCloseable {
 
   /**
    * Returns the service catalog that the Paceline members of the cluster share. It omits the
-   * services of members that have failed or left. Once the node is closed, it rejects lookups.
+   * services of members that have failed or left. Once the node is closed, the catalog rejects
+   * lookups.
    */
   ServiceCatalog catalog();
 
@@ -113,8 +114,8 @@ public interface GossipNode extends AutoCloseable {
   /**
    * Replaces the local member's tags; peers see them after the next gossip round.
    *
-   * @throws IllegalArgumentException if they exceed 512 bytes when encoded, or conflict with the
-   *     tags required by Consul's pool
+   * @throws IllegalArgumentException if the tags exceed 512 bytes when encoded, or conflict with
+   *     the tags required by Consul's pool
    */
   CompletableFuture<Void> setTags(Map<String, String> tags);
 
@@ -192,12 +193,12 @@ public interface GossipNode extends AutoCloseable {
 
   /**
    * Marks a failed member as left, so that peers stop reconnecting to it. An alive member is shown
-   * as leaving until it refutes that. The future completes when the new status is shown here; it
-   * fails with {@link IllegalArgumentException} if no member has that name.
+   * as leaving until it refutes the leave. The future completes when the new status is visible on
+   * this node; it fails with {@link IllegalArgumentException} if no member has that name.
    *
-   * @param prune whether all members should also remove it from their lists immediately, instead of
-   *     after a day. This can be repeated for a member that the local node has already removed, in
-   *     case peers missed the broadcast
+   * @param prune whether all members should also remove the member from their lists immediately,
+   *     instead of after a day. This can be repeated for a member that the local node has already
+   *     removed, in case peers missed the broadcast
    */
   CompletableFuture<Void> forceLeave(String name, boolean prune);
 
@@ -206,16 +207,16 @@ public interface GossipNode extends AutoCloseable {
    * former peers and lost peers that do not respond, so its catalog becomes current and reports
    * their services as absent. It still dials them, and merges with them if they return.
    *
-   * <p>Call it only if those members are gone. A node cannot distinguish that from a network
-   * partition, unless their hosts refuse connections. The call has no effect if the node is not
-   * waiting for any member.
+   * <p>Call this method only if those members are gone. A node cannot distinguish that from a
+   * network partition, unless their hosts refuse connections. The call has no effect if the node is
+   * not waiting for any member.
    */
   CompletableFuture<Void> bootstrap();
 
   /**
    * Returns the estimated round trip between two members, from their network coordinates (Vivaldi).
-   * The estimate is absent until both have acked a ping from this node; the node's own coordinate
-   * is always known. Members that do not run Serf have no coordinates.
+   * The estimate is absent until both members have acked a ping from this node; the node's own
+   * coordinate is always known. Members that do not run Serf have no coordinates.
    */
   CompletableFuture<Optional<Duration>> rtt(String a, String b);
 
@@ -234,8 +235,8 @@ public interface GossipNode extends AutoCloseable {
 
   /**
    * Drains and leaves as {@link #leave} does, then calls {@link #abort}. If the node has peers,
-   * this method blocks for a few seconds, and at most for 5 seconds in each of the two steps. An
-   * interrupt during the call ends the wait. It is idempotent, and listeners may call it.
+   * this method blocks for a few seconds, at most 5 seconds for each of the two steps. An interrupt
+   * during the call ends the wait. This method is idempotent, and listeners may call it.
    *
    * <p>After a leave, a restarted node rejoins only if it has seeds. If it finds no peer through
    * the seeds, it tries its stored peers.
@@ -381,7 +382,7 @@ public interface GossipNode extends AutoCloseable {
      * has been loaded.
      *
      * @throws IllegalArgumentException if a setting is invalid or conflicts with another; the
-     *     message names them
+     *     message names the settings
      * @throws IllegalStateException if a required library is missing from the class path
      * @throws java.net.BindException if the port is in use, or this host has no such address
      * @throws IOException if the node cannot listen or its data directory cannot be used

@@ -92,7 +92,10 @@ final class ApiServer implements AutoCloseable {
     }
   }
 
-  /** Starts a watch and returns once it is accepted. The server closes it when it times out. */
+  /**
+   * Starts a watch and returns once it is accepted. The server closes the watch when the timeout
+   * expires.
+   */
   Watch watch(String node, String version, Watcher<PodResource> watcher)
       throws IOException, InterruptedException {
     ListOptions options = ofNode(node);

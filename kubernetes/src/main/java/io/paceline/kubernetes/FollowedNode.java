@@ -5,7 +5,10 @@ import io.paceline.kubernetes.PodFacts.Listing;
 import java.util.List;
 import java.util.Optional;
 
-/** A node whose pods this agent watches, as either its own agent or a stand-in. Thread-safe. */
+/**
+ * A node whose pods this agent watches, either as that node's own agent or as a stand-in.
+ * Thread-safe.
+ */
 final class FollowedNode implements AutoCloseable {
   final String name;
   final PodWatch watch;

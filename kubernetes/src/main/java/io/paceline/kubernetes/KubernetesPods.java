@@ -42,9 +42,9 @@ import org.slf4j.LoggerFactory;
  * server. One rule covers all of these cases (ADR 131). An agent advertises in a tag which nodes it
  * serves. While no agent serves a node, another one {@linkplain NodeAgents stands in}, and
  * registers the node's pods for as long as {@linkplain Kubelet its kubelet is running}. An agent
- * keeps its instances until the responsible agent serves their node, and marks their services as
- * incomplete while it cannot keep them current. Each pass collects the {@link PodFacts}, and
- * applies the plan that {@link PodPlanner} derives from them.
+ * keeps its instances until the responsible agent serves their node. While it cannot keep the
+ * instances up to date, it marks their services as incomplete. Each pass collects the {@link
+ * PodFacts}, and applies the plan that {@link PodPlanner} derives from them.
  *
  * <p>Startup has two steps, so that a member never publishes persisted instances that may be stale:
  * call {@link #connect} before the member binds its ports, and {@link #registerIn} before it joins
@@ -62,8 +62,9 @@ public final class KubernetesPods implements AutoCloseable {
    * @param registered the number of registered pod instances
    * @param invalid the number of pods with an invalid annotation
    * @param refused the number of pods rejected by a rule or limit
-   * @param ignored pod updates ignored since startup because of the annotated pod limit
-   * @param failures failed pod requests and broken watches since startup
+   * @param ignored the number of pod updates ignored since startup because of the annotated pod
+   *     limit
+   * @param failures the number of failed pod requests and broken watches since startup
    * @param outOfContact how long the API server has been unreachable; zero while the watch is up
    */
   public record Status(

@@ -23,7 +23,8 @@ import java.util.stream.Collectors;
  * responsive agents stand in only for unresponsive ones.
  *
  * <p>Each agent has the tag {@code pl_pods=CLUSTER:NODE:SERVED}. {@code SERVED} lists the nodes
- * whose pods it has registered and keeps current. Tag space is limited, so the names are hashed.
+ * whose pods the agent has registered and keeps current. Tag space is limited, so the names are
+ * hashed.
  */
 final class NodeAgents {
   static final String TAG = "pl_pods";

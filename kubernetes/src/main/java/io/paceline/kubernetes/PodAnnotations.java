@@ -33,7 +33,10 @@ final class PodAnnotations {
   private static final String ATTRIBUTE = PREFIX + "attribute-";
   private static final List<String> FIXED_KEYS = List.of(SERVICE, PORT, SHARED, ADDRESS, TAGS);
 
-  /** The annotation size limit. At Kubernetes' 256 KiB, one pod could exhaust its node's quota. */
+  /**
+   * The annotation size limit. With Kubernetes' own limit of 256 KiB, one pod could exhaust its
+   * node's quota.
+   */
   private static final int CHARS_MAX = 4096;
 
   private static final int SERVICES_MAX = 8;
@@ -71,7 +74,8 @@ final class PodAnnotations {
   /**
    * Returns the name, port, transport, tags and attributes of one of the {@link #services}.
    *
-   * @throws IllegalArgumentException naming the annotation and the rule
+   * @throws IllegalArgumentException if an annotation is invalid. The message names the annotation
+   *     and the rule that it violates
    */
   ServiceInstance describe(String service) {
     requireSmall();

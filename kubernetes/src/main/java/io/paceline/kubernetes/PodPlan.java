@@ -10,10 +10,11 @@ import java.util.Set;
  *
  * @param next the state that the next pass starts from
  * @param forceLeave the failed members whose nodes were deleted from Kubernetes
- * @param wanted the services that the registry should hold; absent if it must be left as it is
+ * @param wanted the services that the registry should hold; absent if the registry must be left
+ *     unchanged
  * @param inherit whether stored instances are first replaced by a stand-in's newer copies
  * @param served the nodes that the agent announces in its tag
- * @param incomplete the services to mark as incomplete, whatever the registry holds
+ * @param incomplete the services to mark as incomplete, regardless of what the registry holds
  * @param stale whether to also mark every service that has an instance left after the pass
  */
 record PodPlan(
@@ -55,9 +56,10 @@ record PodPlan(
    * What an agent remembers between passes.
    *
    * @param hasServed whether it has served its own node since startup
-   * @param storedServices the services that it restored from disk, until the first reconciliation
-   * @param takenOverAtNanos for each node that another agent has taken over, when that was first
-   *     seen
+   * @param storedServices the services that the agent restored from disk. They are kept until the
+   *     first reconciliation
+   * @param takenOverAtNanos for each node that another agent has taken over, the time at which the
+   *     takeover was first seen
    */
   record State(
       Role role,

@@ -25,7 +25,10 @@ import java.util.stream.Stream;
  * #plan} is a pure function: it reads no clock and changes nothing.
  */
 final class PodPlanner {
-  /** The most nodes that an agent stands in for. This bounds its workload and its tag size. */
+  /**
+   * The maximum number of nodes that an agent stands in for. This bounds its workload and its tag
+   * size.
+   */
   static final int STAND_INS_MAX = 8;
 
   private final BiPredicate<String, String> allows;
@@ -147,7 +150,7 @@ final class PodPlanner {
         .toList();
   }
 
-  /** Returns whether another agent has served the node for the whole overlap. */
+  /** Returns whether another agent has served the node for the whole overlap period. */
   private boolean mayRelease(Node node, State state, PodFacts facts) {
     return isTakenOver(node)
         && facts.nowNanos() - takenOverAt(node, state, facts) >= overlap.toNanos();

@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reconciles the pod instances in a registry with a pod list. Each pass compares with the registry
- * itself, so it also repairs instances that were restored from disk or changed over HTTP. A pass
- * blocks until readers see its changes. Not thread-safe.
+ * Reconciles the pod instances in a registry with a pod list. Each pass compares the list with the
+ * registry itself, so it also repairs instances that were restored from disk or changed over HTTP.
+ * A pass blocks until readers see its changes. Not thread-safe.
  */
 final class PodReconciler {
   private static final Logger log = LoggerFactory.getLogger(PodReconciler.class);
@@ -141,7 +141,10 @@ final class PodReconciler {
     }
   }
 
-  /** Registers each instance separately to isolate rejections. Returns the services that failed. */
+  /**
+   * Registers each instance separately, so that one rejection does not affect the others. Returns
+   * the services that failed.
+   */
   private List<String> register(Map<PodService, ServiceInstance> changed) {
     Map<PodService, CompletableFuture<?>> changes = new HashMap<>();
     for (PodService service : changed.keySet()) {

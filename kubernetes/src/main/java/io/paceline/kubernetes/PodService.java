@@ -29,9 +29,9 @@ import java.util.stream.Stream;
  * @param described the instance defined by the annotations; absent if they are invalid
  * @param problems what is wrong with the annotations
  * @param addresses the client-facing addresses, primary first; empty until the pod has a network
- * @param nodeAddress absent until the kubelet has reported the pod
+ * @param nodeAddress the address of the pod's node; absent until the kubelet has reported the pod
  * @param gated whether the pod's readiness gate is still waiting for registration
- * @param terminatesAt the end of its grace period, once it is being deleted
+ * @param terminatesAt the end of the pod's grace period, if the pod is being deleted
  */
 record PodService(
     Pod pod,

@@ -9,7 +9,7 @@ import java.time.Duration;
  * @param request the timeout for connecting, opening a watch and creating an event
  * @param list the timeout per list page, which matches the API server's own. A large cluster may
  *     need 30 s, and the first request also loads the client's classes
- * @param firstList how long startup waits for the first list, if it has to
+ * @param firstList how long startup waits for the first list, in the cases where it waits at all
  * @param grace how long the API server may be down before the services are marked as unknown
  * @param backoffMax the maximum delay between list attempts
  * @param retry the retry delay for a rejected registration, a failed event or a failed probe of

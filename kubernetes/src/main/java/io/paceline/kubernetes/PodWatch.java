@@ -17,9 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a copy of one node's annotated pods (client-go: {@code Reflector}). It lists them, follows
- * them with a series of short watches, and lists again after any failure. The client's informer
- * would not notice a silently dead connection for minutes, and does not report being disconnected.
+ * Keeps a copy of one node's annotated pods (client-go: {@code Reflector}). It lists the pods,
+ * tracks changes with a series of short watches, and lists again after any failure. The client's
+ * informer would not notice a silently dead connection for minutes, and does not report being
+ * disconnected.
  *
  * <p>{@link #run} needs a dedicated thread and runs until it is interrupted. Thread-safe.
  */
@@ -117,7 +118,10 @@ final class PodWatch implements Runnable {
     onChange.run();
   }
 
-  /** Runs watches until one ends early, for example with 410 Gone or a server restart. */
+  /**
+   * Runs watches until one ends early, for example because of a 410 Gone response or a server
+   * restart.
+   */
   private void follow() throws IOException, InterruptedException {
     while (true) {
       long start = System.nanoTime();

@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A file in the data directory that tells a restarted agent whether to trust the stored instances.
- * It holds the kernel's boot ID and, after a graceful shutdown, the time in epoch milliseconds.
+ * It holds the kernel's boot ID and, after a graceful shutdown, the shutdown time in epoch
+ * milliseconds.
  */
 final class RunRecord {
   private static final Logger log = LoggerFactory.getLogger(RunRecord.class);

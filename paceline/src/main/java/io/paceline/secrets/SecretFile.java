@@ -77,7 +77,8 @@ public final class SecretFile {
   }
 
   /**
-   * Returns the exception for a file that cannot be used. The reason must not quote its content.
+   * Returns the exception for a file that cannot be used. The reason must not quote the file's
+   * content.
    */
   public static KeyFileException unusable(String what, Path file, String reason) {
     return new KeyFileException("could not use " + what + " " + file + ": " + reason);
@@ -99,9 +100,10 @@ public final class SecretFile {
   }
 
   /**
-   * Returns whether root has granted the wider access. Root may let a group read a secret, as with
-   * PostgreSQL's keys. It may also let all users read a Kubernetes volume, which only the
-   * containers that mount it can see. The kubelet's link {@code ..data} marks such a volume.
+   * Returns whether root has deliberately made the file readable by other users. Root may let a
+   * group read a secret, as with PostgreSQL's keys. Root may also let all users read a Kubernetes
+   * volume, which only the containers that mount it can see. The kubelet's link {@code ..data}
+   * marks such a volume.
    */
   private static boolean isGrantedByRoot(Path file, Set<PosixFilePermission> permissions)
       throws IOException {

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 final class CommandSeeds implements SeedProvider {
   static final String PREFIX = "exec:";
 
-  /** Enough for 10,000 IPv4 addresses with their ports. */
+  /** The output size limit, which is enough for 10,000 IPv4 addresses with their ports. */
   static final int OUTPUT_BYTES_MAX = 256 * 1024;
 
   private static final Pattern SPACE = Pattern.compile("\\s+");

@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Discovers the members of any cluster on the local link of the advertised address. Each instance
+ * Discovers the members of any cluster on the same link as the advertised address. Each provider
  * belongs to one node.
  */
 final class MdnsSeeds implements SeedProvider {

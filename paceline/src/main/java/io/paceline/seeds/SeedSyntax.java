@@ -14,9 +14,8 @@ import java.util.List;
  * HOST[:PORT]    srv:NAME[@SERVER[:PORT]]    mdns    exec:PROGRAM [ARGUMENT…]
  * </pre>
  *
- * <p>A host that is called {@code srv}, {@code mdns} or {@code exec} is written with its port.
- * {@code GossipNode.join}, which HTTP clients can call, takes hosts only: they must not run
- * commands.
+ * <p>A host that is called {@code srv}, {@code mdns} or {@code exec} must be written with its port.
+ * {@code GossipNode.join} accepts only hosts, so that HTTP clients cannot use it to run commands.
  */
 public final class SeedSyntax {
   /** Matches the commas between seeds. Commas after {@code exec:} are part of the command. */
@@ -27,8 +26,8 @@ public final class SeedSyntax {
   /**
    * Sets the seeds and the providers of a builder. Nothing is resolved or run.
    *
-   * @param seeds each is a seed, or several with commas between them
-   * @param custom further providers
+   * @param seeds the seeds. Each string holds one seed or a comma-separated list
+   * @param custom additional seed providers
    * @throws IllegalArgumentException if a seed is malformed
    */
   public static GossipConfig.Builder configure(

@@ -12,9 +12,9 @@ import java.util.Map;
  *
  * @param shared the services that have instances in both catalogs
  * @param register whether the member registers its services, and reports dead peers
- * @param sessionTtl the TTL of the session that shows that the member is running
- * @param needsDatacenter whether the member's datacenter must match the servers. This is false if
- *     the datacenter is not configured, and neither gossip nor DNS uses it
+ * @param sessionTtl the TTL of the member's liveness session
+ * @param needsDatacenter whether the member's datacenter must match that of the servers. This is
+ *     false if the datacenter is not configured, and neither gossip nor DNS uses it
  */
 public record AgentlessConfig(
     ClientConfig servers,
@@ -27,7 +27,7 @@ public record AgentlessConfig(
     Map<String, String> nodeMeta,
     Map<String, String> taggedAddresses) {
 
-  /** Returns whether the member's catalog has Consul's services. A gateway then exports them. */
+  /** Returns whether the member's catalog has Consul's services. If so, a gateway exports them. */
   public boolean showsConsul() {
     return source != ServiceSource.GOSSIP;
   }

@@ -25,11 +25,11 @@ public final class LoadedFiles {
   LoadedFiles() {}
 
   /**
-   * Reads the file of a setting, and reloads it whenever it changes.
+   * Reads the file that a setting refers to, and reloads it whenever it changes.
    *
    * @param what describes the file in messages
    * @param parser rejects invalid content with an {@link IllegalArgumentException} that does not
-   *     quote it
+   *     quote the content
    */
   public <C, T> Supplier<T> follow(
       Setting<?> setting, String what, FollowedFile.Source<C> source, Function<C, T> parser)
@@ -90,7 +90,7 @@ public final class LoadedFiles {
     return secrets.values().stream().flatMap(file -> file.reload().stream()).toList();
   }
 
-  /** Returns the TLS files by their use: {@code consul}, {@code http} or {@code wan}. */
+  /** Returns the TLS files, keyed by purpose: {@code consul}, {@code http} or {@code wan}. */
   public Map<String, PemTls> certificates() {
     return certificates;
   }

@@ -10,12 +10,13 @@ import java.util.Optional;
 /**
  * The resolved configuration of a member's components.
  *
- * @param gossip absent if Consul or an agent is the only source
- * @param wan present if gossip is
- * @param anyPort whether gossip may take a free port if its own is in use
+ * @param gossip the gossip configuration; absent if Consul or an agent is the only source
+ * @param wan the WAN configuration; present whenever gossip is configured
+ * @param anyPort whether gossip may take a free port if its usual port is in use
  * @param offline whether gossip falls back to loopback, because this host has no network
- * @param address the address of this process, if there is no gossip to choose it
- * @param agents present if the process is not a member, and uses agents instead
+ * @param address the address of this process, if gossip is not running and so cannot determine it
+ * @param agents the client configuration for the agents; present if the process is not a member,
+ *     and uses agents instead
  */
 public record MemberConfig(
     String name,

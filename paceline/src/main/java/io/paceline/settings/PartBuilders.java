@@ -21,7 +21,7 @@ final class PartBuilders {
     gossip = GossipConfig.lan(name);
   }
 
-  /** Resolves the names once, so that a mistyped one is found at startup. */
+  /** Resolves the recursors' host names once, so that a typo is detected at startup. */
   void recursors(List<String> servers) throws BindException {
     for (String server : servers) {
       try {

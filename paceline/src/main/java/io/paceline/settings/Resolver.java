@@ -46,8 +46,8 @@ public final class Resolver {
   private static final String DATACENTER_TAG = "dc";
 
   /**
-   * How much of the host name a default name uses. With a suffix and Consul's prefix, it must still
-   * fit in a DNS label of 63 bytes.
+   * The maximum number of host name characters in a default member name. With a suffix and Consul's
+   * prefix, the name must still fit in a DNS label of 63 bytes.
    */
   private static final int HOST_CHARS_MAX = 45;
 
@@ -72,9 +72,10 @@ public final class Resolver {
   /**
    * Checks the settings, reads their files and resolves their addresses. It binds no port.
    *
-   * @throws IllegalArgumentException naming the invalid setting and the rule
-   * @throws java.net.BindException if this host lacks an address at the moment
-   * @throws KeyFileException if the file of a key, a token or a certificate is unusable
+   * @throws IllegalArgumentException if a setting is invalid. The message names the setting and the
+   *     rule that it violates
+   * @throws java.net.BindException if this host does not currently have a required address
+   * @throws KeyFileException if a key, token or certificate file is unusable
    */
   public static MemberConfig resolve(SettingValues values, Customizations custom)
       throws IOException {
@@ -222,8 +223,8 @@ public final class Resolver {
   }
 
   /**
-   * Rejects unencrypted gossip beyond loopback, unless it is allowed. {@link GossipConfig} has the
-   * same rule, but its message cannot name the settings.
+   * Rejects unencrypted gossip on non-loopback addresses, unless it is explicitly allowed. {@link
+   * GossipConfig} has the same rule, but its message cannot name the settings.
    */
   private void requireEncryption(InetAddress ip) {
     Encryption encryption = values.get(Settings.ENCRYPTION).orElse(Encryption.REQUIRE);
@@ -266,7 +267,9 @@ public final class Resolver {
     return config.toBuilder().node(defaultName(stable)).build();
   }
 
-  /** Adds the information about the other components that peers need. */
+  /**
+   * Adds what peers need to know about this member's other components to the gossip configuration.
+   */
   private static GossipConfig announcing(
       GossipConfig gossip, String datacenter, Optional<AgentlessConfig> consul) {
     GossipConfig.Builder complete = gossip.toBuilder().tag(DATACENTER_TAG, datacenter);
@@ -312,7 +315,7 @@ public final class Resolver {
     }
   }
 
-  /** Makes a gateway candidate export Consul's services too, if its catalog shows them. */
+  /** Makes a gateway candidate export Consul's services too, if its catalog includes them. */
   private static WanConfig exporting(WanConfig wan, Optional<AgentlessConfig> consul) {
     boolean showsConsul = consul.filter(AgentlessConfig::showsConsul).isPresent();
     return wan.toBuilder().externalSource(wan.isCandidate() && showsConsul).build();
@@ -354,8 +357,8 @@ public final class Resolver {
 
   /**
    * Returns whether stale data must not be served. Without stale reads, Consul's data is served
-   * only while it is fresh (Consul: {@code allow_stale = false}). If it is merged with gossip,
-   * which is always fresh, it is still served.
+   * only while it is fresh (Consul: {@code allow_stale = false}). A catalog that merges Consul's
+   * data with gossip is still served, because gossip is always fresh.
    */
   private static boolean refusesStale(AgentlessConfig consul) {
     return consul.source() == ServiceSource.CONSUL

@@ -30,7 +30,7 @@ public final class Setting<T> {
    * Begins the declaration of a setting. In its help, literal text is in single quotes, and other
    * settings are named by their flags.
    *
-   * @param section the heading under which the help lists it
+   * @param section the heading under which the help lists the setting
    * @param name lower-case words with hyphens, such as {@code wan-join}
    * @param summary the first line of its help, without a capital letter or a period
    */
@@ -78,7 +78,7 @@ public final class Setting<T> {
     return List.copyOf(help);
   }
 
-  /** Returns the default as the help states it; empty if it states none. */
+  /** Returns the default as shown in the help, or an empty string if the help shows none. */
   public String defaultText() {
     return defaultText;
   }
@@ -91,29 +91,30 @@ public final class Setting<T> {
     return Optional.ofNullable(effect);
   }
 
-  /** Returns the key in the agent's file: {@code wan-join}. */
+  /** Returns the key in the agent's configuration file, such as {@code wan-join}. */
   public String name() {
     return name;
   }
 
-  /** Returns the agent's flag: {@code --wan-join}. */
+  /** Returns the agent's flag, such as {@code --wan-join}. */
   public String flag() {
     return "--" + name;
   }
 
-  /** Returns the environment variable: {@code PACELINE_WAN_JOIN}. */
+  /** Returns the environment variable, such as {@code PACELINE_WAN_JOIN}. */
   public String variable() {
     return "PACELINE_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
   }
 
   /**
-   * Returns the Spring property, with a dot after the component name: {@code paceline.wan.join}.
+   * Returns the Spring property, with a dot after the component name, such as {@code
+   * paceline.wan.join}.
    */
   public String property() {
     return "paceline." + name.replaceFirst("^(wan|dns|mdns|consul|agent)-", "$1.");
   }
 
-  /** Returns the method of the Java builder: {@code wanJoin}. */
+  /** Returns the name of the Java builder method, such as {@code wanJoin}. */
   public String method() {
     return Pattern.compile("-(.)")
         .matcher(name)

@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The settings that a user has given, with their values. Error messages spell a setting as that
- * user does: as a flag, a variable, a property or a method. Not thread-safe.
+ * The settings that a user has given, with their values. Error messages refer to a setting the way
+ * the user wrote it: as a flag, a variable, a property or a method. Not thread-safe.
  */
 public final class SettingValues {
   /** An operation on a setting's value, such as resolving an address. */
@@ -55,8 +55,8 @@ public final class SettingValues {
   /**
    * Parses a value from text, and sets or replaces it.
    *
-   * @param source what the user has called the setting, for the message of an error
-   * @throws IllegalArgumentException if the texts are not of the setting's type
+   * @param source the setting's name as the user wrote it, for error messages
+   * @throws IllegalArgumentException if the strings cannot be parsed as the setting's type
    */
   public <T> void parse(Setting<T> setting, List<String> texts, String source) {
     try {
@@ -103,7 +103,7 @@ public final class SettingValues {
   /**
    * Returns whether all of these settings are given.
    *
-   * @throws IllegalArgumentException if only some of them are
+   * @throws IllegalArgumentException if only some of them are given
    */
   public boolean hasAllOrNone(Setting<?>... settings) {
     long count = Stream.of(settings).filter(this::has).count();
@@ -119,7 +119,7 @@ public final class SettingValues {
     return naming(setting, () -> LocalAddress.parse(text, LocalAddress.loopback(defaultPort)));
   }
 
-  /** Returns whether a seed is anything but {@code localhost} or a loopback address. */
+  /** Returns whether any seed is something other than {@code localhost} or a loopback address. */
   public boolean hasRemoteSeed() {
     return !list(Settings.JOIN).stream().allMatch(LOOPBACK_SEED.asMatchPredicate());
   }

@@ -563,8 +563,8 @@ public final class Settings {
   private Settings() {}
 
   /**
-   * Returns the settings that the Java builder, the agent and Spring all have, in the order of the
-   * help.
+   * Returns the settings that the Java builder, the agent and Spring all have, in the order in
+   * which the help lists them.
    */
   public static List<Setting<?>> all() {
     return List.copyOf(ALL);

@@ -14,9 +14,10 @@ import java.util.function.Function;
  * Describes the text format of a setting's value.
  *
  * @param label the placeholder in the help, such as {@code HOST[:PORT]}
- * @param separator a regular expression that splits one text into several, or empty for none
- * @param parser throws an {@link IllegalArgumentException} whose message continues the name of the
- *     setting, as in "must be true or false"
+ * @param separator a regular expression that splits one string into several, or empty if strings
+ *     are not split
+ * @param parser parses the strings. On invalid input, it throws an {@link IllegalArgumentException}
+ *     whose message is appended to the setting's name, as in "must be true or false"
  */
 public record ValueType<T>(
     Shape shape, String label, String separator, Function<List<String>, T> parser) {
@@ -25,7 +26,7 @@ public record ValueType<T>(
   public enum Shape {
     /** A single "true" or "false". The flag takes no value, and false is the same as unset. */
     SWITCH,
-    /** One text. */
+    /** A single string. */
     SINGLE,
     /** Any number of strings. */
     LIST,
@@ -71,7 +72,7 @@ public record ValueType<T>(
         });
   }
 
-  /** A list whose elements may be separated by commas. */
+  /** Returns a type for a list whose elements may be separated by commas. */
   public static ValueType<List<String>> list(String label) {
     return list(label, ",", text -> text);
   }

@@ -27,7 +27,10 @@ public final class Variables {
           "PACELINE_(JAR|JAVA|HTTP_(ADDR|CA_FILE|TOKEN_FILE)"
               + "|(\\w+_)?(SERVICE_HOST|SERVICE_PORT\\w*|PORT|PORT_\\d+_\\w+))");
 
-  /** Sorted, so that {@code CONSUL_CACERT} takes precedence over {@code CONSUL_CAPATH}. */
+  /**
+   * Maps Consul's TLS variables to settings. The map is sorted, so that {@code CONSUL_CACERT} takes
+   * precedence over {@code CONSUL_CAPATH}.
+   */
   private static final SortedMap<String, Setting<?>> CONSUL_TLS =
       new TreeMap<>(
           Map.of(
@@ -47,7 +50,8 @@ public final class Variables {
   /**
    * Reads the environment variables of an embedded member.
    *
-   * @throws IllegalArgumentException naming a variable that is invalid or is not a setting
+   * @throws IllegalArgumentException if a variable is invalid or matches no setting. The message
+   *     names the variable
    */
   public static void read(Map<String, String> environment, SettingValues values) {
     List<String> unknown = unknown(environment, Settings.ofLibrary());
@@ -112,7 +116,7 @@ public final class Variables {
     }
   }
 
-  /** Makes an address without a scheme an HTTPS URL if {@code CONSUL_HTTP_SSL} is true. */
+  /** Turns an address that has no scheme into an HTTPS URL if {@code CONSUL_HTTP_SSL} is true. */
   public static String withConsulScheme(
       String address, Function<String, @Nullable String> environment) {
     boolean tls = nonEmpty(environment.apply("CONSUL_HTTP_SSL")).orElse("").matches("(?i)1|t|true");

@@ -8,7 +8,9 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the latest names on a shared thread, so that no caller waits for a disk. Thread-safe. */
+/**
+ * Writes the latest names on a shared thread, so that no caller waits for disk I/O. Thread-safe.
+ */
 final class BackgroundNameStore implements ServiceNameStore, AutoCloseable {
   private final ServiceNameStore file;
   private final AtomicReference<@Nullable Set<String>> unwritten = new AtomicReference<>();

@@ -22,11 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a member's datacenter from the Consul servers before it starts, because it cannot change
- * afterwards.
+ * Takes a member's datacenter from the Consul servers before the member starts, because the
+ * datacenter cannot change afterwards.
  *
- * <p>A member must also start while the servers are down. It then assumes the datacenter of its
- * previous run, or the default, and {@link DatacenterCheck} verifies that when they return.
+ * <p>A member must also be able to start while the servers are down. It then assumes the datacenter
+ * of its previous run, or the default, and {@link DatacenterCheck} verifies this assumption once
+ * the servers are back.
  */
 public final class ConsulDatacenter {
   private static final Logger log = LoggerFactory.getLogger(ConsulDatacenter.class);
@@ -44,7 +45,8 @@ public final class ConsulDatacenter {
   /**
    * Resolves the settings as {@link Resolver} does, with the servers' datacenter as the default.
    *
-   * @throws IllegalArgumentException if the settings name another datacenter than the servers do
+   * @throws IllegalArgumentException if the configured datacenter differs from the servers'
+   *     datacenter
    */
   public static Resolved resolve(SettingValues values, Customizations custom) throws IOException {
     MemberConfig given = Resolver.resolve(values, custom);

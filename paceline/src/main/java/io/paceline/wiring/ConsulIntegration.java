@@ -43,7 +43,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The parts of a {@link PacelineRuntime} that use the Consul servers: they read the catalog,
- * register the local services and report dead peers. They are closed together with it. Thread-safe.
+ * register the local services and report dead peers. They are closed together with the runtime.
+ * Thread-safe.
  */
 public final class ConsulIntegration {
   private static final Logger log = LoggerFactory.getLogger(ConsulIntegration.class);
@@ -70,7 +71,8 @@ public final class ConsulIntegration {
   private volatile boolean ended;
 
   /**
-   * Starts reading, without waiting for a server. Nothing is written before {@link #register}.
+   * Starts reading from Consul, without waiting for a server. Nothing is written before {@link
+   * #register}.
    *
    * @param parts receives everything that must be closed
    */
@@ -162,7 +164,7 @@ public final class ConsulIntegration {
   /**
    * Takes over the check statuses and maintenance mode that a Consul agent has left on this
    * member's node in the LAN pool. Each service would otherwise be critical until its first check.
-   * Call it before the member is activated. The future fails if no server responds.
+   * Call this method before the member is activated. The future fails if no server responds.
    */
   public CompletableFuture<Void> inheritChecks() {
     ServerGroup group = servers.group();
@@ -178,8 +180,8 @@ public final class ConsulIntegration {
   }
 
   /**
-   * Returns the check results by service ID. For a failed node, only maintenance mode is still
-   * valid.
+   * Returns the check results that are still valid, keyed by service ID. For a failed node, only
+   * maintenance mode is still valid.
    */
   private Map<String, List<CheckReport>> stillValid(List<CheckJson> found) {
     boolean alive =
@@ -236,14 +238,17 @@ public final class ConsulIntegration {
     registration.ifPresent(own -> own.setMeta(meta));
   }
 
-  /** Waits until the servers have the local services, if this member writes them. */
+  /**
+   * Returns a future that completes when the servers have the local services, or immediately if
+   * this member does not write them to Consul.
+   */
   private CompletableFuture<Acknowledgements> acknowledged() {
     return sync.filter(running -> !ended)
         .map(RegistrySync::acknowledged)
         .orElseGet(() -> CompletableFuture.completedFuture(Acknowledgements.NONE));
   }
 
-  /** Removes this member's node from Consul, on the first call only. It blocks for at most 5 s. */
+  /** Removes this member's node from Consul, blocking for at most 5 s. Later calls do nothing. */
   synchronized void leave() {
     if (ended) {
       return;
@@ -265,8 +270,8 @@ public final class ConsulIntegration {
   }
 
   /**
-   * Returns Consul's services merged with gossip, or empty if there is no gossip or Consul's
-   * services are not shown.
+   * Returns Consul's services merged with gossip, or empty if gossip is disabled or the member's
+   * catalog excludes Consul's services.
    */
   Optional<CatalogSource> merged() {
     return merged;
@@ -288,16 +293,16 @@ public final class ConsulIntegration {
   }
 
   /**
-   * Returns Consul's catalog without gossip's services, or empty if Consul's services are not
-   * shown.
+   * Returns Consul's catalog without gossip's services, or empty if the member's catalog excludes
+   * Consul's services.
    */
   public Optional<CatalogFront> catalog() {
     return catalog.map(Function.identity());
   }
 
   /**
-   * Returns this member's node in Consul, or empty if the member neither registers nor is in
-   * Consul's LAN pool.
+   * Returns this member's node in Consul, or empty if the member does not register in Consul and is
+   * not in Consul's LAN pool.
    */
   public Optional<RegistrationConfig> ownNode() {
     return config.register() || inLanPool

@@ -65,7 +65,10 @@ final class ConsulMetrics {
     return metrics;
   }
 
-  /** Returns the age of the oldest data, or else of the last contact with a leader. */
+  /**
+   * Returns the age of the oldest data, falling back to the time since the last contact with a
+   * leader.
+   */
   private static Duration staleness(CatalogSnapshot consul) {
     return consul.services().stream()
         .map(ServiceView::freshness)

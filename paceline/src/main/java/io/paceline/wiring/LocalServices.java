@@ -20,8 +20,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The services and health checks of a process without gossip. To the parts that write to Consul, it
- * is a cluster of one, so they work in the same way with and without gossip. Thread-safe.
+ * The services and health checks of a process without gossip. To the parts that write to Consul,
+ * the process looks like a single-member cluster, so they work in the same way with and without
+ * gossip. Thread-safe.
  */
 final class LocalServices implements Cluster, AutoCloseable {
   private record Self(String name, Map<String, String> tags, Status status)

@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adds the {@code consul} service to the gossip catalog. In Consul its instances are the servers,
- * and clients rely on it. Here they are the alive Paceline members, at their gossip address. They
- * are derived from the membership, not registered or replicated. A change of the gossip catalog is
- * visible here at once. Thread-safe.
+ * and clients rely on the service. Here its instances are the Paceline members that are alive, at
+ * their gossip addresses. They are derived from the membership, not registered or replicated. A
+ * change to the gossip catalog is visible here immediately. Thread-safe.
  */
 final class MemberServiceSource implements CatalogSource {
   private static final String SERVICE = MemberNode.SERVICE;

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives the agent, the framework adapters and the test kit access to the private fields of {@link
- * Paceline} and its builder, so that those need no public method with an internal type (like the
- * JDK's {@code SharedSecrets}).
+ * Paceline} and its builder, so that those classes need no public method with an internal type
+ * (like the JDK's {@code SharedSecrets}).
  */
 public final class PacelineInternals {
   private record Accessors(
@@ -26,7 +26,10 @@ public final class PacelineInternals {
 
   private PacelineInternals() {}
 
-  /** Called when {@link Paceline} is initialized, and so before any instance or builder exists. */
+  /**
+   * Installs the accessors. This is called when the {@link Paceline} class is initialized, before
+   * any instance or builder exists.
+   */
   public static void setAccessors(
       Function<Paceline, PacelineRuntime> runtime,
       Function<Paceline.Builder, Customizations> customizations,

@@ -41,7 +41,10 @@ public final class PacelineRuntime implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger("io.paceline.Paceline");
 
-  /** DNS and multicast DNS. They read the node, so they are closed before it. */
+  /**
+   * The DNS and multicast DNS servers. They read from the node, so they are closed before the node
+   * is.
+   */
   private final Parts servers = new Parts();
 
   /** The catalogs and the Consul components. Callers need them until the node has drained. */
@@ -63,7 +66,7 @@ public final class PacelineRuntime implements AutoCloseable {
   private volatile Optional<MdnsDriver> mdns = Optional.empty();
   private boolean canActivate = true; // guarded by this
 
-  /** Binds the ports. After a failure, no port is bound and no thread runs. */
+  /** Binds the ports. If this fails, no ports stay bound and no threads keep running. */
   public PacelineRuntime(ConsulDatacenter.Resolved resolved, int dnsPorts, boolean leavesAtExit)
       throws IOException {
     MemberConfig settings = resolved.config();
@@ -163,7 +166,9 @@ public final class PacelineRuntime implements AutoCloseable {
     return shown;
   }
 
-  /** Starts a DNS server on the first free port in a range. It is closed with this runtime. */
+  /**
+   * Starts a DNS server on the first free port in a range. The server is closed with this runtime.
+   */
   public UnicastServer startDns(DnsConfig config, int ports) throws IOException {
     DnsConfig.Builder own = config.toBuilder().dc(datacenter).node(name());
     node.ifPresent(member -> own.roundTrips(member::roundTrips));
@@ -255,7 +260,7 @@ public final class PacelineRuntime implements AutoCloseable {
     return dns;
   }
 
-  /** Returns multicast DNS, if it is configured and started. */
+  /** Returns the multicast DNS driver, if it is configured and started. */
   public Optional<MdnsDriver> mdns() {
     return mdns;
   }
@@ -298,8 +303,8 @@ public final class PacelineRuntime implements AutoCloseable {
   }
 
   /**
-   * Leaves and stops the DNS servers when the JVM exits. Lookups keep working, because the
-   * application's own shutdown hooks run concurrently and may still make calls.
+   * Leaves the cluster and stops the DNS servers when the JVM exits. Lookups keep working, because
+   * the application's own shutdown hooks run concurrently and may still make calls.
    */
   public void onExit() {
     leaveServers();
@@ -330,7 +335,7 @@ public final class PacelineRuntime implements AutoCloseable {
 
   /**
    * Waits for unused threads to end, and removes the shutdown hook. The hook is removed last, so
-   * that a JVM that gets a signal during the close still waits for the leave.
+   * that a JVM that gets a signal while the member is closing still waits for the member to leave.
    */
   private void release() {
     SharedThreads.awaitAllIfUnused();

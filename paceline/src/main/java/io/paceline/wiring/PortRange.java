@@ -17,10 +17,11 @@ public final class PortRange {
   private PortRange() {}
 
   /**
-   * Tries {@code count} consecutive ports, beginning with that of {@code first}.
+   * Tries {@code count} consecutive ports, beginning with the port of {@code first}.
    *
-   * @param protocol the listener that uses the range; a failure of another one is not retried
-   * @throws ListenException the failure of the last port, if none could be bound
+   * @param protocol the listener that uses the range. If a different listener fails, no further
+   *     ports are tried
+   * @throws ListenException if no port could be bound. The exception describes the last attempt
    */
   public static <T> T listen(
       ListenException.Protocol protocol, InetSocketAddress first, int count, Starter<T> starter)

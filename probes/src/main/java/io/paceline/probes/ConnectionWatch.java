@@ -27,7 +27,10 @@ final class ConnectionWatch {
    */
   private static final int SHORT_LIVES_MAX = 3;
 
-  /** The concurrency test blocks a single-threaded server this long, plus two response times. */
+  /**
+   * The minimum timeout of the concurrency test, which blocks a single-threaded server for this
+   * long plus two response times.
+   */
   private static final long TEST_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final long TEST_MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
@@ -80,7 +83,10 @@ final class ConnectionWatch {
     }
   }
 
-  /** Opens a channel and completes once it is idle, after one request if the protocol has any. */
+  /**
+   * Opens a channel, and sends one request if the protocol has requests. The returned future
+   * completes once the channel is idle.
+   */
   private CompletableFuture<Channel> open(ProbeRun run) {
     if (probe instanceof Probe.Http http) {
       return new HttpProbe(http, run).keepAlive();
@@ -119,7 +125,9 @@ final class ConnectionWatch {
 
   /** A probe run that stays active until its channel closes. */
   private final class Connection {
-    /** Completes when the channel closes. Fails or is canceled if it does not open in time. */
+    /**
+     * Completes when the channel closes. Fails or is canceled if the channel does not open in time.
+     */
     final CompletableFuture<CheckResult> closed;
 
     boolean wasOpen;

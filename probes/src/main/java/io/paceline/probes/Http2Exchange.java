@@ -40,7 +40,9 @@ abstract class Http2Exchange extends Http2ChannelDuplexHandler {
     return run.connect(target, tls, "h2", handlers()).thenCompose(this::send);
   }
 
-  /** Completes with the open channel after a passing response. A GOAWAY frame closes it. */
+  /**
+   * Completes with the open channel after a passing response. A GOAWAY frame closes the channel.
+   */
   final CompletableFuture<Channel> keepAlive(
       ProbeRun run, HostAndPort target, Probe.@Nullable Tls tls) {
     return run.connect(target, tls, "h2", handlers())

@@ -268,7 +268,10 @@ final class HttpProbe {
       head.completeExceptionally(new IOException(NOT_HTTP));
     }
 
-    /** Fails the read, unless the headers have already arrived, since only the status matters. */
+    /**
+     * Fails the read, unless the headers have already arrived. Later errors are ignored, because
+     * only the status matters.
+     */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       head.completeExceptionally(cause);

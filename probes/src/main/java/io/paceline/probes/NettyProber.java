@@ -28,7 +28,10 @@ import org.slf4j.LoggerFactory;
 public final class NettyProber implements Prober {
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
 
-  /** Limits watches, which use a file descriptor each. Further checks rely on polling alone. */
+  /**
+   * The maximum number of watches, each of which uses a file descriptor. Checks beyond this limit
+   * rely on polling alone.
+   */
   private static final int WATCHES_MAX = 1_024;
 
   private static final Logger LOG = LoggerFactory.getLogger(NettyProber.class);
@@ -45,9 +48,9 @@ public final class NettyProber implements Prober {
   /**
    * Creates a prober without starting a thread.
    *
-   * @param nodeName used in thread names
-   * @param reachable which addresses probes may connect to; all addresses of a host must be
-   *     allowed. It must not block.
+   * @param nodeName the node's name, which is used in thread names
+   * @param reachable decides which addresses probes may connect to; all addresses of a host must be
+   *     allowed. The predicate must not block.
    */
   public NettyProber(String nodeName, Predicate<? super InetAddress> reachable) {
     this(nodeName, reachable, InetAddress::getAllByName);
@@ -128,8 +131,8 @@ public final class NettyProber implements Prober {
   }
 
   /**
-   * Closes the prober. No socket or thread is left when it returns, unless the system's resolver
-   * hangs.
+   * Closes the prober. No socket or thread is left when this method returns, unless the system's
+   * resolver hangs.
    */
   @Override
   public synchronized void close() {

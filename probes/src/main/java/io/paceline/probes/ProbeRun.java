@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a probe. It opens the probe's channels, one at a time and only to addresses that
- * checks may reach. The last one is closed when the run has a result or is cancelled. Confined to
- * the event loop, except for {@link #start}.
+ * checks may reach. The last channel is closed when the run has a result or is cancelled. Confined
+ * to the event loop, except for {@link #start}.
  */
 final class ProbeRun {
   /** An unpooled allocator, because a pool would retain megabytes for a few small messages. */
@@ -153,7 +153,7 @@ final class ProbeRun {
 
   /**
    * Returns a failure that describes the connection error. It uses the message of the underlying
-   * cause, because Netty appends the address to its own.
+   * cause, because Netty appends the address to its own message.
    */
   private static CompletableFuture<Channel> notConnected(HostAndPort target, Throwable failure) {
     Throwable cause = Futures.unwrap(failure);

@@ -42,7 +42,10 @@ final class UdpProbe extends SimpleChannelInboundHandler<Object> {
             });
   }
 
-  /** Connects, in order to receive ICMP errors, and sends a byte: the JDK drops empty datagrams. */
+  /**
+   * Connects the channel so that it receives ICMP errors, and sends one byte, because the JDK drops
+   * empty datagrams.
+   */
   private CompletableFuture<Channel> send(Channel channel, InetAddress address) {
     channel.pipeline().addLast(this);
     return ProbeRun.toFuture(channel.connect(new InetSocketAddress(address, target.port())))

@@ -21,7 +21,9 @@ import java.util.function.Predicate;
  * and the engine limits those. Thread-safe.
  */
 final class ImportedNames {
-  /** The number of queried names at which the unlisted ones are first evicted. */
+  /**
+   * When this many names have been queried, eviction of the names that no directory lists begins.
+   */
   static final int EVICTION_SIZE = 1_024;
 
   static final long ALL_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -74,7 +76,7 @@ final class ImportedNames {
     return Names.isValid(name) ? hold(change -> count(name, change)) : () -> {};
   }
 
-  /** Increments a count until the subscription is first closed. */
+  /** Increments a count, and returns a subscription that decrements the count when first closed. */
   private static Subscription hold(IntConsumer count) {
     count.accept(1);
     AtomicBoolean closed = new AtomicBoolean();
@@ -96,7 +98,7 @@ final class ImportedNames {
     }
   }
 
-  /** Returns the names that have become wanted (true) or unwanted since the last call. */
+  /** Returns the names that have become wanted (true) or unwanted (false) since the last call. */
   synchronized Map<String, Boolean> takeChanges() {
     Map<String, Boolean> taken = changes;
     changes = new LinkedHashMap<>();

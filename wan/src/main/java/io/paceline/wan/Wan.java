@@ -38,9 +38,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's links to other datacenters; see {@code docs/reference/datacenters.md}. It feeds the
- * node's members, catalog and imports to a {@link WanEngine}, and publishes the results. It is idle
- * until the node's datacenter has a gateway candidate.
+ * A node's links to other datacenters; see {@code docs/reference/datacenters.md}. This class feeds
+ * the node's members, catalog and imports to a {@link WanEngine}, and publishes the results. It is
+ * idle until the node's datacenter has a gateway candidate.
  *
  * <p>Pass an instance to one gossip node, which binds, starts and closes it. Thread-safe.
  */

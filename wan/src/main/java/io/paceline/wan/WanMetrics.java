@@ -105,7 +105,9 @@ final class WanMetrics {
     add(ROUND_TRIP, remote.roundTrip().toNanos(), name);
   }
 
-  /** Sums bytes per peer, because two gateways that dial each other briefly have two links. */
+  /**
+   * Sums the bytes per peer, because two gateways briefly have two links if they dial each other.
+   */
   private void addBytes(
       List<WanStatus.Link> links, String direction, ToLongFunction<WanStatus.Link> bytes) {
     record Peer(String datacenter, String name) {}

@@ -16,7 +16,7 @@ public final class WanRules {
   private WanRules() {}
 
   /**
-   * Checks that a node can have these links. Call it before the node is bound.
+   * Checks that a node can use these WAN settings. Call this method before the node is bound.
    *
    * @throws IllegalArgumentException if a link would leave this host without TLS, if members could
    *     not reach the WAN port, or if the settings do not fit in the member's tags
@@ -59,7 +59,9 @@ public final class WanRules {
     }
   }
 
-  /** Rejects a WAN address that members cannot reach: they dial a gateway at its gossip address. */
+  /**
+   * Rejects a WAN address that members cannot reach. Members dial a gateway at its gossip address.
+   */
   private static void requireReachableInPool(InetSocketAddress wan, GossipConfig node) {
     InetAddress ip = wan.getAddress();
     InetAddress gossip =

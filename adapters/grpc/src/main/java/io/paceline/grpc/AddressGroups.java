@@ -45,7 +45,10 @@ final class AddressGroups {
     return List.copyOf(unresolved);
   }
 
-  /** A host name may resolve to several addresses, which all belong to one server. */
+  /**
+   * Resolves the instance's address. A host name may resolve to several addresses, which all belong
+   * to one server.
+   */
   private static List<SocketAddress> addresses(ServiceEntry entry) {
     int port = entry.port();
     try {

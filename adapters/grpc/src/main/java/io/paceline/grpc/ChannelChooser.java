@@ -12,13 +12,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * One channel's view of a service chooser. The resolver shares it with the load balancer to learn
- * which additional instances the channel's calls need. Thread-safe.
+ * One channel's view of a service chooser. The resolver shares this object with the load balancer
+ * to learn which additional instances the channel's calls need. Thread-safe.
  */
 final class ChannelChooser {
   final Balancer chooser;
 
-  /** How long calls wait for a handshake before its instance is ejected. */
+  /** How long calls wait for a handshake before the instance is ejected. */
   final Duration failoverTime;
 
   /** Instances requested by per-call filters, such as a canary in another zone. */
@@ -40,7 +40,10 @@ final class ChannelChooser {
     return isInUse;
   }
 
-  /** Requests a persistent connection to the instance. Returns false if already requested. */
+  /**
+   * Requests a persistent connection to the instance. Returns false if the connection was already
+   * requested.
+   */
   boolean request(InstanceKey instance) {
     return requested.add(instance);
   }

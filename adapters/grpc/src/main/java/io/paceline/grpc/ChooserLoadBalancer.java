@@ -104,7 +104,10 @@ final class ChooserLoadBalancer extends LoadBalancer {
     /** Whether the pending handshake has outlasted the failover timer. */
     boolean isLate;
 
-    /** The failure state is sticky until the subchannel is ready, as in gRFC A62. */
+    /**
+     * The connection state. After a failure, it stays failed until the subchannel is ready, as in
+     * gRFC A62.
+     */
     ConnectivityStateInfo state = ConnectivityStateInfo.forNonError(CONNECTING);
 
     Endpoint(Subchannel subchannel, ServiceEntry entry) {
@@ -134,7 +137,7 @@ final class ChooserLoadBalancer extends LoadBalancer {
   /** The latest selection that the resolver has read or been asked to read. Thread-safe. */
   private final AtomicReference<Selection> resolved = new AtomicReference<>(Selection.EMPTY);
 
-  /** Why the resolver has no addresses; OK while it has some. */
+  /** The reason why the resolver has no addresses, or OK if it has some. */
   private Status resolution = Status.OK;
 
   ChooserLoadBalancer(Helper helper) {
@@ -197,7 +200,10 @@ final class ChooserLoadBalancer extends LoadBalancer {
     updateFailoverTimer();
   }
 
-  /** A failing instance that changed may have restarted, so a new subchannel skips the backoff. */
+  /**
+   * Returns whether the endpoint's subchannel can be reused. A failing instance whose entry has
+   * changed may have restarted, so it gets a new subchannel to skip the backoff.
+   */
   private static boolean isReusable(
       Endpoint known, EquivalentAddressGroup group, ServiceEntry entry) {
     return known.subchannel.getAddresses().getAddresses().equals(group.getAddresses())
@@ -293,7 +299,10 @@ final class ChooserLoadBalancer extends LoadBalancer {
     return endpoints.values().stream().anyMatch(it -> it.isSelected && it.isReady());
   }
 
-  /** A late handshake continues, because on a slow network its replacement would be late too. */
+  /**
+   * Returns whether to keep the endpoint as a fallback. An overdue handshake is allowed to
+   * continue, because on a slow network a new one would take just as long.
+   */
   private boolean isFallback(Endpoint endpoint) {
     return canStandIn(endpoint)
         || (endpoint.isLate && requireNonNull(chooser).isEjected(endpoint.entry));
@@ -329,7 +338,7 @@ final class ChooserLoadBalancer extends LoadBalancer {
     }
   }
 
-  /** Reports overdue endpoints as failed. They keep connecting until another one is ready. */
+  /** Reports overdue endpoints as failed. They keep connecting until another endpoint is ready. */
   private void onFailoverTimer() {
     failover = null;
     for (Endpoint endpoint : overdue()) {

@@ -55,7 +55,10 @@ final class ChooserPicker extends SubchannelPicker {
   private final Map<InstanceKey, Status> failing;
   private final Set<InstanceKey> connecting;
 
-  /** The filtered selections already checked for missing subchannels, to avoid rescanning. */
+  /**
+   * The filtered selections that have already been checked for missing subchannels, so that they
+   * are not scanned again.
+   */
   private final Set<Selection> requested =
       Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
@@ -73,7 +76,10 @@ final class ChooserPicker extends SubchannelPicker {
     this.connecting = Set.copyOf(connecting);
   }
 
-  /** Catches exceptions from a closed catalog or a filter, which would break the channel. */
+  /**
+   * Picks a subchannel. Exceptions from a closed catalog or a filter are caught, because they would
+   * break the channel.
+   */
   @Override
   public PickResult pickSubchannel(PickSubchannelArgs call) {
     Routing routing = call.getCallOptions().getOption(PacelineNameResolverProvider.ROUTING);
@@ -214,7 +220,10 @@ final class ChooserPicker extends SubchannelPicker {
     }
   }
 
-  /** Maps a status as google.rpc.Code does, so that one error setting covers gRPC and HTTP. */
+  /**
+   * Maps a gRPC status to an HTTP status as google.rpc.Code does, so that one error setting covers
+   * gRPC and HTTP.
+   */
   private static int httpStatus(Status.Code code) {
     return switch (code) {
       case OK -> 200;

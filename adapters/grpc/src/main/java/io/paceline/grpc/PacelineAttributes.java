@@ -7,7 +7,7 @@ import io.grpc.Attributes;
  * load balancer.
  */
 public final class PacelineAttributes {
-  /** The share of all calls that an instance should get, above 0 and up to 1. */
+  /** The share of all calls that an instance should get. It is greater than 0 and at most 1. */
   public static final Attributes.Key<Double> SHARE = Attributes.Key.create("io.paceline.share");
 
   /** The instance's weight for its current health status, 0 to 65535. */
@@ -26,7 +26,10 @@ public final class PacelineAttributes {
   public static final Attributes.Key<String> DATACENTER =
       Attributes.Key.create("io.paceline.datacenter");
 
-  /** Whether this is the last known state, because the instance's datacenter is unreachable. */
+  /**
+   * Whether the instance's data is only its last known state, because its datacenter is
+   * unreachable.
+   */
   public static final Attributes.Key<Boolean> STALE = Attributes.Key.create("io.paceline.stale");
 
   private PacelineAttributes() {}

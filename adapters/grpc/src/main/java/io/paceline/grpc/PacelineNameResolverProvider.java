@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Provides a gRPC name resolver for targets like {@code paceline:///orders}. Register it with gRPC,
- * for all channels of the JVM or in a custom registry:
+ * either in the default registry, which covers all channels in the JVM, or in a custom one:
  *
  * <pre>{@code
  * NameResolverRegistry.getDefaultRegistry()
@@ -62,15 +62,17 @@ public final class PacelineNameResolverProvider extends NameResolverProvider {
 
   private static final int PRIORITY = 5; // gRPC's default; no other provider has this scheme
 
-  /** How long to wait for a handshake before failing over; shorter than a typical deadline. */
+  /**
+   * How long to wait for a handshake before failing over. This is shorter than a typical deadline.
+   */
   private static final Duration FAILOVER_TIME = Duration.ofSeconds(1);
 
   private final Function<String, ServiceChooser> choosers;
   private final Duration failoverTime;
 
   /**
-   * Uses the default policy. An instance that is critical or draining, or whose owner is suspected
-   * by two members, gets no calls while other instances exist.
+   * Creates a provider with the default policy. An instance that is critical or draining, or whose
+   * owner is suspected by two members, gets no calls while other instances exist.
    */
   public PacelineNameResolverProvider(ServiceCatalog catalog) {
     this(service -> ServiceChooser.builder(catalog, service).build());
@@ -78,7 +80,7 @@ public final class PacelineNameResolverProvider extends NameResolverProvider {
   }
 
   /**
-   * Uses a custom selection of instances.
+   * Creates a provider that selects instances with your own choosers.
    *
    * @param choosers returns the chooser of a service. Pass {@code paceline::service} to share the
    *     ejections with other clients, or build a chooser with a zone, a filter or a strategy
@@ -95,7 +97,10 @@ public final class PacelineNameResolverProvider extends NameResolverProvider {
     LoadBalancerRegistry.getDefaultRegistry().register(ChooserLoadBalancer.Provider.INSTANCE);
   }
 
-  /** Fails fast on an old gRPC, where the first call would fail with "Panic! This is a bug!". */
+  /**
+   * Fails fast on an old gRPC version, where the first call would fail with "Panic! This is a
+   * bug!".
+   */
   private static void requireSupportedVersion() {
     if (!RequiredLibraries.isPresent(() -> StatusOr.class)) {
       throw new IllegalStateException(
@@ -106,7 +111,10 @@ public final class PacelineNameResolverProvider extends NameResolverProvider {
     }
   }
 
-  /** The target's path is the service name. Returns null for another scheme, as gRPC requires. */
+  /**
+   * Creates a resolver for the service named in the target's path. Returns null if the target has a
+   * different scheme, as gRPC requires.
+   */
   @Override
   public @Nullable NameResolver newNameResolver(URI target, Args args) {
     if (!SCHEME.equals(target.getScheme())) {

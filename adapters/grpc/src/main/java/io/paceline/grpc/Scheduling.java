@@ -9,9 +9,9 @@ import java.util.concurrent.ScheduledExecutorService;
 /**
  * The channel's executors, on which a resolver runs.
  *
- * @param blocking for tasks that may block, such as resolving a host name
+ * @param blocking the executor for tasks that may block, such as resolving a host name
  * @param channel the only context in which the channel's listener may be called
- * @param timer only passes tasks to another executor
+ * @param timer the scheduler, which only passes tasks to another executor
  */
 record Scheduling(
     Executor blocking, SynchronizationContext channel, ScheduledExecutorService timer) {

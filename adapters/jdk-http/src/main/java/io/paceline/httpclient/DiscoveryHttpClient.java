@@ -25,15 +25,15 @@ import org.jspecify.annotations.Nullable;
  * unchanged.
  *
  * <p>A URL names a service if it has no port, and its host has no dot and is not {@code localhost}.
- * {@link ServiceHosts} adds other hosts. With HTTPS, the certificate must be valid for the URL's
- * host. {@link #withRouting} gives a single request a hash key or a filter.
+ * {@link ServiceHosts} lets you treat other hosts as services too. With HTTPS, the certificate must
+ * be valid for the URL's host. {@link #withRouting} gives a single request a hash key or a filter.
  *
  * <p>A request that could not connect is retried on another instance, within the request's timeout,
  * so give the client a shorter connect timeout. If no instance is available, the call fails with a
  * {@link NoInstanceException}. See {@link ServiceChooser} for balancing and ejection.
  *
- * <p>Share one wrapper across the application. It closes neither the underlying client nor the
- * catalog. Thread-safe.
+ * <p>Share one wrapper across the application. The wrapper closes neither the underlying client nor
+ * the catalog. Thread-safe.
  */
 public final class DiscoveryHttpClient {
   private DiscoveryHttpClient() {}

@@ -19,7 +19,7 @@ import javax.net.ssl.SSLParameters;
 abstract class ForwardingHttpClient extends HttpClient {
   private final HttpClient client;
 
-  /** Takes its settings from the given client. */
+  /** Creates a client that takes its settings from the given client. */
   ForwardingHttpClient(HttpClient client) {
     this.client = client;
   }

@@ -152,7 +152,10 @@ final class HttpServiceCall<T> {
     return Names.equal(request.uri().getScheme(), "https");
   }
 
-  /** The JDK sends the service's name in the handshake only if the URI has an IP address. */
+  /**
+   * Returns whether the instance's host name must be resolved first. The JDK sends the service name
+   * in the TLS handshake only if the URI contains an IP address.
+   */
   private boolean needsLookup(ServiceEntry instance) {
     return isHttps() && !NamedTlsClients.isIpAddress(instance.address());
   }
@@ -245,7 +248,10 @@ final class HttpServiceCall<T> {
     }
   }
 
-  /** As with the JDK's own client, canceling a dependent future cancels the call. */
+  /**
+   * The future of a call. Canceling a dependent future also cancels the call, as it does with the
+   * JDK's own client.
+   */
   private static final class CallFuture<V> extends CompletableFuture<V> {
     private final @Nullable CompletableFuture<?> source;
 

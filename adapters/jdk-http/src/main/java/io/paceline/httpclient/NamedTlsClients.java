@@ -19,8 +19,8 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
 /**
- * Clients that connect to an instance's address, but send and verify a service's host name. Safe
- * for use by many threads.
+ * Clients that connect to an instance's address, but send and verify a service's host name.
+ * Thread-safe.
  */
 final class NamedTlsClients {
   /*

@@ -40,9 +40,9 @@ import okhttp3.Response;
  * whose URL does not name a service are not changed.
  *
  * <p>A URL names a service if it has no port, and its host has no dot and is not {@code localhost}.
- * {@link ServiceHosts} adds other hosts. With HTTPS, the certificate must be valid for the URL's
- * host. To give a single request a hash key or a filter, add a {@link Routing} as its tag; with
- * Retrofit, declare a {@code @Tag Routing} parameter.
+ * {@link ServiceHosts} lets you treat other hosts as services too. With HTTPS, the certificate must
+ * be valid for the URL's host. To give a single request a hash key or a filter, add a {@link
+ * Routing} as its tag; with Retrofit, declare a {@code @Tag Routing} parameter.
  *
  * <p>Requires OkHttp 5.4 or later. With an older version, {@code install} throws an {@link
  * IllegalStateException} that says how to change the build.
@@ -50,8 +50,7 @@ import okhttp3.Response;
  * <p>A request that could not connect is retried on another instance, so give the client a short
  * connect timeout. Also enlarge its {@link okhttp3.ConnectionPool}, which by default keeps only
  * five idle connections across all instances. If no instance is available, the call fails with a
- * {@link NoInstanceException}. See {@link ServiceChooser} for balancing and ejection. Safe for use
- * by many threads.
+ * {@link NoInstanceException}. See {@link ServiceChooser} for balancing and ejection. Thread-safe.
  */
 public final class DiscoveryInterceptor {
   /*
@@ -73,7 +72,8 @@ public final class DiscoveryInterceptor {
 
   /**
    * Adds the interceptors to a builder, with the default chooser for each service. Application
-   * interceptors that were added earlier run once for each call, later ones once for each attempt.
+   * interceptors that were added earlier run once for each call, and those added later run once for
+   * each attempt.
    *
    * @return the same builder
    */
@@ -101,7 +101,7 @@ public final class DiscoveryInterceptor {
     return client.addInterceptor(discovery::onCall).addNetworkInterceptor(discovery::onConnected);
   }
 
-  /** Fails fast if OkHttp 4 shadows 5. Their artifact names differ, so Maven keeps both. */
+  /** Fails fast if OkHttp 4 shadows OkHttp 5. Their artifact names differ, so Maven keeps both. */
   private static void requireSupportedVersion() {
     try {
       Interceptor.Chain.class.getMethod("withDns", Dns.class);
@@ -192,7 +192,10 @@ public final class DiscoveryInterceptor {
         : response;
   }
 
-  /** Adds the instance's port to a redirect to the service name, which would go to port 80. */
+  /**
+   * If the response redirects to the service name, adds the instance's port to the location. The
+   * redirect would otherwise go to port 80.
+   */
   private Response withRedirectToSameInstance(Response response) {
     HttpUrl url = response.request().url();
     String location = response.isRedirect() ? response.header("Location") : null;

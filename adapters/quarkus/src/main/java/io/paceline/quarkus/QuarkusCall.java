@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One Quarkus REST client call to a service. Vert.x returns a request after connecting and
- * completing the TLS handshake, but before writing anything, so an earlier failure proves that
- * nothing was sent. No method blocks an event loop.
+ * completing the TLS handshake, but before writing anything, so a failure before that point proves
+ * that nothing was sent. No method blocks an event loop.
  */
 final class QuarkusCall {
   private final ClientRequestContextImpl request;
@@ -89,7 +89,10 @@ final class QuarkusCall {
             });
   }
 
-  /** Vert.x connects to {@code server}, and uses {@code host} for TLS and the Host header. */
+  /**
+   * Returns the request options for the instance. Vert.x connects to {@code server}, and uses
+   * {@code host} for TLS and the Host header.
+   */
   private RequestOptions optionsFor(StorkInstance instance, RequestOptions options) {
     boolean isSecure = instance.isSecure() || options.isSsl();
     return new RequestOptions(options)
@@ -99,7 +102,7 @@ final class QuarkusCall {
         .setSsl(isSecure);
   }
 
-  /** Lets Quarkus write the request, and ends the attempt however the call ends. */
+  /** Lets Quarkus write the request, and ends the attempt regardless of how the call ends. */
   private void send(Connected connected, Handler<AsyncResult<HttpClientRequest>> sender) {
     Report report = new Report(connected.attempt());
     request.setCallStatsCollector(report);
@@ -124,7 +127,7 @@ final class QuarkusCall {
     return Future.fromCompletionStage(result, request.getContext());
   }
 
-  /** Quarkus calls this when a response begins. */
+  /** The callback that Quarkus invokes when a response starts to arrive. */
   private final class Report extends StorkInstance {
     private final CallAttempt attempt;
 

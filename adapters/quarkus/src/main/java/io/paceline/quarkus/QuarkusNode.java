@@ -93,7 +93,10 @@ final class QuarkusNode {
     }
   }
 
-  /** Drains while the server still accepts requests, because a caller may have just chosen it. */
+  /**
+   * Drains the application while the server still accepts requests, because a caller may have just
+   * chosen this instance.
+   */
   void onShutdown(@Observes ShutdownDelayInitiatedEvent event) {
     try {
       if (!paceline.registry().drainAll().join().equals(Acknowledgements.NONE)) {
@@ -111,7 +114,10 @@ final class QuarkusNode {
     paceline.close();
   }
 
-  /** Registers the application. The property now holds the bound port, even if it was set to 0. */
+  /**
+   * Registers the application. By this time, the port property holds the bound port, even if it was
+   * set to 0.
+   */
   private void register(String portProperty, Map<String, String> meta) {
     if (config.getOptionalValue("paceline.registration.enabled", Boolean.class).orElse(true)) {
       int port = config.getValue(portProperty, Integer.class);

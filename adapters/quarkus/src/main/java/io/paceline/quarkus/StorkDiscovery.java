@@ -9,7 +9,10 @@ import java.util.List;
 
 /** Gives Stork the eligible instances of a service. Each lookup reads the catalog in memory. */
 record StorkDiscovery(CalledServices services, String service) implements ServiceDiscovery {
-  /** The lookup fails with the reason if the catalog does not know the service. */
+  /**
+   * Looks up the instances. If the catalog does not know the service, the lookup fails with an
+   * exception that says why.
+   */
   @Override
   public Uni<List<ServiceInstance>> getServiceInstances() {
     // Mutiny cancels its future, and other lookups may be waiting for the original.

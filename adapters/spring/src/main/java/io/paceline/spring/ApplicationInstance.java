@@ -8,13 +8,16 @@ import org.springframework.core.env.Environment;
 
 /**
  * Describes the application from its properties. The description is built for each use, because the
- * web server gets its port after the beans are created, and a new one at each restart.
+ * web server gets its port after the beans are created, and gets a new port at each restart.
  */
 final class ApplicationInstance {
   private final PacelineProperties properties;
   private final Environment environment;
 
-  /** Beans may add entries before the application is registered, as with Eureka and Consul. */
+  /**
+   * The instance's metadata. Beans may add entries before the application is registered, as with
+   * Eureka and Consul.
+   */
   private final Map<String, String> metadata;
 
   ApplicationInstance(PacelineProperties properties, Environment environment) {
@@ -33,7 +36,9 @@ final class ApplicationInstance {
         this::build, () -> address.isEmpty() ? lifecycle.paceline().address() : address, metadata);
   }
 
-  /** Returns 0 if no port is configured and no web server has started. */
+  /**
+   * Returns the application's port, or 0 if no port is configured and no web server has started.
+   */
   private int port() {
     int configured = properties.registration().port();
     return configured != 0

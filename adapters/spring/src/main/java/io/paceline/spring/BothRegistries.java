@@ -31,14 +31,14 @@ record BothRegistries(
     other.setStatus(registration, status);
   }
 
-  /** Returns the other registry's status, whose format the existing scripts expect. */
+  /** Returns the other registry's status, because existing scripts expect that format. */
   @Override
   @SuppressWarnings("TypeParameterUnusedInFormals") // required by Spring's method signature
   public <T> T getStatus(Registration registration) {
     return other.getStatus(registration);
   }
 
-  /** Does nothing: both registries belong to the application's context. */
+  /** Does nothing, because both registries belong to the application's context. */
   @Override
   public void close() {}
 }

@@ -63,7 +63,7 @@ final class CalledService {
   private final LoadBalancerClientFactory balancers;
   private volatile DefaultHint defaultHint = new DefaultHint(Selection.EMPTY, false);
 
-  /** Takes the child context that Spring has created for the host. */
+  /** Creates the service from the child context that Spring has created for the host. */
   CalledService(ApplicationContext context) {
     PacelineProperties.Discovery properties =
         context.getBean(DiscoveryRules.class).properties().discovery();

@@ -27,7 +27,8 @@ final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
   private final ReactorServiceInstanceLoadBalancer fallback;
 
   /**
-   * @param fallback asks the other discovery clients for a service without instances in the catalog
+   * @param fallback the load balancer that queries the other discovery clients if a service has no
+   *     instances in the catalog
    */
   CatalogLoadBalancer(
       CalledService service,
@@ -63,7 +64,9 @@ final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
     return service.found(request, new ChosenInstance(chosen, chooser.catalog(), service));
   }
 
-  /** Picks an instance. A Spring retry avoids the previous instance if possible. */
+  /**
+   * Picks an instance. When Spring retries a request, the previous instance is avoided if possible.
+   */
   private static Optional<Chosen> pick(
       Balancer chooser, @Nullable Request<?> request, Routing routing) {
     if (request != null
@@ -89,7 +92,10 @@ final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
                 }));
   }
 
-  /** Falls back only for an absent service, because the fallback would bypass the filters. */
+  /**
+   * Falls back to the other discovery clients, but only if the service is absent, because the
+   * fallback would bypass the filters.
+   */
   private Mono<Response<ServiceInstance>> fromOthers(Request<?> request, Routing routing) {
     NoInstanceException reason = balancer.get().noInstance(routing);
     if (reason.reason() != NoInstanceException.Reason.ABSENT) {

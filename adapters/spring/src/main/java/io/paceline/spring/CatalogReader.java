@@ -38,8 +38,9 @@ final class CatalogReader {
   }
 
   /**
-   * Completes immediately, unless the service is still loading. Fails with a {@link
-   * ServiceUnknownException} if the catalog does not know it, and no earlier instances are cached.
+   * Returns the service's instances. The future completes immediately, unless the service is still
+   * loading. It fails with a {@link ServiceUnknownException} if the catalog does not know the
+   * service and no earlier instances are cached.
    */
   CompletableFuture<List<ServiceInstance>> instances(String service) {
     // Always wait for the local lookup, because another registry may add instances to it.

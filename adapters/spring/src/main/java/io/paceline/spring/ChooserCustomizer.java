@@ -10,6 +10,6 @@ import io.paceline.catalog.balancer.ServiceChooser;
  */
 @FunctionalInterface
 public interface ChooserCustomizer {
-  /** Changes the builder of the chooser for the named service. */
+  /** Customizes the chooser builder for the named service. */
   void customize(String service, ServiceChooser.Builder builder);
 }

@@ -75,7 +75,8 @@ final class ChosenInstance implements ServiceInstance {
   }
 
   /**
-   * Returns whether the URL points to this instance. A later gateway filter may have changed it.
+   * Returns whether the URL points to this instance. A later gateway filter may have changed the
+   * URL.
    */
   boolean isTargetOf(URI url) {
     return ("http".equals(url.getScheme()) || "https".equals(url.getScheme()))

@@ -124,9 +124,10 @@ final class FeignAttempts implements Client, LoadBalancerFeignRequestTransformer
   }
 
   /**
-   * Feign's default transport streams a body through {@code HttpURLConnection}, which then neither
-   * follows a redirect nor retries the request, so a connect failure proves that nothing was sent.
-   * Without a body it does both (JDK-6382788).
+   * Returns whether the request body is streamed. Feign's default transport streams a body through
+   * {@code HttpURLConnection}, which then neither follows a redirect nor retries the request, so a
+   * connect failure proves that nothing was sent. If there is no body, the connection does follow
+   * redirects and retry (JDK-6382788).
    */
   private boolean isStreamed(Request request) {
     return request.length() > 0 && DEFAULT_TRANSPORTS.contains(transport.getClass().getName());

@@ -18,7 +18,8 @@ import java.util.Set;
  * An instance that another discovery client lists.
  *
  * @param serviceId the name of its service, as the other registry spells it
- * @param endpoints its host and each address of that host, with the port
+ * @param endpoints the instance's host and the addresses that it resolves to, each combined with
+ *     the port
  */
 record ForeignInstance(ServiceEntry entry, String serviceId, Set<String> endpoints) {
   /**

@@ -11,7 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the other discovery clients list for one service, and its union with the catalog's view.
+ * Holds the instances that the other discovery clients list for one service, and merges them with
+ * the catalog's view.
  *
  * <p>If an instance is in both, the catalog wins, because it learns of a drain or a crash much
  * sooner. Once a process has left the catalog, the other registry cannot bring it back. A process

@@ -91,7 +91,10 @@ final class GatewayAttempts extends NettyRoutingFilter {
     return exchange instanceof AttemptExchange attempt ? attempt.configure(client) : client;
   }
 
-  /** As in Spring's filter, the instance decides the scheme unless the route names one. */
+  /**
+   * Returns the URL for the target instance. As in Spring's filter, the instance determines the
+   * scheme unless the route names one.
+   */
   private static URI urlOf(
       ServiceInstance target, ServiceInstance first, URI url, ServerWebExchange exchange) {
     boolean keepsScheme =
@@ -129,8 +132,8 @@ final class GatewayAttempts extends NettyRoutingFilter {
 
   /**
    * Tracks whether the downstream client is still uploading its body. Failures during an upload do
-   * not count against the instance, or any client could eject instances by stalling or aborting
-   * uploads.
+   * not count against the instance, because otherwise any client could eject instances by stalling
+   * or aborting uploads.
    */
   private static final class Upload extends ServerHttpRequestDecorator {
     private volatile boolean isUnfinished;

@@ -14,7 +14,7 @@ import java.util.Map;
  * and do not change the status.
  *
  * @param status DOWN if the node is stopped or lost its name to another member; UNKNOWN if it has
- *     seeds and no alive peer; UP otherwise
+ *     seeds but no peer is alive; UP otherwise
  */
 record NodeHealth<S>(S status, Map<String, Object> details) {
   /** Computes the health. The status type is generic because it differs in Spring Boot 3 and 4. */

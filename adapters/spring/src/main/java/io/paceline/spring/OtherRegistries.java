@@ -21,7 +21,10 @@ final class OtherRegistries {
     this.clients = clients;
   }
 
-  /** Returns the node's catalog merged with the other registries. It closes with the node. */
+  /**
+   * Returns the node's catalog merged with the other registries. The merged catalog is closed
+   * together with the node.
+   */
   CatalogFront addTo(Paceline paceline) {
     CatalogFront own = PacelineInternals.runtime(paceline).catalog();
     if (stopped) {

@@ -17,7 +17,10 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
-/** Creates the application's node, and ties its instances to the application's readiness. */
+/**
+ * Creates the application's node, and lets the node's instances receive traffic only while the
+ * application is ready.
+ */
 @AutoConfiguration
 @ConditionalOnDiscoveryEnabled
 @ConditionalOnProperty(value = "paceline.enabled", matchIfMissing = true)

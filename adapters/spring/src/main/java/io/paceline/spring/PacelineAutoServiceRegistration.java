@@ -8,11 +8,11 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * Registers the application after its web server has started, and deregisters it before the web
- * server stops taking requests. In between, {@link TrafficGate} decides whether it receives
- * traffic.
+ * server stops taking requests. In between, {@link TrafficGate} decides whether the application
+ * receives traffic.
  *
- * <p>It does not extend {@code AbstractAutoServiceRegistration}, whose constructors and event type
- * differ between Spring Boot 3 and 4.
+ * <p>This class does not extend {@code AbstractAutoServiceRegistration}, whose constructors and
+ * event type differ between Spring Boot 3 and 4.
  */
 final class PacelineAutoServiceRegistration implements AutoServiceRegistration, SmartLifecycle {
   private final PacelineServiceRegistry registry;
@@ -64,7 +64,10 @@ final class PacelineAutoServiceRegistration implements AutoServiceRegistration, 
     return registered;
   }
 
-  /** Starts just before {@link TrafficGate} opens, and stops just after it has drained. */
+  /**
+   * Returns a phase in which this bean starts just before {@link TrafficGate} opens, and stops just
+   * after the gate has finished draining.
+   */
   @Override
   public int getPhase() {
     return DEFAULT_PHASE - 1;

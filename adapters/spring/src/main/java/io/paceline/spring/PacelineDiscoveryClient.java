@@ -38,7 +38,7 @@ final class PacelineDiscoveryClient implements DiscoveryClient {
     return reader.get().services();
   }
 
-  /** Does nothing: the catalog is in memory and always available. */
+  /** Does nothing, because the catalog is in memory and always available. */
   @Override
   public void probe() {}
 

@@ -24,7 +24,7 @@ import org.springframework.context.SmartLifecycle;
 /**
  * Publishes a {@link HeartbeatEvent} with an increasing number after the catalog has changed.
  * Listeners then query the discovery client again. A gateway reloads all its routes for each event,
- * so the events are rate-limited. Requests do not depend on them to find their instances.
+ * so the events are rate-limited. Requests do not depend on these events to find their instances.
  *
  * <p>Events are published one at a time on a dedicated thread. Thread-safe.
  */
@@ -43,8 +43,8 @@ final class PacelineHeartbeats implements SmartLifecycle {
   private @Nullable Subscription running; // guarded by this
 
   /**
-   * @param hasLocator whether a gateway has a route for each available service. It responds with
-   *     404 for a new service until the next event.
+   * @param hasLocator whether a gateway has a route for each available service. Such a gateway
+   *     responds with 404 for a new service until the next event.
    */
   PacelineHeartbeats(
       PacelineLifecycle lifecycle, ApplicationEventPublisher publisher, boolean hasLocator) {
@@ -80,7 +80,9 @@ final class PacelineHeartbeats implements SmartLifecycle {
     return running != null;
   }
 
-  /** Schedules the events for one run of the node. Its state is confined to its thread. */
+  /**
+   * Schedules the events for one run of the node. The pacer's state is confined to its own thread.
+   */
   private final class Pacer {
     final ScheduledExecutorService thread = new LoggingScheduler(PacelineHeartbeats::thread);
 

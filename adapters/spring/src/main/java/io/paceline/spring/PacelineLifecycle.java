@@ -23,8 +23,8 @@ import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.core.SpringProperties;
 
 /**
- * The bean that owns the application's {@link Paceline}. Stopping the context closes it with all
- * its sockets, and starting the context again starts a new one with the same registrations. So
+ * The bean that owns the application's {@link Paceline}. Stopping the context closes the node and
+ * all its sockets, and starting the context again starts a new node with the same registrations. So
  * inject this bean and call {@link #paceline} for each use. Listeners do not survive a restart.
  *
  * <p>This bean starts before other beans and stops after them, because they may call other
@@ -57,7 +57,7 @@ public final class PacelineLifecycle
   }
 
   /**
-   * The running {@code Paceline}. Do not close or keep it.
+   * Returns the running {@code Paceline}. Do not close it or keep a reference to it.
    *
    * @throws IllegalStateException while the context is stopped
    */
@@ -80,7 +80,9 @@ public final class PacelineLifecycle
     return catalog.get();
   }
 
-  /** Completes when the latest node has received a catalog. It never fails. */
+  /**
+   * Returns a future that completes when the latest node has received a catalog. It never fails.
+   */
   CompletableFuture<Void> firstCatalog() {
     return firstCatalog;
   }
@@ -97,8 +99,8 @@ public final class PacelineLifecycle
   }
 
   /**
-   * Derives an object, such as a chooser, from the running {@code Paceline}, and again after each
-   * restart. The supplier is thread-safe, and fails as {@link #paceline} does.
+   * Derives an object, such as a chooser, from the running {@code Paceline}, and derives it again
+   * after each restart. The supplier is thread-safe, and fails as {@link #paceline} does.
    *
    * @param derive runs on the first call of the supplier after each start
    */
@@ -157,7 +159,8 @@ public final class PacelineLifecycle
   }
 
   /**
-   * Stops the node. A closing context defers that to {@link #destroy}, as other beans may need it.
+   * Stops the node. If the context is closing, this is deferred to {@link #destroy}, because other
+   * beans may still need the node.
    */
   @Override
   public synchronized void stop() {

@@ -135,7 +135,9 @@ public class PacelineLoadBalancerAutoConfiguration {
     }
   }
 
-  /** Configures the gateway. Its beans are looked up lazily, because it may be disabled. */
+  /**
+   * Configures the gateway. Its beans are looked up lazily, because the gateway may be disabled.
+   */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(
       name = {

@@ -12,7 +12,9 @@ import org.springframework.boot.availability.ApplicationAvailabilityBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Adds the node to the application's readiness and to its meters. */
+/**
+ * Includes the node's state in the application's readiness check, and registers the node's metrics.
+ */
 @AutoConfiguration(
     after = PacelineAutoConfiguration.class,
     before = ApplicationAvailabilityAutoConfiguration.class)

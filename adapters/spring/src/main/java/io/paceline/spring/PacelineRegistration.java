@@ -36,7 +36,7 @@ public final class PacelineRegistration implements Registration {
     return new PacelineRegistration(() -> instance, () -> host, instance.meta());
   }
 
-  /** The instance to register; its node is set on registration. */
+  /** Returns the instance to register. Its node is filled in when it is registered. */
   public ServiceInstance instance() {
     return instance.get();
   }

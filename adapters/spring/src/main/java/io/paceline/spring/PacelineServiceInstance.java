@@ -11,7 +11,7 @@ import java.util.Map;
 import org.springframework.cloud.client.DefaultServiceInstance;
 
 /**
- * A catalog instance in Spring Cloud's form.
+ * A catalog instance converted to Spring Cloud's representation.
  *
  * <p>The metadata contains the instance's metadata, its TXT attributes, and three keys for Spring
  * Cloud LoadBalancer: {@code zone}, {@code weight} and {@code secure}. An instance of a linked
@@ -37,7 +37,10 @@ final class PacelineServiceInstance {
         metadata(entry, remote));
   }
 
-  /** Keeps the other registry's spelling, because gateways derive public paths from this name. */
+  /**
+   * Returns the service name as the other registry spells it, because gateways derive public paths
+   * from this name.
+   */
   private static String serviceId(String service, CatalogFront catalog) {
     return catalog.source() instanceof UnionSource union
         ? union.snapshot().serviceId(service)

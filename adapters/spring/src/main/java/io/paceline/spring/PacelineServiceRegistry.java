@@ -56,7 +56,7 @@ public final class PacelineServiceRegistry implements ServiceRegistry<PacelineRe
     lifecycle.paceline().registry().deregister(registration.getInstanceId()).join();
   }
 
-  /** Nothing to do: the node belongs to the application's context. */
+  /** Does nothing, because the node belongs to the application's context. */
   @Override
   public void close() {}
 
@@ -90,7 +90,10 @@ public final class PacelineServiceRegistry implements ServiceRegistry<PacelineRe
     return instance.toBuilder().checks(checks).build();
   }
 
-  /** Returns the last status set, initially {@code UP}; {@code UNKNOWN} if not registered. */
+  /**
+   * Returns the status that was last set, which is initially {@code UP}. Returns {@code UNKNOWN} if
+   * the service is not registered.
+   */
   @Override
   // Required by Spring's method signature.
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})

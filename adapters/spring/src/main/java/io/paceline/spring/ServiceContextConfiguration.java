@@ -66,8 +66,8 @@ public final class ServiceContextConfiguration {
 
   /**
    * Hides the parent's 35 s cache from Spring's suppliers, so that an application's own load
-   * balancer sees changes at once too. The condition ignores the parent's default, which is not an
-   * autowire candidate.
+   * balancer also sees changes immediately. The condition ignores the parent's default, which is
+   * not an autowire candidate.
    */
   @Bean
   @ConditionalOnMissingBean

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A bean that makes a JDK {@link HttpClient} call services by name, as the transport of a {@code
- * RestClient}, a {@code RestTemplate}, a {@code WebClient} or the servlet gateway. Use it in place
- * of {@code @LoadBalanced}. Thread-safe.
+ * A bean that makes a JDK {@link HttpClient} call services by name, so that the client can serve as
+ * the transport of a {@code RestClient}, a {@code RestTemplate}, a {@code WebClient} or the servlet
+ * gateway. Use it in place of {@code @LoadBalanced}. Thread-safe.
  *
  * <p>Unlike Spring Cloud LoadBalancer, this transport lets Paceline observe the connection. It can
  * therefore retry a POST that could not connect, and HTTPS verifies the service's name. The

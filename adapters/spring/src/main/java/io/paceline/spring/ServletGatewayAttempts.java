@@ -19,11 +19,14 @@ import reactor.core.publisher.Mono;
 
 /**
  * Wraps the proxy exchange of Spring Cloud Gateway Server MVC to report and retry requests. The
- * transport is hidden and a body can be read only once, so only idempotent requests without a body
- * are retried. Thread-safe.
+ * transport is not accessible, and a body can be read only once, so only idempotent requests
+ * without a body are retried. Thread-safe.
  */
 final class ServletGatewayAttempts implements ProxyExchange {
-  /** The request attribute that holds the {@link ChosenInstance}. Spring keeps only its URL. */
+  /**
+   * The request attribute that holds the {@link ChosenInstance}. Spring keeps only the instance's
+   * URL.
+   */
   static final String CHOSEN = "io.paceline.chosenInstance";
 
   private final ProxyExchange springs;
@@ -78,8 +81,9 @@ final class ServletGatewayAttempts implements ProxyExchange {
   }
 
   /**
-   * Checks the headers, because Jetty reports even an empty stream as unfinished until it is read.
-   * Other methods are excluded, because HTTP/2 does not have to announce a body.
+   * Returns whether this is a GET or HEAD request without a body. It checks the headers, because
+   * Jetty reports even an empty stream as unfinished until it is read. Other HTTP methods are
+   * excluded, because an HTTP/2 request does not have to announce its body.
    */
   private static boolean isReadWithoutBody(Request request) {
     ServerRequest.Headers headers = request.getServerRequest().headers();
@@ -89,7 +93,10 @@ final class ServletGatewayAttempts implements ProxyExchange {
         && headers.firstHeader(HttpHeaders.TRANSFER_ENCODING) == null;
   }
 
-  /** As in Spring's filter, the instance decides the scheme unless the route has changed it. */
+  /**
+   * Returns a copy of the request that is addressed to the target. As in Spring's filter, the
+   * instance determines the scheme unless the route has changed it.
+   */
   private Request to(ServiceInstance target, ServiceInstance first, Request request) {
     String scheme = request.getUri().getScheme();
     URI url =

@@ -8,7 +8,10 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 final class SpringDefaults {
   private SpringDefaults() {}
 
-  /** Checks where a bean is defined, because applications copy bean names from Spring's guide. */
+  /**
+   * Returns whether the bean is one of Spring's defaults. This checks where the bean is defined,
+   * because applications copy bean names from Spring's guide.
+   */
   static boolean include(ConfigurableListableBeanFactory beans, String name) {
     // Asking for the type resolves the factory method.
     if (!beans.containsBeanDefinition(name) || beans.getType(name) == null) {

@@ -18,7 +18,10 @@ record TlsName(String name, String address) {
     return canonical(host).equals(canonical(address)) ? name : host;
   }
 
-  /** Returns the parameters with the name as SNI, which the JDK omits if the name has no dot. */
+  /**
+   * Sets the name as the SNI server name, and returns the parameters. By default, the JDK omits SNI
+   * if the name has no dot.
+   */
   SSLParameters withServerName(SSLParameters parameters, String host) {
     if (forPeer(host).equals(name)) {
       parameters.setServerNames(ServerNames.of(name));

@@ -24,11 +24,13 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Keeps traffic away from the application's instances unless it is running and ready. It uses
- * node-level checks, which apply to every instance regardless of how it was registered.
+ * Keeps traffic away from the application's instances unless the application is running and ready.
+ * The gate uses node-level checks, which apply to every instance regardless of how it was
+ * registered.
  *
  * <p>Health indicators count only if {@code paceline.health.group} names them. Most describe a
- * dependency that all instances share, so its outage would remove the whole service.
+ * dependency that all instances share, so an outage of that dependency would remove the whole
+ * service.
  *
  * <p>Beans in the default lifecycle phase stop first, so the drain ends before the web server
  * begins its shutdown. Thread-safe.
@@ -56,7 +58,8 @@ final class TrafficGate
   private volatile boolean running;
 
   /**
-   * @param availability was created earlier, so it receives each event before this listener does
+   * @param availability the availability bean. It was created earlier, so it receives each event
+   *     before this listener does
    */
   TrafficGate(
       PacelineLifecycle lifecycle,
@@ -160,7 +163,10 @@ final class TrafficGate
     return running;
   }
 
-  /** Applies a change. Failures, as after a name conflict, are logged rather than propagated. */
+  /**
+   * Applies a change. Failures, for example after a name conflict, are logged rather than
+   * propagated.
+   */
   private void change(Consumer<RegistryDraft> change) {
     try {
       registry()

@@ -14,8 +14,8 @@ import java.util.Optional;
  * A snapshot whose lookups include the instances of other registries. List operations cover only
  * the catalog, because Spring's composite client already merges service names.
  *
- * @param listings keyed by lowercase service name
- * @param changes how often the listings have changed
+ * @param listings the other registries' listings, keyed by lowercase service name
+ * @param changes how many times the listings have changed
  */
 record UnionSnapshot(CatalogSnapshot own, Map<String, ForeignListing> listings, long changes)
     implements CatalogSnapshot {
@@ -26,7 +26,10 @@ record UnionSnapshot(CatalogSnapshot own, Map<String, ForeignListing> listings, 
     return listing == null ? own.service(name) : listing.addTo(own.service(name));
   }
 
-  /** Returns a service's name as another registry spells it, or else the given name. */
+  /**
+   * Returns a service's name as another registry spells it, or the given name if no other registry
+   * lists the service.
+   */
   String serviceId(String name) {
     return Optional.ofNullable(listings.get(Names.lowerCase(name)))
         .flatMap(ForeignListing::serviceId)

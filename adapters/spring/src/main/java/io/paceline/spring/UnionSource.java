@@ -42,7 +42,10 @@ final class UnionSource implements CatalogSource {
   /** Limits the polling rate, because the Consul client sends a request for each read. */
   static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
-  /** Limits polled names, which a gateway's clients control. Empty services also expire sooner. */
+  /**
+   * The maximum number of polled services. A limit is needed because a gateway's clients can
+   * request any name. Services without instances also expire sooner.
+   */
   static final int SERVICES_MAX = 1_024;
 
   private static final Duration IDLE_MAX = Duration.ofHours(1);
@@ -144,7 +147,7 @@ final class UnionSource implements CatalogSource {
     poller.shutdownNow();
   }
 
-  /** Only the poller's thread changes the listings. */
+  /** Applies a change to the listings. Must be called only on the poller's thread. */
   private void change(Consumer<Map<String, ForeignListing>> change) {
     Map<String, ForeignListing> listings = new HashMap<>(snapshot().listings());
     change.accept(listings);

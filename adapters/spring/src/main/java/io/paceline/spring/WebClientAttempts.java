@@ -21,8 +21,8 @@ import reactor.core.publisher.Mono;
 /**
  * Reports and retries {@code WebClient} calls inside either of Spring's load-balancing filters.
  * These filters expose the chosen instance only to transformers, so we install a single transformer
- * that attaches it to the request. The application's transformers then run for each attempt.
- * Thread-safe.
+ * that attaches the instance to the request. The application's transformers then run for each
+ * attempt. Thread-safe.
  *
  * <p>Only idempotent requests are retried. A later filter can drop any hook by building a new
  * request, so nothing here could prove that a request was not sent.

@@ -1,7 +1,7 @@
 /**
- * Paceline for Spring Boot: the application is a member of the cluster, registers itself, and finds
- * others through Spring Cloud's own interfaces. Nothing here needs to be called: it configures
- * itself when it is on the class path.
+ * Integrates Paceline with Spring Boot. The application joins the cluster, registers itself, and
+ * finds other services through the standard Spring Cloud interfaces. You do not need to call
+ * anything, because the adapter configures itself when it is on the class path.
  */
 @NullMarked
 package io.paceline.spring;

@@ -66,7 +66,7 @@ public enum CallOutcome {
    * if the exception says that no connection was made: a {@link ConnectException}, a {@link
    * NoRouteToHostException}, an {@link UnknownHostException}, a failed TLS handshake, or the
    * connect timeout of a socket or of the JDK's HTTP client. Otherwise the request may have been
-   * sent, and it is {@link #NO_RESPONSE}. The exception's causes are ignored.
+   * sent, and the outcome is {@link #NO_RESPONSE}. The exception's causes are ignored.
    */
   public static CallOutcome ofFailure(IOException failure) {
     boolean couldNotConnect =

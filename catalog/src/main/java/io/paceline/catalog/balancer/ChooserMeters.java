@@ -22,7 +22,7 @@ import java.util.Locale;
 public final class ChooserMeters implements ChooserListener {
   private final MeterRegistry registry;
 
-  /** Creates a listener that counts in the given registry. */
+  /** Creates a listener that registers its counters in the given registry. */
   public ChooserMeters(MeterRegistry registry) {
     this.registry = requireNonNull(registry, "registry");
   }

@@ -2,7 +2,7 @@ package io.paceline.catalog.balancer;
 
 import java.net.ConnectException;
 
-/** A call was not sent, because there was no instance to send it to. */
+/** Thrown if a call could not be sent because no instance was available. */
 public final class NoInstanceException extends ConnectException {
   private static final long serialVersionUID = 1;
 

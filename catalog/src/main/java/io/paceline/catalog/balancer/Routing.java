@@ -16,16 +16,20 @@ import org.jspecify.annotations.Nullable;
  * Routing routing = Routing.key(userId).and(Routing.prefer(ServiceFilter.tag("canary")));
  * }</pre>
  *
- * <p>A filter narrows the instances before the chooser looks at zones and subsets. So it also finds
- * an instance that gets no other calls from this caller, but it never leaves the datacenter that
- * the chooser uses. It runs on any thread, and must not block.
+ * <p>A filter narrows the instances before the chooser looks at zones and subsets. A filter can
+ * therefore select an instance that gets no other calls from this caller, but only within the
+ * datacenter that the chooser uses. A filter may run on any thread, and must not block.
  *
  * <p>A filter's result must depend only on the instance, because the chooser caches it for equal
  * filters until the service changes. Reuse the filter, or build it with {@link
- * io.paceline.catalog.ServiceFilter}: a new lambda for each call is run against every instance.
+ * io.paceline.catalog.ServiceFilter}, because a lambda that is created for each call must be run
+ * against every instance.
  */
 public final class Routing {
-  /** No key and no filter: the chooser's strategy picks among all eligible instances. */
+  /**
+   * The default routing, which has no key and no filter. The chooser's strategy picks among all
+   * eligible instances.
+   */
   public static final Routing DEFAULT = new Routing("", null, null);
 
   private final String key;
@@ -43,8 +47,9 @@ public final class Routing {
 
   /**
    * Sends all calls with this key to the same instance, regardless of the chooser's strategy. This
-   * is rendezvous hashing: callers that choose among the same instances agree, and if an instance
-   * is ejected or removed, only its own keys move. An empty string means no key.
+   * is rendezvous hashing: callers that choose among the same instances map a key to the same
+   * instance. If an instance is ejected or removed, only its own keys move. An empty string means
+   * no key.
    */
   public static Routing key(String key) {
     return new Routing(requireNonNull(key, "key"), null, null);
@@ -64,8 +69,8 @@ public final class Routing {
   }
 
   /**
-   * Sends the call to an instance that matches, or to any other if all of those are unhealthy,
-   * draining or ejected.
+   * Sends the call to an instance that matches, or to any other instance if all matching ones are
+   * unhealthy, draining or ejected.
    */
   public static Routing prefer(Predicate<? super ServiceEntry> filter) {
     return new Routing("", null, narrow(filter));

@@ -42,14 +42,14 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #call} chooses an instance and reports the outcome. It retries only {@linkplain
  * #idempotent idempotent} requests. An asynchronous client uses {@link #callAsync}.
  *
- * <p>Reuse one chooser per service: it holds the per-instance statistics, the ejections and the
- * retry budget.
+ * <p>Reuse one chooser per service, because the chooser holds the per-instance statistics, the
+ * ejections and the retry budget.
  *
- * <p>An instance that fails a call is ejected, for this chooser only: see {@link CallOutcome}. It
- * returns after 5 s, doubling up to 20 s while it stays unreachable, or as soon as the catalog
- * shows that it was replaced or has recovered. If every eligible instance is ejected, the chooser
- * uses them anyway, and the first success readmits them all. A call without a response also asks
- * gossip to probe the instance's member.
+ * <p>An instance that fails a call is ejected, for this chooser only: see {@link CallOutcome}. The
+ * ejection lasts 5 s, and doubles up to 20 s while the instance stays unreachable. It ends early if
+ * the catalog shows that the instance was replaced or has recovered. If every eligible instance is
+ * ejected, the chooser uses them anyway, and the first success readmits them all. If a call gets no
+ * response, the chooser also asks gossip to probe the instance's member.
  *
  * <p>While the service is so overloaded that all calls come close to their timeout, the ejected
  * instances that accept connections are used too, so that the others are not overwhelmed.
@@ -99,8 +99,8 @@ public final class ServiceChooser {
    * other instances. Such a failure does not prove that nothing was sent, because the client may
    * have followed a redirect or reconnected.
    *
-   * <p>The view shares all state with this chooser. It makes no difference to an adapter, which
-   * sees each request's method and whether it was sent.
+   * <p>The view shares all state with this chooser. Adapters behave the same with or without this
+   * view, because they know each request's method and whether the request was sent.
    */
   public ServiceChooser idempotent() {
     return new ServiceChooser(balancer, Delivery.IDEMPOTENT);
@@ -111,8 +111,8 @@ public final class ServiceChooser {
    * with an {@link IOException}, the instance is ejected. The function runs at most once, unless
    * this is an {@link #idempotent} view. An interrupt or an unchecked exception ejects nothing.
    *
-   * <p>The client owns its connections and timeouts. Give it a connect timeout: a request to an
-   * unreachable host waits that long.
+   * <p>The client owns its connections and timeouts. Give it a connect timeout, because a request
+   * to an unreachable host blocks until that timeout expires.
    *
    * <p>If no instance is available, this method first {@linkplain ServiceCatalog#load waits for the
    * catalog} for up to 15 s. It sets no other time limit, so give the call a timeout.
@@ -150,7 +150,7 @@ public final class ServiceChooser {
    * @param call starts one request, under the rules of {@link Call#send}. It may run on any thread,
    *     and must not block. If its stage fails with an {@link IOException} or a {@link
    *     TimeoutException}, the instance is ejected
-   * @return the response, or the failure of the last attempt. Canceling it prevents further
+   * @return the response, or the failure of the last attempt. Canceling the future prevents further
    *     attempts, but does not abort a request
    */
   public <T extends @Nullable Object> CompletableFuture<T> callAsync(
@@ -170,7 +170,7 @@ public final class ServiceChooser {
     return choose(Routing.DEFAULT);
   }
 
-  /** Like {@link #choose()}, with a hash key or a filter. */
+  /** Like {@link #choose()}, but uses a hash key or a filter. */
   public Optional<ServiceEntry> choose(Routing routing) {
     return balancer.choose(routing).map(Chosen::entry);
   }
@@ -180,8 +180,8 @@ public final class ServiceChooser {
    * at startup. Requests sent directly to the returned instance are not reported, so make calls
    * with {@link #call}.
    *
-   * @throws TimeoutException if none is eligible in time; the message tells whether the service has
-   *     none, or why the catalog does not know
+   * @throws TimeoutException if no instance becomes eligible in time. The message either says that
+   *     the service has no eligible instance, or explains why the catalog is not current
    * @throws IllegalStateException if the catalog is closed
    */
   public ServiceEntry await(Duration timeout) throws InterruptedException, TimeoutException {
@@ -236,7 +236,8 @@ public final class ServiceChooser {
     }
 
     /**
-     * Excludes the instances that have a warning. Default: false; they get their warning weight.
+     * Sets whether to exclude instances that have a warning. By default, such instances are
+     * included and use their warning weight.
      */
     public Builder onlyPassing(boolean on) {
       policy.worstHealth(on ? HealthStatus.PASSING : HealthStatus.WARNING);
@@ -246,8 +247,8 @@ public final class ServiceChooser {
     /**
      * Limits this caller to {@code count} near instances and {@code count} far ones, which bounds
      * the number of connections between many callers and many instances. A rendezvous hash of the
-     * {@linkplain #caller caller's name} selects them. The limit must be at least 1. Default: no
-     * limit.
+     * {@linkplain #caller caller's name} selects the instances. The limit must be at least 1.
+     * Default: no limit.
      */
     public Builder subsetMax(int count) {
       policy.subsetMax(count);
@@ -334,7 +335,7 @@ public final class ServiceChooser {
     }
 
     /**
-     * Builds the chooser; later changes to this builder do not affect it.
+     * Builds the chooser; later changes to this builder do not affect the chooser.
      *
      * @throws IllegalArgumentException if both {@link #zone} and {@link #near} are set, or the
      *     subset is empty

@@ -33,7 +33,7 @@ public final class ServiceHosts {
 
   private static final Pattern HOST = Pattern.compile("[\\w-]+(\\.[\\w-]+)*");
 
-  /** The domains, each with a leading dot, and the longest first. */
+  /** The domains, sorted longest first. Each has a leading dot. */
   private final String[] suffixes;
 
   private final Map<String, String> aliases;
@@ -47,7 +47,7 @@ public final class ServiceHosts {
    * Returns a copy in which {@code NAME.domain} stands for the service {@code NAME}, which may have
    * dots itself. Hosts in this domain are no longer looked up in DNS.
    *
-   * @param domain such as {@code svc.example.com}
+   * @param domain a domain name, such as {@code svc.example.com}
    * @throws IllegalArgumentException if the domain is not a host name
    */
   public ServiceHosts withDomain(String domain) {
@@ -92,7 +92,7 @@ public final class ServiceHosts {
    * Returns the service that a URL refers to, or empty if the URL has an ordinary host or a
    * non-default port.
    *
-   * @param port -1 if the URL has none
+   * @param port the URL's port, or -1 if the URL has none
    */
   public Optional<String> serviceOf(String scheme, String host, int port) {
     boolean isDefaultPort = port == -1 || port == (Names.equal(scheme, "https") ? 443 : 80);

@@ -26,7 +26,10 @@ final class CountingInterner<T> {
   private @Nullable Object[] values = new Object[BUCKET_SLOTS];
   private int[] holders = new int[BUCKET_SLOTS];
 
-  /** Some bits of each value's hash. Reading the value itself would cost several cache misses. */
+  /**
+   * A few bits of each value's hash. They are compared first, because reading the value itself
+   * would cost several cache misses.
+   */
   private byte[] fingerprints = new byte[BUCKET_SLOTS];
 
   private int size;
@@ -49,7 +52,7 @@ final class CountingInterner<T> {
     this.releaseParts = releaseParts;
   }
 
-  /** Returns an equal value, which the caller must {@link #release} later. */
+  /** Interns a value and returns the result, which the caller must {@link #release} later. */
   @SuppressWarnings("unchecked") // the table holds only values
   T acquire(T value) {
     long hash = hash(value);

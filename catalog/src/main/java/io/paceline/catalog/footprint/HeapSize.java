@@ -19,7 +19,7 @@ public final class HeapSize {
   /** The overhead of a map entry and its two strings, excluding their characters. */
   public static final int PAIR = 168;
 
-  /** A DNS connection with a small query. Its backlog is charged separately. */
+  /** The heap size of a DNS connection with a small query. Its backlog is charged separately. */
   public static final int DNS_CONNECTION = 7_680;
 
   /** The overhead of a string: the object itself, plus its array header and padding. */
@@ -45,8 +45,8 @@ public final class HeapSize {
   private HeapSize() {}
 
   /**
-   * Estimates the heap size of an instance that shares nothing, and is the only one of its service
-   * in a catalog.
+   * Estimates the heap size of an instance in a catalog, assuming that it shares no data and is its
+   * service's only instance.
    */
   public static long of(ServiceInstance instance) {
     long bytes = INSTANCE + ofService(instance.service()) + of(instance.id()) + of(instance.meta());
@@ -126,7 +126,7 @@ public final class HeapSize {
 
   /**
    * Returns the heap size of a string's characters. One character beyond Latin-1 makes the JVM
-   * store all of them in two bytes.
+   * store every character in two bytes.
    */
   private static long characters(String text) {
     for (int i = 0; i < text.length(); i++) {

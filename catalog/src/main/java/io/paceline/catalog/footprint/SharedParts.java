@@ -11,8 +11,8 @@ import java.util.Map;
 
 /**
  * Lets instances share what they have in common: the service's name, the zone, tags, attributes,
- * meta pairs and checks. They remain ordinary objects, so reading them costs nothing extra. Not
- * thread-safe.
+ * meta pairs and checks. The instances remain ordinary objects, so reading them costs nothing
+ * extra. Not thread-safe.
  */
 public final class SharedParts {
   private final CountingInterner<String> texts = new CountingInterner<>(HeapSize::of);

@@ -32,7 +32,10 @@ final class AnswerWaits {
   private final BiPredicate<Optional<String>, Scope> isPending;
   private final Set<Wait> waits = ConcurrentHashMap.newKeySet();
 
-  /** Runs on a shared thread, because many waits must not delay the thread of a source. */
+  /**
+   * Rechecks the waiting callers. It runs on a shared thread, because many waits must not delay the
+   * thread of a source.
+   */
   private final CoalescedTask recheck =
       new CoalescedTask("the wait for a service", this::endAnswered, SharedThreads.EXECUTOR);
 

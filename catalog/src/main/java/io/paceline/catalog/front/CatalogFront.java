@@ -31,12 +31,12 @@ import java.util.function.Supplier;
 
 /**
  * Paceline's implementation of {@link ServiceCatalog}. It joins a {@link CatalogSource} for the
- * local datacenter with the {@link RemoteCatalogs} of the linked ones, and adds the watches and the
- * wait for a first answer.
+ * local datacenter with the {@link RemoteCatalogs} of the linked datacenters. It also implements
+ * watches, and lets callers wait for a service to load.
  *
  * <p>Consul and linked datacenters send a service only on demand, and there are two kinds of
- * demand. {@link #load(String, Scope)} and the lookups request a service until it is idle. {@link
- * #retain} and the watches request it until they are closed.
+ * demand. {@link #load(String, Scope)} and the lookups request a service until the service becomes
+ * idle. {@link #retain} and the watches request it until their subscription is closed.
  *
  * <p>The DNS and HTTP servers answer from snapshots, and request only what each query needs.
  *
@@ -87,7 +87,10 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
     return open(source, remotes, new HeapBudget());
   }
 
-  /** Returns the catalog of a member, whose servers share the member's {@link #heap}. */
+  /**
+   * Returns the catalog of a member. The servers that read the catalog share the member's {@link
+   * #heap}.
+   */
   public static CatalogFront open(CatalogSource source, RemoteCatalogs remotes, HeapBudget heap) {
     CatalogFront front = new CatalogFront(source, remotes, heap);
     front.subscribe();
@@ -113,8 +116,8 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   }
 
   /**
-   * Returns a second catalog that has the same linked datacenters, and another source for the local
-   * one. It is closed when this catalog is.
+   * Returns a second catalog that has the same linked datacenters but a different source for the
+   * local datacenter. Closing this catalog also closes the second one.
    */
   public CatalogFront withSource(CatalogSource other) {
     CatalogFront derived = open(other, remotes, heap);
@@ -128,7 +131,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
     return heap;
   }
 
-  /** Returns the member that reads this catalog. Its name is empty if there is none. */
+  /** Returns the member that reads this catalog. If there is no such member, the name is empty. */
   public LocalCaller caller() {
     return caller;
   }
@@ -147,8 +150,8 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
    * Delays drain acknowledgements until downstream clients, such as HTTP watchers, have received
    * the change too.
    *
-   * @param received is called when the listeners have returned. It completes when those clients
-   *     have the changes, or after a short time, and never fails
+   * @param received is called when the listeners have returned. The future that it returns
+   *     completes when those clients have the changes, or after a short time, and never fails
    */
   public void addReceiver(Supplier<CompletableFuture<Void>> received) {
     receivers.add(received);
@@ -188,7 +191,8 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   }
 
   /**
-   * Loads a service, and waits at most for the timeout. With zero, it only requests the service.
+   * Loads a service, waiting no longer than the timeout. If the timeout is zero, this method only
+   * requests the service.
    */
   public CompletableFuture<Void> load(String service, Scope scope, Duration timeout) {
     requireOpen();
@@ -202,7 +206,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
     return loadAll(scope, DEFAULT_DEADLINE);
   }
 
-  /** Loads all services and nodes, and waits at most for the timeout. */
+  /** Loads all services and nodes, waiting no longer than the timeout. */
   public CompletableFuture<Void> loadAll(Scope scope, Duration timeout) {
     requireOpen();
     return requestAll(scope) ? waits.await(Optional.empty(), scope, timeout) : Futures.DONE;
@@ -210,7 +214,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
 
   /**
    * Requests a service, and returns whether an answer is pending. Each source in the scope gets the
-   * request, even if the other's answer is already pending.
+   * request, even if another source's answer is already pending.
    */
   private boolean request(String service, Scope scope) {
     boolean linked = scope != Scope.LOCAL && remotes.request(service);
@@ -319,8 +323,8 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   }
 
   /**
-   * Watches the snapshots as {@link #watchAll(Consumer, Executor)} does, but loads nothing. They
-   * may have only the services that other calls have requested.
+   * Watches the snapshots as {@link #watchAll(Consumer, Executor)} does, but loads nothing. The
+   * snapshots may contain only the services that other calls have requested.
    */
   public Subscription watchLoaded(Consumer<? super CatalogSnapshot> listener, Executor executor) {
     return watches.watchAll(listener, new ListenerExecutor(executor));

@@ -80,8 +80,9 @@ final class CatalogWatches {
   }
 
   /**
-   * Reads the catalog, and wakes the watches whose service differs. It wakes them without the lock:
-   * a direct executor runs its listener on this thread, which must not block another source.
+   * Reads the catalog, and wakes the watches whose service has changed. The lock is not held during
+   * the wake-up, because a direct executor runs its listener on this thread, and that listener must
+   * not block another source.
    */
   void onChange() {
     findDueWatches();
@@ -159,7 +160,7 @@ final class CatalogWatches {
   /**
    * A subscription of one listener. The thread of a source wakes it, and {@link CoalescedTask} runs
    * it on the listener's executor. The listener never runs concurrently, and each wake-up is
-   * followed by a read of that snapshot or a newer one.
+   * followed by a read of the snapshot that caused it or a newer one.
    */
   private abstract class Watch implements Subscription {
     final CoalescedTask task;

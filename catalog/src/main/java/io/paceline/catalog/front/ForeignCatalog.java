@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Presents an application's own {@link ServiceCatalog} to choosers and servers. It forwards all
- * waits and watches, so it needs no closing. The public interface has no way to request a probe, so
- * gossip finds a failed member at its own pace.
+ * waits and watches, so it does not need to be closed. The public interface has no way to request a
+ * probe, so gossip finds a failed member at its own pace.
  */
 final class ForeignCatalog extends CatalogFront {
   private static final Duration KEEP_ALL = Duration.ofMinutes(1);

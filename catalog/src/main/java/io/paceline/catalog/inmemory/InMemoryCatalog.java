@@ -33,10 +33,10 @@ public interface InMemoryCatalog extends ServiceCatalog, AutoCloseable {
   }
 
   /**
-   * Returns an empty catalog with the given node. The node names no datacenter, so a DNS server
-   * assumes its own.
+   * Returns an empty catalog with the given node. The node has no datacenter, so a DNS server
+   * treats it as part of the server's datacenter.
    *
-   * @param address the IP address or host name of the instances that have none of their own
+   * @param address the IP address or host name to use for instances without their own address
    * @throws IllegalArgumentException if the name or the address is invalid
    */
   static InMemoryCatalog create(String node, String address) {
@@ -48,8 +48,8 @@ public interface InMemoryCatalog extends ServiceCatalog, AutoCloseable {
 
   /**
    * Registers an instance at the node's address, and returns its ID. As in a cluster member, the ID
-   * is the service's name, and each further port of the service is another instance, with the ID
-   * {@code NAME-2}, {@code NAME-3} and so on.
+   * is the service's name, and registering the same service on another port creates another
+   * instance, with the ID {@code NAME-2}, {@code NAME-3} and so on.
    *
    * @throws IllegalArgumentException if the name or the port is invalid
    */

@@ -26,7 +26,7 @@ public abstract class Acknowledgements {
     return new AutoValue_Acknowledgements(received, List.copyOf(missing));
   }
 
-  /** Returns how many receivers have acknowledged. Consul's servers count as one. */
+  /** Returns how many receivers have acknowledged. The Consul servers count as one receiver. */
   public abstract int received();
 
   /**
@@ -47,7 +47,7 @@ public abstract class Acknowledgements {
         Stream.concat(missing().stream(), other.missing().stream()).toList());
   }
 
-  /** Returns a text for a log line, such as "acknowledged by 4 of 5, not by web-2". */
+  /** Returns a summary for logs, such as "acknowledged by 4 of 5, not by web-2". */
   @Override
   public final String toString() {
     int absent = missing().size();

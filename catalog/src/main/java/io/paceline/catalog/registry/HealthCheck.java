@@ -30,9 +30,10 @@ import java.util.concurrent.Callable;
  *     .build()
  * }</pre>
  *
- * <p>A check begins critical and stays so until its first run, at a random moment within the first
- * interval; {@link Builder#initially} changes that. It also turns critical if no result arrives
- * within two intervals plus its timeout plus 5 s, for example because the process was paused.
+ * <p>A check is critical until its first run, which happens at a random moment within the first
+ * interval; {@link Builder#initially} changes that. A check also turns critical if no result
+ * arrives within two intervals plus its timeout plus 5 s, for example because the process was
+ * paused.
  */
 @AutoValue
 public abstract class HealthCheck {
@@ -80,9 +81,9 @@ public abstract class HealthCheck {
 
   /**
    * Returns a builder for a check that calls {@code grpc.health.v1.Health/Check}, and passes on
-   * SERVING. It is unencrypted unless {@link Builder#tls} is set.
+   * SERVING. The connection is unencrypted unless {@link Builder#tls} is set.
    *
-   * @param service the gRPC service to check; empty for the server as a whole
+   * @param service the gRPC service to check, or an empty string to check the server as a whole
    */
   public static Builder grpc(String host, int port, String service) {
     return builder("grpc", new Probe.Grpc(Probe.target(host, port), service, null));
@@ -97,19 +98,20 @@ public abstract class HealthCheck {
   }
 
   /**
-   * Returns a builder for a check that passes if an HTTP/2 ping is acknowledged. It is unencrypted
-   * unless {@link Builder#tls} is set.
+   * Returns a builder for a check that passes if an HTTP/2 ping is acknowledged. The connection is
+   * unencrypted unless {@link Builder#tls} is set.
    */
   public static Builder h2ping(String host, int port) {
     return builder("h2ping", new Probe.H2Ping(Probe.target(host, port), null));
   }
 
   /**
-   * Returns a builder for a check that mirrors the health of another instance. It is critical while
-   * the catalog does not show that instance.
+   * Returns a builder for a check that mirrors the health of another instance. The check is
+   * critical while the catalog does not show that instance.
    *
-   * @param node the instance's node; empty for the local one
-   * @param serviceId the instance's id; empty for the health of the node as a whole
+   * @param node the instance's node, or an empty string for the local node
+   * @param serviceId the instance's ID, or an empty string to mirror the health of the node as a
+   *     whole
    */
   public static Builder alias(String node, String serviceId) {
     return builder(
@@ -297,9 +299,9 @@ public abstract class HealthCheck {
     }
 
     /**
-     * Sets whether an HTTP check follows redirects. It follows them only to addresses that checks
-     * are allowed to connect to. Its headers are sent only to the scheme, host and port of its own
-     * URL. Default: false.
+     * Sets whether an HTTP check follows redirects. Redirects are followed only to addresses that
+     * checks are allowed to connect to. The check's headers are sent only to the scheme, host and
+     * port of the original URL. Default: false.
      */
     public Builder followRedirects(boolean value) {
       Probe.Http http = httpProbe();
@@ -336,11 +338,12 @@ public abstract class HealthCheck {
     public abstract Builder jitterPercent(int value);
 
     /**
-     * Sets whether to hold an idle connection to the target while the check passes. If it is closed
-     * and the target no longer responds, the check is critical at once, regardless of the interval
-     * and of {@link #failuresBeforeCritical}. It is on by default for HTTP, gRPC and H2PING; an
-     * HTTP server is watched only if it keeps connections alive and serves a second one meanwhile.
-     * Turn it on for a TCP check only if an idle client does not block the server.
+     * Sets whether to hold an idle connection to the target while the check passes. If the
+     * connection closes and the target no longer responds, the check is critical at once,
+     * regardless of the interval and of {@link #failuresBeforeCritical}. This setting is on by
+     * default for HTTP, gRPC and H2PING; an HTTP server is watched only if it keeps connections
+     * alive and serves a second connection while the first is open. Turn it on for a TCP check only
+     * if an idle client does not block the server.
      */
     public abstract Builder watchConnection(boolean value);
 
@@ -368,9 +371,9 @@ public abstract class HealthCheck {
     public abstract Builder deregisterAfter(Duration value);
 
     /**
-     * Builds the check. Later changes to this builder do not affect it.
+     * Builds the check. Later changes to this builder do not affect the check.
      *
-     * @throws IllegalArgumentException if a value is out of its range
+     * @throws IllegalArgumentException if a value is out of range
      */
     public HealthCheck build() {
       HealthCheck check = autoBuild();
@@ -417,7 +420,7 @@ public abstract class HealthCheck {
 
   /** How a check uses TLS (Consul: {@code TLSSkipVerify}, {@code TLSServerName}). Immutable. */
   public static final class Tls {
-    /** The JVM must trust the certificate, and it must be issued for the server's name. */
+    /** Requires a certificate that the JVM trusts and that was issued for the server's name. */
     public static final Tls VERIFIED = new Tls(Probe.Tls.VERIFIED);
 
     /** Accepts any certificate, so the check's headers may reach an impostor. */
@@ -433,9 +436,9 @@ public abstract class HealthCheck {
      * Returns a copy that requests the given server name (SNI, RFC 6066 section 3) and expects it
      * in the certificate.
      *
-     * @param value the name, or an empty string (the default) for the host that the check connects
-     *     to
-     * @throws IllegalArgumentException if it is neither a host name nor an IP address
+     * @param value the name, or an empty string (the default) to use the host that the check
+     *     connects to
+     * @throws IllegalArgumentException if the name is neither a host name nor an IP address
      */
     public Tls serverName(String value) {
       return new Tls(new Probe.Tls(settings.verifies(), value));

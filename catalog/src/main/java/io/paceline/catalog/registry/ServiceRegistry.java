@@ -14,14 +14,14 @@ import java.util.function.UnaryOperator;
  * IllegalArgumentException} immediately.
  *
  * <p>A change is validated, stored if there is a data directory, and then published. Its future
- * fails with {@link IllegalArgumentException} if it names an unknown service, or breaks a limit or
- * rule of the catalog that it is published in, and with {@link java.io.IOException} if it could not
- * be stored. No member sees any part of a failed change. When the future succeeds, every reader at
- * this node sees the change. Changes are applied in call order.
+ * fails with {@link IllegalArgumentException} if the change names an unknown service, or breaks a
+ * limit or rule of the catalog that it is published in, and with {@link java.io.IOException} if the
+ * change could not be stored. No member sees any part of a failed change. When the future succeeds,
+ * every reader at this node sees the change. Changes are applied in call order.
  *
  * <p>An application's registrations end with its process. An agent's data directory stores
- * services, checks, their last results, maintenance and drain. After a restart, each check runs
- * immediately, and keeps its last status unless that has expired. A TTL and {@link
+ * services, checks, their last results, and the maintenance and drain state. After a restart, each
+ * check runs immediately, and keeps its last status unless that has expired. A TTL and {@link
  * HealthCheck#deregisterAfter} also run while the process is down. A callback cannot be stored, so
  * its service is critical until it is registered again.
  */
@@ -47,7 +47,7 @@ public interface ServiceRegistry {
   }
 
   /**
-   * Registers a service, or replaces the one with its id. The node's name and the start of any
+   * Registers a service, or replaces the one with the same ID. The node's name and the start of any
    * warm-up are filled in. The given checks run in this process and replace the previous ones; a
    * check with the same id keeps its last result. Status changes are broadcast immediately,
    * output-only changes within 5 minutes.
@@ -55,7 +55,7 @@ public interface ServiceRegistry {
    * <p>If the ID belonged to another service name, or was not registered through Java, nothing of
    * that registration is kept. The meta key {@code paceline-origin} is reserved.
    *
-   * @param checks at most 24, with different ids
+   * @param checks at most 24 checks, each with a unique ID
    * @throws IllegalArgumentException if there are too many checks, duplicate ids, or an oversized
    *     check
    */
@@ -71,11 +71,12 @@ public interface ServiceRegistry {
   CompletableFuture<Void> update(String id, UnaryOperator<ServiceInstance> change);
 
   /**
-   * Marks a service as draining, so that callers send it no new requests, and waits until they have
-   * acknowledged that. Stop its server when the future has completed. The service stays registered,
-   * and drains until it is registered again.
+   * Marks a service as draining, so that callers send it no new requests, and waits until the
+   * callers have acknowledged the change. Stop the service's server when the future has completed.
+   * The service stays registered, and drains until it is registered again.
    *
-   * @param time how long it keeps receiving requests if all instances of its service are draining
+   * @param time how long the instance keeps receiving requests if all instances of its service are
+   *     draining
    * @return a future that completes like that of {@link #acknowledged}, and fails like that of
    *     {@link #update}
    * @throws IllegalArgumentException if the time is negative
@@ -83,9 +84,10 @@ public interface ServiceRegistry {
   CompletableFuture<Acknowledgements> drain(String id, Duration time);
 
   /**
-   * Drains all services of this node, because its process is about to stop. That includes services
-   * that are registered later, and cannot be undone. It is not stored, so no service drains after a
-   * restart. Services of external nodes are not drained. Later calls return the first outcome.
+   * Drains all services of this node, in preparation for shutdown. The drain also applies to
+   * services that are registered later, and cannot be undone. It is not stored, so no service
+   * drains after a restart. Services of external nodes are not drained. Later calls return the
+   * first outcome.
    *
    * @return a future that completes like that of {@link #acknowledged}, or at once if there is no
    *     service
@@ -95,9 +97,9 @@ public interface ServiceRegistry {
   /**
    * Waits until the other members have every change whose future has completed. A member
    * acknowledges when its lookups, DNS and HTTP responses show the changes, and its listeners have
-   * returned or taken half a second. If this node registers in Consul, its servers must have the
-   * changes too. Suspect and restarting members, members without a catalog (serf, Consul) and other
-   * datacenters are not waited for. It costs two small datagrams per member.
+   * returned or taken half a second. If this node registers in Consul, the Consul servers must have
+   * the changes too. Suspect and restarting members, members without a catalog (serf, Consul) and
+   * other datacenters are not waited for. A call costs two small datagrams per member.
    *
    * @return a future that completes after at most {@link Acknowledgements#TIME_LIMIT}, with the
    *     receivers that have not acknowledged by then. It fails only if the node is closed

@@ -32,7 +32,8 @@ public enum Cause {
   /**
    * Returns the freshness of data that has stopped being current.
    *
-   * @param sinceNanos when it was last known to be current, as {@link System#nanoTime} counts
+   * @param sinceNanos when the data was last known to be current, as measured by {@link
+   *     System#nanoTime}
    */
   public Freshness stale(long sinceNanos, String reason) {
     return new NotCurrent(this, Freshness.State.STALE, reason, sinceNanos, false);

@@ -32,7 +32,10 @@ public final class ChangeToken extends WeakReference<Object> {
     return view.isEmpty() ? view.freshness() : of(view);
   }
 
-  /** Returns a token for the linked datacenter state that affects a service's responses. */
+  /**
+   * Returns a token that changes when the linked datacenters change in a way that affects the
+   * responses for a service.
+   */
   public static Object ofRemotes(CatalogSnapshot snapshot, String service) {
     if (snapshot.remotes().isEmpty()) {
       return List.of();

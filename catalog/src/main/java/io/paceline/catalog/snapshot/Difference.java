@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An element that differs between two versions of a sorted collection.
  *
- * @param before null if it was added
- * @param after null if it was removed
+ * @param before the old element, or null if the element was added
+ * @param after the new element, or null if the element was removed
  */
 public record Difference<T>(@Nullable T before, @Nullable T after) {
   /**
@@ -55,7 +55,7 @@ public record Difference<T>(@Nullable T before, @Nullable T after) {
         ServiceView.ORDER);
   }
 
-  /** Returns the new element, or else the removed one. */
+  /** Returns the new element, or the old one if the element was removed. */
   public T latest() {
     return after != null ? after : Objects.requireNonNull(before);
   }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The "local first, then nearest" failover policy shared by lookups, choosers, DNS and HTTP. It
  * picks the first datacenter that has an instance of the best available grade: passing, warning,
- * stale, draining. Pure functions.
+ * stale, draining. All methods are pure functions.
  */
 public final class Failover {
   /** A filter that accepts every instance. */
@@ -36,7 +36,10 @@ public final class Failover {
   private enum Grade {
     PASSING,
     WARNING,
-    /** The link to the instance's datacenter is down, so clients may not reach it either. */
+    /**
+     * The link to the instance's datacenter is down, so clients may be unable to reach the instance
+     * either.
+     */
     STALE,
     DRAINING,
     UNUSABLE;
@@ -60,10 +63,11 @@ public final class Failover {
 
   /**
    * Returns the view of a service in the datacenter that should get its traffic. If no datacenter
-   * has a usable instance, it is the local view with {@linkplain CatalogSnapshot#freshness(String)
-   * the combined freshness of all datacenters}.
+   * has a usable instance, the result is the local view with {@linkplain
+   * CatalogSnapshot#freshness(String) the combined freshness of all datacenters}.
    *
-   * @param filter the instances that count; the view contains the others too
+   * @param filter selects the instances to consider when choosing the datacenter. The returned view
+   *     is not filtered
    */
   public static ServiceView preferred(
       CatalogSnapshot snapshot, String service, Predicate<? super ServiceEntry> filter) {
@@ -78,10 +82,11 @@ public final class Failover {
   }
 
   /**
-   * Returns the datacenter that should get the traffic of a service; null for the local one.
+   * Returns the datacenter that should get the traffic of a service, or null if that is the local
+   * datacenter.
    *
    * @param remotes the service's {@link CatalogSnapshot#failoverOrder}
-   * @param filter the instances that count, in every datacenter
+   * @param filter selects the instances to consider in each datacenter
    */
   public static @Nullable RemoteDatacenter target(
       List<ServiceEntry> local,
@@ -115,7 +120,7 @@ public final class Failover {
     return best(local, ANY) == Grade.PASSING;
   }
 
-  /** Returns whether an instance that passes the filter is not critical. */
+  /** Returns whether at least one instance that passes the filter is not critical. */
   private static boolean hasUsable(
       List<ServiceEntry> entries, Predicate<? super ServiceEntry> filter) {
     return best(entries, filter) != Grade.UNUSABLE;

@@ -9,7 +9,9 @@ import java.util.Optional;
  * Identifies a member's node in any catalog. In Consul, the node name differs from the member name.
  */
 public final class MemberNode {
-  /** The service that lists the members, just as it lists the servers in Consul. */
+  /**
+   * The name of the service that lists the members. In Consul, the same service lists the servers.
+   */
   public static final String SERVICE = "consul";
 
   /**
@@ -28,7 +30,10 @@ public final class MemberNode {
     return node.name().equals(member) || registrant(node).filter(member::equals).isPresent();
   }
 
-  /** Returns the member that has registered this node in Consul; absent for any other node. */
+  /**
+   * Returns the member that has registered this node in Consul, or empty if no member registered
+   * it.
+   */
   public static Optional<String> registrant(NodeEntry node) {
     return node.meta().containsKey("agentless")
         ? Optional.ofNullable(node.meta().get("member"))
@@ -57,14 +62,17 @@ public final class MemberNode {
 
   /**
    * Returns whether the instance stands for a member. Paceline's own lists of all services omit
-   * these.
+   * such instances.
    */
   public static boolean isDerived(ServiceEntry entry) {
     return entry.instance().service().equals(SERVICE)
         && entry.instance().meta().equals(SERVICE_META);
   }
 
-  /** Returns whether a node stands for a Paceline member, whose tags are its meta. */
+  /**
+   * Returns whether a node stands for a Paceline member. The metadata of such a node holds the
+   * member's tags.
+   */
   public static boolean isMember(NodeEntry node) {
     return node.meta().containsKey(PROTOCOL_TAG);
   }

@@ -5,7 +5,7 @@ import io.paceline.catalog.HealthStatus;
 
 /** Marks the copies of a node's checks in its services; see {@link CheckReport#isNodeCheck}. */
 public final class NodeChecks {
-  /** Consul's liveness check of a member that is alive. */
+  /** Consul's liveness check, as reported for an alive member. */
   public static final CheckReport SERF_HEALTH =
       CheckReport.builder("serfHealth", HealthStatus.PASSING)
           .name("Serf Health Status")
@@ -14,7 +14,7 @@ public final class NodeChecks {
 
   private NodeChecks() {}
 
-  /** Returns a check of a node as it is written into the node's services. */
+  /** Returns a node check in the form in which it is copied into the node's services. */
   public static CheckReport mark(CheckReport check) {
     return check.isNodeCheck()
         ? check

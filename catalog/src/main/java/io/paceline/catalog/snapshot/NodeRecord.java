@@ -11,7 +11,7 @@ import java.util.Optional;
  * no service. It is replicated like an instance, but no catalog shows it as one (rule R5).
  */
 public final class NodeRecord {
-  /** The ID of the record of a member's own node. No service can have it. */
+  /** The record ID that is reserved for a member's own node. No service can use this ID. */
   public static final String MEMBER_ID = "/";
 
   private static final String SERVICE = "_node";
@@ -23,7 +23,7 @@ public final class NodeRecord {
     return ServiceInstance.builder(SERVICE).port(0).id(id(node.name())).externalNode(node).build();
   }
 
-  /** Returns the id of a node's record among the records of its owner. */
+  /** Returns the ID under which a node's record is registered by its owner. */
   public static String id(String node) {
     return node + "/";
   }
@@ -51,7 +51,7 @@ public final class NodeRecord {
         ServiceInstance.builder(SERVICE).port(0).id(MEMBER_ID).checks(marked).build());
   }
 
-  /** Returns whether this is the record of its owner's node. */
+  /** Returns whether a record describes the node of the member that owns the record. */
   public static boolean isOfMember(ServiceInstance record) {
     return record.id().equals(MEMBER_ID) && record.service().equals(SERVICE);
   }

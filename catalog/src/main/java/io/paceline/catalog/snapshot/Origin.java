@@ -6,13 +6,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records how a service was registered (rule R8). Only the member sets it, and it is kept in the
- * member's registry and data directory.
+ * Records how a service was registered (rule R8). Only the member sets the origin, which is kept in
+ * the member's registry and data directory.
  *
  * <p>Peers need to recognize pod and mDNS instances, so those carry the meta key {@value #META}.
  * The registry sets that key, and rejects it from any caller.
  *
- * @param name the name of an HTTP token, or the UID of a pod; empty for all others
+ * @param name the name of an HTTP token, or the UID of a pod. It is empty for all other origins
  */
 public record Origin(Kind kind, String name) {
   /** The reserved key in an instance's meta. */
@@ -26,10 +26,11 @@ public record Origin(Kind kind, String name) {
     JAVA(null),
     HTTP(null),
     FILE(null),
-    /** A Kubernetes pod. Another agent may copy its instance when its member fails. */
+    /** A Kubernetes pod. Another agent may copy the pod's instance when the owning member fails. */
     POD("pod"),
     /**
-     * An import from multicast DNS. The instance runs on another host, so it outlives its member.
+     * An import from multicast DNS. The instance runs on another host, so it outlives the member
+     * that imported it.
      */
     MDNS("mdns");
 

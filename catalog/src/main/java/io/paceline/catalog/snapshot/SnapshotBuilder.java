@@ -40,7 +40,10 @@ public final class SnapshotBuilder {
     }
   }
 
-  /** The changes to one service since the last snapshot; an absent entry is a removal. */
+  /**
+   * The changes to one service since the last snapshot. An empty value means that the instance was
+   * removed.
+   */
   private static final class Pending {
     final String service;
     final TreeMap<EntryKey, Optional<ServiceEntry>> changes = new TreeMap<>();
@@ -57,7 +60,10 @@ public final class SnapshotBuilder {
   private Freshness freshness = Freshness.CURRENT;
   private AsciiTrie<Freshness> exceptions = AsciiTrie.empty();
 
-  /** Sets the freshness of the catalog and of its services. A change replaces every view: O(n). */
+  /**
+   * Sets the freshness of the catalog and of its services. A change replaces every view, which
+   * takes O(n) time.
+   */
   public void freshness(Freshness value) {
     freshness = value;
   }
@@ -76,7 +82,7 @@ public final class SnapshotBuilder {
     pending(service);
   }
 
-  /** Returns the node of this name, after all changes so far. */
+  /** Returns the node with this name, reflecting all changes made so far. */
   public Optional<NodeEntry> node(String name) {
     return Optional.ofNullable(nodes.get(name));
   }
@@ -112,7 +118,10 @@ public final class SnapshotBuilder {
     pending.put(service, fresh);
   }
 
-  /** Returns the state after all changes so far; the same object if nothing changed. */
+  /**
+   * Returns the state after all changes so far. If nothing has changed, the previous snapshot is
+   * returned.
+   */
   public CatalogSnapshot snapshot() {
     AsciiTrie<ServiceView> services = last.services;
     boolean freshnessChanged = !freshness.equals(last.freshness);
@@ -157,7 +166,7 @@ public final class SnapshotBuilder {
         .formatted(snapshot.version(), snapshot.freshness(), snapshot.nodes().size(), services);
   }
 
-  /** Returns the instances at one node, by service. It takes one search in each service. */
+  /** Returns the instances on a node, ordered by service. This costs one search per service. */
   public static List<ServiceEntry> instancesAt(CatalogSnapshot snapshot, String node) {
     EntryKey from = new EntryKey(node, "");
     EntryKey to = new EntryKey(node + '\0', "");
@@ -209,7 +218,7 @@ public final class SnapshotBuilder {
     return entries;
   }
 
-  /** A snapshot that shares what did not change with its predecessor. */
+  /** A snapshot that shares unchanged data with its predecessor. */
   private static final class PersistentSnapshot implements CatalogSnapshot {
     static final PersistentSnapshot EMPTY =
         new PersistentSnapshot(

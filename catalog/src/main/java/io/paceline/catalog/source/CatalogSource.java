@@ -17,16 +17,19 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface CatalogSource extends AutoCloseable {
 
-  /** Returns the current state, without taking a lock. It can still be read after closing. */
+  /**
+   * Returns the current state, without taking a lock. The state can still be read after the source
+   * is closed.
+   */
   CatalogSnapshot snapshot();
 
-  /** Notifies the listener of each later change of the snapshot, or of a pending answer. */
+  /** Notifies the listener whenever the snapshot or the state of a pending request changes. */
   Subscription subscribe(SourceListener listener);
 
   /**
-   * Records that a service is in use. A source that loads on demand starts to load it, and keeps it
-   * until it is idle. Every lookup calls this method, so it must neither lock nor allocate for a
-   * service that the snapshot already has.
+   * Records that a service is in use. A source that loads on demand starts to load the service, and
+   * keeps it until the service is idle. Every lookup calls this method, so it must neither lock nor
+   * allocate for a service that the snapshot already has.
    *
    * @return whether an answer is on its way. Callers wait while this is true, so it must be false
    *     once the request has failed, and while the source is known to be down
@@ -51,13 +54,14 @@ public interface CatalogSource extends AutoCloseable {
   /** Returns whether a service may fail over to linked datacenters. */
   Failover.Permission failover(String service);
 
-  /** Returns the lookups that Consul's servers answer, if this source shows Consul's catalog. */
+  /** Returns the lookups that the Consul servers answer, if this source shows Consul's catalog. */
   Optional<ForwardedLookups> forwardedLookups();
 
   /**
-   * Asks gossip to probe the member of an instance now, because a call to it could not connect or
-   * timed out. Only a failed probe makes the member suspect. Requests are coalesced and start about
-   * one probe per second. Nothing happens if the instance's node is not a gossip peer.
+   * Asks gossip to probe the member that owns an instance immediately, because a call to the
+   * instance could not connect or timed out. Only a failed probe makes the member suspect. Requests
+   * are coalesced and start about one probe per second. Nothing happens if the instance's node is
+   * not a gossip peer.
    */
   void requestProbe(ServiceEntry entry);
 

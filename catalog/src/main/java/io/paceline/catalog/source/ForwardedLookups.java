@@ -34,10 +34,10 @@ public interface ForwardedLookups {
   /**
    * The result of a prepared query.
    *
-   * @param entries the instances; after a failover, those of another datacenter
-   * @param ttl the TTL of its DNS records, if the query defines one
-   * @param freshness not current if gossip suggests that the result is outdated. An empty list then
-   *     means unknown, not absent
+   * @param entries the instances. After a failover, they come from another datacenter
+   * @param ttl the TTL of the DNS records, if the query defines one
+   * @param freshness the result's freshness, which is not current if gossip suggests that the
+   *     result is outdated. An empty list then means unknown, not absent
    */
   record PreparedQueryResult(
       List<ServiceEntry> entries, Optional<Duration> ttl, Freshness freshness) {

@@ -50,28 +50,31 @@ public interface RemoteCatalogs {
       };
 
   /**
-   * Returns the linked datacenters in failover order. It is one volatile read, which returns the
-   * same object until something changes.
+   * Returns the linked datacenters in failover order. A call costs one volatile read, which returns
+   * the same object until something changes.
    */
   List<RemoteDatacenter> datacenters();
 
-  /** Returns whether {@link #datacenters} is complete. Read it before the list. */
+  /** Returns whether {@link #datacenters} is complete. Call this method before reading the list. */
   Freshness freshness();
 
-  /** Runs a listener whenever the datacenters or their freshness change. It must not block. */
+  /**
+   * Runs a listener whenever the datacenters or their freshness change. The listener must not
+   * block.
+   */
   Subscription subscribe(Runnable onChange);
 
   /**
-   * Imports a service from now on, if a datacenter may have it. Beyond 1,024 such names, those that
-   * no datacenter exports are evicted. An invalid name is ignored.
+   * Starts importing a service if a datacenter may have it. Once more than 1,024 names have been
+   * requested, those that no datacenter exports are evicted. An invalid name is ignored.
    *
    * @return whether the response of a reachable datacenter is pending
    */
   boolean request(String service);
 
   /**
-   * Like {@link #request}, but loads the lists of services and nodes into separate memory, for ten
-   * minutes after the last call.
+   * Like {@link #request}, but loads the lists of services and nodes into separate memory, and
+   * keeps them for ten minutes after the last call.
    */
   boolean requestAll();
 

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * <p>It is a hash array mapped trie [1]: five bits of the hash choose one of 32 branches, a bitmap
  * says which of them exist, and only those take space. At 10,000 names a lookup traverses three
  * levels and a change copies three arrays of at most 32 references. Removal does not shrink a
- * branch that has become sparse: it is removed with its last name. A separate {@link SortedTree}
- * maintains the sort order.
+ * branch that has become sparse. A branch is removed only together with its last name. A separate
+ * {@link SortedTree} maintains the sort order.
  *
  * <p>[1] P. Bagwell, "Ideal Hash Trees", EPFL 2001.
  */

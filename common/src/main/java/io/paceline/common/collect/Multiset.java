@@ -20,7 +20,8 @@ public final class Multiset<E extends Comparable<E>> {
   }
 
   /**
-   * Returns this multiset with more occurrences of an element, or fewer if the number is negative.
+   * Returns a copy with the given number of occurrences of an element added. A negative number
+   * removes occurrences.
    */
   public Multiset<E> plus(E element, int occurrences) {
     int before = count(element);

@@ -15,9 +15,10 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable map in insertion order. The order of {@link Map#copyOf} differs between JVM runs,
- * and an unmodifiable view would need a defensive copy at each use. Copying this map returns the
- * same object, so thousands of members can share their tags. Thread-safe.
+ * An immutable map in insertion order. This class exists because the order of {@link Map#copyOf}
+ * differs between JVM runs, and an unmodifiable view would need a defensive copy at each use.
+ * Copying this map returns the same object, so thousands of members can share their tags.
+ * Thread-safe.
  */
 public final class OrderedMap<K, V> extends AbstractMap<K, V> {
   /** Maps up to this size are searched linearly; larger ones use a hash table. */
@@ -27,7 +28,10 @@ public final class OrderedMap<K, V> extends AbstractMap<K, V> {
 
   private final Entry<K, V>[] entries;
 
-  /** The hash table. It is null in the common case of a small map, whose size it would double. */
+  /**
+   * The hash table. It is null in the common case of a small map, because the table would double
+   * that map's size.
+   */
   private final @Nullable Map<K, Entry<K, V>> index;
 
   @SuppressWarnings("unchecked") // the array holds only the list's elements

@@ -67,18 +67,19 @@ public final class SortedTree<K extends Comparable<K>, V> {
   }
 
   /**
-   * Like {@link List#copyOf}, but returns the values of a large map as they are. For a small one,
-   * the copy takes less memory and is faster to read.
+   * Like {@link List#copyOf}, but returns the values of a large map as they are. For a small map,
+   * it makes a copy, which takes less memory and is faster to read.
    */
   public static <V> List<V> immutable(Collection<V> values) {
     return values instanceof Values<?, V> view && !view.root.leaf ? view : List.copyOf(values);
   }
 
   /**
-   * Returns the differences between two sorted collections, in their order. Between the values of
-   * two versions of a tree, each takes O(log n) to find; other collections are read completely.
+   * Returns the differences between two sorted collections, in sort order. If both collections come
+   * from versions of the same tree, each difference takes O(log n) to find; other collections are
+   * read completely.
    *
-   * @param difference receives the old and the new element, or null for one that is missing
+   * @param difference receives the old and the new element. A missing element is passed as null
    */
   public static <T, R> List<R> differences(
       Collection<T> before,
@@ -115,7 +116,10 @@ public final class SortedTree<K extends Comparable<K>, V> {
     return a == b ? 0 : order.compare(a, b);
   }
 
-  /** Returns the length of the run that two maps share structurally at these positions, or 0. */
+  /**
+   * Returns the length of the run that two maps share structurally at these positions, or 0 if they
+   * share nothing there.
+   */
   private static int shared(List<?> first, int firstAt, List<?> second, int secondAt) {
     if (!(first instanceof Values<?, ?> one
         && second instanceof Values<?, ?> other

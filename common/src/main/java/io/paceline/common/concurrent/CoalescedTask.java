@@ -30,7 +30,10 @@ public final class CoalescedTask {
   /** The number of pending wake-ups. The thread that raises it from 0 submits the task. */
   private final AtomicInteger wakeUps = new AtomicInteger();
 
-  /** Completed by the next run. Callers share it, so futures don't pile up if the task blocks. */
+  /**
+   * The future that the next run completes. Callers share it, so futures don't pile up if the task
+   * blocks.
+   */
   private final AtomicReference<@Nullable CompletableFuture<Void>> flushed =
       new AtomicReference<>();
 
@@ -60,7 +63,8 @@ public final class CoalescedTask {
 
   /**
    * Returns a future that completes once all earlier wake-ups are handled, or after 500 ms. After a
-   * timeout, flushes don't wait until the task runs again. Dependent stages must not block.
+   * timeout, further flushes complete immediately until the task runs again. Dependent stages must
+   * not block.
    */
   public CompletableFuture<Void> flush() {
     if (wakeUps.get() == 0) {

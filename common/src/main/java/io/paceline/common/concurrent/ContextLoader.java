@@ -3,8 +3,9 @@ package io.paceline.common.concurrent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The context class loader of a subscriber. Its listener runs on a thread that all applications of
- * a container may share, but must find the subscriber's classes and resources. Immutable.
+ * The context class loader of a subscriber. The subscriber's listener runs on a thread that all
+ * applications of a container may share, but must find the subscriber's classes and resources.
+ * Immutable.
  */
 public final class ContextLoader {
   private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * must submit one task at a time per listener, as {@link CoalescedTask} does. That keeps the events
  * in order, and keeps the number of threads proportional to the number of listeners.
  *
- * <p>They replace the default executor of {@link CompletableFuture}, which on JDK 17 starts a
- * thread for each task if there are fewer than three cores. They also replace its timer, whose
- * thread never exits and leaks the class loader of its first user (ADR 103).
+ * <p>These threads replace the default executor of {@link CompletableFuture}, which on JDK 17
+ * starts a thread for each task if there are fewer than three cores. They also replace its timer,
+ * whose thread never exits and leaks the class loader of its first user (ADR 103).
  */
 public final class SharedThreads {
   private static final long LEASED_IDLE_MILLIS = 60_000;
@@ -52,7 +52,7 @@ public final class SharedThreads {
 
   private SharedThreads() {}
 
-  /** Keeps idle threads for reuse, while a node or a client is open. Thread-safe. */
+  /** Keeps idle threads for reuse while a node or a client is open. Thread-safe. */
   public static final class Lease implements AutoCloseable {
     private final AtomicBoolean open = new AtomicBoolean(true);
 

@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prevents references from static fields of the JDK to Paceline's class loader, so that a container
+ * Prevents the JDK's static fields from referencing Paceline's class loader, so that a container
  * can unload the application (ADR 103). It does nothing under the system class loader. Thread-safe.
  */
 public final class Unloading {
@@ -45,7 +45,8 @@ public final class Unloading {
 
   /**
    * Works around JDK-8078641: JDK 17 retains the last record type whose {@code equals}, {@code
-   * hashCode} or {@code toString} was linked. Linking them for a JDK type evicts that entry.
+   * hashCode} or {@code toString} was linked. Linking those methods for a JDK type evicts that
+   * entry.
    */
   static void forgetRecords() {
     if (!isPossible() || Runtime.version().feature() > 17) {

@@ -74,8 +74,8 @@ public final class FileProblem {
   }
 
   /**
-   * Returns the user that this process runs as. The JVM's own property has no name for a user
-   * without an entry in /etc/passwd.
+   * Returns the user that this process runs as. The JVM's system property is not enough, because it
+   * holds no name if the user has no entry in /etc/passwd.
    */
   private static String user() {
     try {

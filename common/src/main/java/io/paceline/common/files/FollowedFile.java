@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
  * A value loaded from files that may be replaced at runtime, such as a token or certificates. If
  * the files become unusable, the problem is logged once and the last valid value stays in use.
  *
- * <p>Thread-safe. It has no thread: a caller of {@link #get} reads the files, at most once a
- * second. Other callers do not wait for that.
+ * <p>Thread-safe. There is no background thread. Instead, a caller of {@link #get} reads the files,
+ * at most once a second. Other callers do not wait for the read.
  */
 public final class FollowedFile<T> implements Supplier<T> {
   /*
@@ -91,8 +91,8 @@ public final class FollowedFile<T> implements Supplier<T> {
   }
 
   /**
-   * Reads the first version, and retries once if it is invalid and has changed. A renewal replaces
-   * one file after the other, so a read may mix two versions.
+   * Reads the first version, and retries once if the contents are invalid and have changed since
+   * the read. A renewal replaces one file after the other, so a read may mix two versions.
    */
   private static <C, T> Version<T> firstVersion(Source<C> source, Parser<C, T> parser)
       throws IOException {

@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A memory budget shared by several senders. Each may hold as many bytes as it leaves free, so a
- * single sender gets at most half. Many small senders can use almost the whole budget, but no
+ * A memory budget shared by several senders. Each sender may hold as many bytes as it leaves free,
+ * so a single sender gets at most half. Many small senders can use almost the whole budget, but no
  * sender can starve the others. Thread-safe.
  *
  * @param <K> what identifies a sender

@@ -48,7 +48,7 @@ public final class HeapAccount {
     }
   }
 
-  /** Returns these bytes as a fraction of the current limit. */
+  /** Returns the given number of bytes as a fraction of the current limit. */
   public double partOfLimit(long someBytes) {
     return (double) someBytes / Math.max(1, limit());
   }

@@ -27,7 +27,10 @@ public final class HeapBudget {
   private final long[] usedBytes = new long[HeapShare.values().length];
   private long unlentBytes;
 
-  /** The non-empty accounts, so that closed servers are not retained. Guarded by this. */
+  /**
+   * The non-empty accounts. Empty accounts are dropped, so that closed servers are not retained.
+   * Guarded by this.
+   */
   private final Set<HeapAccount> accounts = new HashSet<>(); // its order never matters
 
   /** Creates a budget for the maximum heap of this process. */
@@ -49,8 +52,9 @@ public final class HeapBudget {
   }
 
   /**
-   * Opens an account with a limit of its own. If the share does not borrow, that is its only limit,
-   * because a setting or the size of the largest message may require more than the share.
+   * Opens an account with a limit of its own. If the share does not borrow, no other limit applies
+   * to the account, because a setting or the size of the largest message may require more than the
+   * share.
    */
   public HeapAccount open(HeapShare share, long bytesMax) {
     return new HeapAccount(this, share, bytesMax);
@@ -82,7 +86,9 @@ public final class HeapBudget {
     return new HeapUsage(share, bytes, percent);
   }
 
-  /** Returns how much a share may grow. It is negative if the share should give memory back. */
+  /**
+   * Returns how much a share may grow. The result is negative if the share should give memory back.
+   */
   synchronized long room(HeapShare share) {
     long available = Math.max(0, unlentBytes + borrowedBytes(share));
     boolean isCatalog = share == HeapShare.REPLICAS || share == HeapShare.WAN_TOPICS;

@@ -16,7 +16,10 @@ public enum HeapShare {
   GOSSIP_STREAMS(4, 8),
   /** Imported instances, WAN subscriptions, and the data copied to serve those subscriptions. */
   WAN_TOPICS(1, 29),
-  /** Like {@link #WAN_TOPICS}, for datacenter-wide reads. Never borrows, to protect imports. */
+  /**
+   * Like {@link #WAN_TOPICS}, but for datacenter-wide reads. This share never borrows, so that it
+   * cannot take memory from imports.
+   */
   WAN_SCANS(3),
   /** Unsent and partly received messages on the WAN port. */
   WAN_QUEUES(1, 3),
@@ -36,8 +39,8 @@ public enum HeapShare {
   DNS_CACHE(1, 4);
 
   /**
-   * The minimum reserve for gossip streams. A full catalog must leave room for its own messages, or
-   * a member could not catch up.
+   * The minimum reserve for gossip streams. A full catalog must leave room for the messages that
+   * replicate it, or a member could not catch up.
    */
   private static final long STREAMS_RESERVED_BYTES_MIN = 6 << 20;
 

@@ -61,8 +61,8 @@ public final class ConnectionSlots {
 
   /**
    * Creates slots that addresses share fairly. An address may hold only as many slots as it leaves
-   * free: the first gets half, the next half of the rest, so a new address still finds one. An IPv6
-   * /64 counts as one address.
+   * free: the first gets half, the next half of the rest, so a new address still finds a free slot.
+   * An IPv6 /64 counts as one address.
    */
   public static ConnectionSlots withFairShares(HeapAccount heap, int connectionBytes) {
     return new ConnectionSlots(

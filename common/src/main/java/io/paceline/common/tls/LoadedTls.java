@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A parsed {@link PemBundle}, with its TLS context and certificates.
  *
- * @param chain empty if this process has no certificate
- * @param trust null without a CA file
+ * @param chain this process's certificate chain, which is empty if there is no certificate
+ * @param trust the trust manager, or null if there is no CA file
  */
 record LoadedTls(
     PemBundle files,
@@ -51,8 +51,8 @@ record LoadedTls(
   }
 
   /**
-   * Returns the CA that issued this process's certificate, or else the one that expires last,
-   * because a bundle may contain old ones.
+   * Returns the CA that issued this process's certificate, or else the CA that expires last. The
+   * other CAs are ignored, because a bundle may contain outdated ones.
    */
   private X509Certificate authority(X509Certificate[] all) {
     return List.of(all).stream()

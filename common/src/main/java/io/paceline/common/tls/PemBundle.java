@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A snapshot of the files behind a {@link PemTls}.
  *
- * @param ca null to use the JVM's default trust store
- * @param certificate null, like the key, for a client without a certificate
+ * @param ca the CA file, or null to use the JVM's default trust store
+ * @param certificate the certificate file. Both it and the key are null if a client has no
+ *     certificate
  */
 record PemBundle(@Nullable PemFile ca, @Nullable PemFile certificate, @Nullable PemFile key) {
   private static final char[] NO_PASSWORD = new char[0];
@@ -81,8 +82,8 @@ record PemBundle(@Nullable PemFile ca, @Nullable PemFile certificate, @Nullable 
   }
 
   /**
-   * Returns whether a key matches a certificate. A renewal replaces one file before the other. The
-   * JDK would accept the mismatched pair.
+   * Returns whether a key matches a certificate. A renewal replaces one file before the other, and
+   * the JDK would accept the mismatched pair.
    */
   private static boolean isPair(Certificate certificate, PrivateKey key)
       throws GeneralSecurityException {

@@ -43,7 +43,8 @@ final class PemKey {
   /**
    * Returns the private key in the file.
    *
-   * @throws IOException if there is not a valid unencrypted key; the message never includes the key
+   * @throws IOException if the file contains no valid unencrypted key; the message never includes
+   *     the key
    */
   static PrivateKey parse(PemFile file) throws IOException {
     Matcher block = BLOCK.matcher(file.text());

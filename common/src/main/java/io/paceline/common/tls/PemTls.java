@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * last valid files stay in use. A change does not affect open connections, but their owner can
  * revalidate them with {@link #distrust}.
  *
- * <p>Thread-safe. It has no thread: a call reads the files, at most once a second.
+ * <p>Thread-safe. There is no background thread. Instead, the calling thread reads the files, at
+ * most once a second.
  */
 public final class PemTls {
   private static final Logger log = LoggerFactory.getLogger(PemTls.class);
@@ -75,7 +76,8 @@ public final class PemTls {
   }
 
   /**
-   * Returns an engine for an accepted connection. With a CA file, the client needs a certificate.
+   * Returns an engine for an accepted connection. If a CA file is configured, the client must
+   * present a certificate.
    */
   public SSLEngine serverEngine() {
     SSLEngine engine = engine(false);
@@ -126,8 +128,8 @@ public final class PemTls {
 
   /**
    * Returns why a peer with the same CA file would reject this process's certificate for {@link
-   * #mutual} TLS, in either role: its issuer, its key usage, or a missing DNS name. Dates are not
-   * checked.
+   * #mutual} TLS, as either client or server. Possible reasons are the issuer, the key usage and a
+   * missing DNS name. Dates are not checked.
    */
   public Optional<String> unfitness(Optional<String> dnsName) {
     return current.get().unfitness(dnsName, Instant.now());
@@ -135,7 +137,7 @@ public final class PemTls {
 
   /**
    * Returns why the peer of a connection is no longer trusted, given the current CA file and time.
-   * The result is empty if the peer is trusted, and during the handshake.
+   * The result is empty if the peer is trusted or the handshake is still in progress.
    */
   public Optional<String> distrust(SSLEngine connection, Instant now) {
     List<X509Certificate> chain = peerChain(connection);

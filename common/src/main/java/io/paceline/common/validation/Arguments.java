@@ -45,7 +45,7 @@ public final class Arguments {
     return address;
   }
 
-  /** Returns the text, unless it is empty. */
+  /** Returns the text, or an empty optional if the text is empty. */
   public static Optional<String> unlessEmpty(String what, String text) {
     return requireNonNull(text, what).isEmpty() ? Optional.empty() : Optional.of(text);
   }
@@ -56,7 +56,9 @@ public final class Arguments {
     return value;
   }
 
-  /** Truncates to the precision of the wire format, so that a replica equals its original. */
+  /**
+   * Truncates a time to the precision of the wire format, so that a replica equals its original.
+   */
   public static Instant epochMillis(String what, Instant time) {
     try {
       return Instant.ofEpochMilli(time.toEpochMilli());

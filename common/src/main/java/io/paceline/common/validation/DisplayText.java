@@ -57,7 +57,10 @@ public final class DisplayText {
         : seconds.movePointRight(3).toPlainString() + " ms";
   }
 
-  /** Elides the first of the longest runs of two or more zero groups (RFC 5952, section 4.2). */
+  /**
+   * Formats an IP address. For IPv6, it elides the longest run of two or more zero groups, or the
+   * first such run in a tie (RFC 5952, section 4.2).
+   */
   private static String compressed(InetAddress ip) {
     String text = ip.getHostAddress();
     if (ip instanceof Inet4Address) {

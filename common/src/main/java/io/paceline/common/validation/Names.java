@@ -33,7 +33,10 @@ public final class Names {
     return hasValidLength(name) && hasValidCharacters(name);
   }
 
-  /** Returns whether this is a valid member name, which also rules out invisible characters. */
+  /**
+   * Returns whether this is a valid member name. Unlike other names, a member name must not contain
+   * invisible characters.
+   */
   public static boolean isValidMember(String name) {
     return hasValidLength(name) && name.codePoints().allMatch(DisplayText::isSafe);
   }
@@ -51,7 +54,7 @@ public final class Names {
     return name;
   }
 
-  /** Like {@link #require}, for {@link #isValidMember}. */
+  /** Like {@link #require}, but validates the name with {@link #isValidMember}. */
   public static String requireMember(String what, String name) {
     if (!isValidMember(require(what, name))) {
       throw new IllegalArgumentException(what + " must not contain invisible characters");

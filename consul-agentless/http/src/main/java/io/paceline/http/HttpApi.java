@@ -176,7 +176,7 @@ public final class HttpApi implements HttpHandler {
 
     /**
      * Adds the member, status, event, coordinate, keyring and change feed endpoints, and sets
-     * {@link #roundTripsFrom} to the node's estimates.
+     * {@link #roundTripsFrom} to the node's round-trip time estimates.
      */
     public Builder gossip(DefaultGossipNode value) {
       gossip = Optional.of(value);

@@ -96,7 +96,10 @@ final class LeaseEngine {
     }
   }
 
-  /** Completes when the members have acknowledged the changes so far, or have failed to. */
+  /**
+   * Completes when the members have either acknowledged or failed to acknowledge all changes made
+   * so far.
+   */
   Pending<Acknowledgements> acknowledged() {
     return settled()
         .then(done -> awaitMembers(monitor.server()))

@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects a non-member process to Paceline agents. Their catalog is read by the same engine as the
- * Consul catalog, and a {@link LeaseEngine} registers the local services. Thread-safe.
+ * Connects a non-member process to Paceline agents. The agents' catalog is read by the same engine
+ * as the Consul catalog, and a {@link LeaseEngine} registers the local services. Thread-safe.
  */
 public final class RemoteAgents implements AutoCloseable {
   static final Acknowledgements NOT_ACKNOWLEDGED = Acknowledgements.of(0, List.of("the agent"));
@@ -58,7 +58,7 @@ public final class RemoteAgents implements AutoCloseable {
   /**
    * Checks that an agent can register the instance for this process.
    *
-   * @throws IllegalArgumentException if it is on an external node
+   * @throws IllegalArgumentException if the instance is on an external node
    */
   public static void requireValid(ServiceInstance instance) {
     if (instance.externalNode().isPresent()) {
@@ -91,8 +91,8 @@ public final class RemoteAgents implements AutoCloseable {
   }
 
   /**
-   * Returns the instance as it is registered at the agent. Its ID and those of its checks get this
-   * process's name as a suffix, because many processes share the agent's node.
+   * Returns the instance as it is registered at the agent. This process's name is appended to the
+   * instance ID and the check IDs, because many processes share the agent's node.
    */
   private ServiceInstance atAgent(ServiceInstance instance) {
     String suffix = "@" + local.localName();

@@ -10,7 +10,7 @@ import java.time.Duration;
  * The wait then becomes 80 % of that time, but at least 10 s. Queries that fail simultaneously do
  * not count, because their server may have gone down.
  *
- * <p>The caller supplies the time. It is confined to the driver thread.
+ * <p>The caller supplies the time. This class is confined to the driver thread.
  */
 final class BlockingWait {
   private static final long WAIT_MIN_NANOS = Duration.ofSeconds(10).toNanos();

@@ -7,9 +7,9 @@ import java.time.Duration;
 /**
  * Reports that a node, a service or a check may have changed, by following the catalog's index.
  *
- * <p>Reading that index is cheap, but a server scans its whole catalog for the only query that
- * blocks on it. So the index is polled, and that query is used only while the catalog is quiet. A
- * failure counts as a change.
+ * <p>Reading that index is cheap, but the only query that can block on it makes the server scan its
+ * whole catalog. The index is therefore polled, and the blocking query is used only while the
+ * catalog is quiet. A failure counts as a change.
  *
  * <p>A server counts an aborted query against its connection limit until the wait is over. An
  * obsolete query is therefore left to end by itself, and the index is polled until then. This class
@@ -33,21 +33,25 @@ public final class CatalogActivity {
   }
 
   /**
-   * Returns an empty read that needs no ACL rule. With {@code node-meta}, Consul gives the checks
-   * of an unknown service the index of the whole catalog.
+   * Returns a request for the catalog's index. Its result is empty, so it needs no ACL permissions.
+   * With {@code node-meta}, Consul responds to a query for an unknown service's checks with the
+   * index of the whole catalog.
    */
   public static ConsulRequest indexRequest(Duration timeout) {
     return ConsulRequest.get(timeout, "health", "checks", "_probe").indexOnly();
   }
 
-  /** Like {@link #indexRequest}, for the leader's index. It may hang, so it is not pipelined. */
+  /**
+   * Like {@link #indexRequest}, but reads the leader's index. The request may hang, so it is not
+   * pipelined.
+   */
   public static ConsulRequest leaderIndexRequest(Duration timeout) {
     return ConsulRequest.get(timeout, "health", "checks", "_probe")
         .matchingNoNode()
         .with(ReadConsistency.CONSISTENT);
   }
 
-  /** Reads the index or waits for it to change, unless that is in progress. */
+  /** Reads the index or waits for it to change, unless such a request is already in flight. */
   void poll(ConsulAddress server) {
     if (quiet && !blocking.isOpen()) {
       block(server);

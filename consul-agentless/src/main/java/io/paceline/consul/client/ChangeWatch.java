@@ -62,8 +62,8 @@ public final class ChangeWatch implements AutoCloseable {
   }
 
   /**
-   * Returns whether a query is waiting for a change. Between two queries, a restored backup goes
-   * unnoticed.
+   * Returns whether a query is waiting for a change. If a backup is restored between two queries,
+   * the watch does not notice.
    */
   public boolean isWaiting() {
     return index > 0 && running.isOpen();

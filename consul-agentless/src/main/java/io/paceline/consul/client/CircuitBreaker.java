@@ -18,7 +18,7 @@ final class CircuitBreaker {
     return !failed || nowNanos - openUntil >= 0;
   }
 
-  /** Returns how long the breaker stays open. The result is not positive if it is closed. */
+  /** Returns how much longer the breaker stays open, or a non-positive value if it is closed. */
   long remaining(long nowNanos) {
     return failed ? openUntil - nowNanos : 0;
   }

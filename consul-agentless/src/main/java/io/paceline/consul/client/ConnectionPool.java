@@ -83,7 +83,8 @@ final class ConnectionPool {
   }
 
   /**
-   * Returns an idle connection to the pool. Only the last active one gets the long idle timeout.
+   * Returns an idle connection to the pool. It gets the long idle timeout only if all other
+   * connections are idle too.
    */
   void onIdle(ServerConnection connection) {
     connections.remove(connection);

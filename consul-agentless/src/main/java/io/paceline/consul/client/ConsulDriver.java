@@ -30,8 +30,8 @@ public interface ConsulDriver extends Executor, AutoCloseable {
 
   /**
    * Sends one request to one server. The result is the response, regardless of its status. It
-   * arrives in a later task, within the request's deadline. Without a complete response, it fails
-   * as {@code UNREACHABLE}, {@code BAD_RESPONSE} or {@code OVERLOADED}.
+   * arrives in a later task, within the request's deadline. If no complete response arrives, the
+   * result fails with {@code UNREACHABLE}, {@code BAD_RESPONSE} or {@code OVERLOADED}.
    */
   Pending<ConsulResponse> send(ConsulAddress server, ConsulRequest request);
 

@@ -23,10 +23,10 @@ import java.util.stream.Collectors;
  * @param method the HTTP method
  * @param segments the path after {@code /v1}, unescaped
  * @param query the parameters in order; a parameter with an empty value is a flag
- * @param body JSON, or empty
+ * @param body the JSON body, or empty if there is none
  * @param deadline the timeout for the whole exchange, from the wait for a connection to the last
  *     byte
- * @param token {@link ConsulToken#NONE} for the token of this process
+ * @param token the ACL token, or {@link ConsulToken#NONE} to use this process's token
  * @param reuse which connection the request may use
  */
 public record ConsulRequest(

@@ -51,7 +51,7 @@ public final class ConsulResponse {
   }
 
   /**
-   * Consul's response headers. A header that is missing or invalid is absent.
+   * Consul's response headers. A missing or invalid header is treated as absent.
    *
    * @param index the index of the response, valid for this server only
    * @param knownLeader whether the server knew a leader; trust it for stale reads only

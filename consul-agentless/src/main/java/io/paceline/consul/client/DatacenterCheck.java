@@ -23,12 +23,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Holds a client's requests back until a server has confirmed its datacenter. A process that is
  * configured with the wrong datacenter would report that Consul's services do not exist. With this
- * check, it writes nothing, and those services stay unknown. It is confined to the driver thread.
+ * check, such a process writes nothing, and those services stay unknown. This class is confined to
+ * the driver thread.
  */
 public final class DatacenterCheck {
   private static final Logger log = LoggerFactory.getLogger(DatacenterCheck.class);
 
-  /** Requests share a check only if they have the same deadline, so that none waits longer. */
+  /**
+   * Identifies a check in progress. Requests share a check only if they have the same deadline, so
+   * that no request waits past its own deadline.
+   */
   private record Key(ConsulAddress server, Duration deadline) {}
 
   private final Map<Key, List<Pending<Done>>> waiting = new HashMap<>();
@@ -47,7 +51,10 @@ public final class DatacenterCheck {
     return ConsulRequest.get(deadline, "catalog", "datacenters").with(WireRequest.Reuse.PIPELINED);
   }
 
-  /** Returns the datacenter in the response to {@link #request}. A server lists its own first. */
+  /**
+   * Returns the datacenter in the response to {@link #request}. A server lists its own datacenter
+   * first.
+   */
   public static String parse(ConsulResponse response) throws ConsulException {
     if (response.json() instanceof JsonArray all
         && !all.isEmpty()
@@ -69,8 +76,8 @@ public final class DatacenterCheck {
   }
 
   /**
-   * Verifies the server's datacenter, and then sends the next request. If only the check is
-   * refused, a proxy is blocking its path, so it is skipped from then on.
+   * Verifies the server's datacenter, and then sends the next request. If the check is refused but
+   * the request is not, a proxy is blocking the check's path, so the check is skipped from then on.
    */
   Pending<ConsulResponse> verifyThen(
       ConsulAddress server,

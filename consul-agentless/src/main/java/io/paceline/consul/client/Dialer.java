@@ -35,7 +35,10 @@ import jdk.net.ExtendedSocketOptions;
 
 /** Opens connections to servers: it resolves the name, tries each address, and sets up TLS. */
 final class Dialer {
-  /** Unpooled, because a pool would retain more memory than these few connections need. */
+  /**
+   * The buffer allocator. It is unpooled, because a pool would retain more memory than these few
+   * connections need.
+   */
   private static final ByteBufAllocator ALLOCATOR = new UnpooledByteBufAllocator(false);
 
   private final ClientConfig config;
@@ -204,7 +207,8 @@ final class Dialer {
   }
 
   /**
-   * Over HTTPS, Consul closes a connection that exceeds its limit, instead of responding with 429.
+   * Signals that the server closed the connection during the TLS handshake. Over HTTPS, Consul does
+   * this instead of responding with 429 when its connection limit is exceeded.
    */
   static final class HandshakeClosedException extends IOException {
     private static final long serialVersionUID = 1L;

@@ -44,7 +44,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe; only {@link #close} blocks.
  */
 public final class HttpTransport implements AutoCloseable {
-  /** The idle timeout: longer than a session's renewal interval, shorter than a server's 120 s. */
+  /**
+   * The idle timeout. It is longer than the session renewal interval, and shorter than the servers'
+   * 120 s idle timeout.
+   */
   private static final Duration IDLE_MAX = Duration.ofSeconds(30);
 
   private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
@@ -82,8 +85,8 @@ public final class HttpTransport implements AutoCloseable {
   /**
    * Sends a request and buffers the response. Canceling the future aborts the request.
    *
-   * @return the response, regardless of its status; completed on the event loop. It fails with
-   *     {@link ConsulException} if there is no complete response
+   * @return a future that completes on the event loop with the response, regardless of its status.
+   *     It fails with {@link ConsulException} if there is no complete response
    */
   public CompletableFuture<ConsulResponse> fetch(ConsulAddress server, ConsulRequest request) {
     Buffer buffer = new Buffer();
@@ -125,7 +128,9 @@ public final class HttpTransport implements AutoCloseable {
     }
   }
 
-  /** Runs the task on the event loop. Returns false, and drops the task, if this is closed. */
+  /**
+   * Runs the task on the event loop. Returns false, and drops the task, if the transport is closed.
+   */
   synchronized boolean onLoop(Runnable task) {
     if (!closed) {
       loop.execute(LoggedTask.of(task));

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The future result of a request, or of several requests in a row, on the thread of a {@link
- * ConsulDriver}. It has one consumer: call one of {@link #then}, {@link #map}, {@link #recover} and
+ * ConsulDriver}. It has one consumer: call one of {@link #then}, {@link #map}, {@link #recover} or
  * {@link #onResult}, once. Not thread-safe.
  *
  * <p>Unlike with a {@code CompletableFuture}, canceling the end of a chain aborts the request that
@@ -63,7 +63,7 @@ public final class Pending<T> {
     return of(Done.DONE);
   }
 
-  /** Returns a canceled result, which stands for a request that has not been sent. */
+  /** Returns a canceled result, as a placeholder for a request that has not been sent. */
   public static <T> Pending<T> none() {
     Pending<T> result = new Pending<>();
     result.cancel();

@@ -252,7 +252,8 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
   }
 
   /**
-   * Closes the connection if it is idle now and stays so for this long. An earlier expiry is kept.
+   * Schedules an idle connection to close if it stays idle for the given time. Does nothing if the
+   * connection is already due to close sooner.
    */
   void expireWithin(Duration timeout) {
     long nanos = timeout.toNanos();

@@ -37,11 +37,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The client behind {@code ConsulConnection}. The first request goes to a random server, and later
- * requests stick to that server. A request fails over to another server that has not failed
- * recently, if that may help. Retrying after all have failed is up to the caller.
+ * requests stick to that server. If a failed request might succeed elsewhere, it fails over to a
+ * server that has not failed recently. Retrying after all servers have failed is up to the caller.
  *
- * <p>It reads the time and sends its requests through its {@link ConsulDriver}, on whose thread the
- * engines call {@link #send} and {@link #sendTo}. All other methods are thread-safe.
+ * <p>The client reads the time and sends its requests through its {@link ConsulDriver}, on whose
+ * thread the engines call {@link #send} and {@link #sendTo}. All other methods are thread-safe.
  */
 public final class ServerGroup implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ServerGroup.class);
@@ -72,8 +72,8 @@ public final class ServerGroup implements AutoCloseable {
 
   /**
    * The server that {@link #send} tries first. Requests stick to one server, so that few of them
-   * hit a hung one: it would execute them when it resumes, after newer requests have gone
-   * elsewhere. This field is confined to the driver thread.
+   * hit a hung server. Such a server would execute them when it resumes, after newer requests have
+   * gone elsewhere. This field is confined to the driver thread.
    */
   private @Nullable ConsulAddress lastUsed;
 
@@ -117,7 +117,7 @@ public final class ServerGroup implements AutoCloseable {
     return of(ServerKind.CONSUL, config);
   }
 
-  /** Like {@link #of(ClientConfig)}, for servers of any kind. */
+  /** Like {@link #of(ClientConfig)}, but for servers of any kind. */
   public static ServerGroup of(ServerKind kind, ClientConfig config) {
     RequiredLibraries.of("the Consul client")
         .requireNetty()
@@ -173,8 +173,8 @@ public final class ServerGroup implements AutoCloseable {
 
   /**
    * Starts work on the driver thread, from any other thread. The future completes on the driver
-   * thread, so chained code must not block. It fails as {@code CANCELLED} if this client is closed
-   * first. Canceling it cancels the work.
+   * thread, so chained code must not block. The future fails with {@code CANCELLED} if this client
+   * is closed first. Canceling the future cancels the work.
    */
   @SuppressWarnings("CollectionUndefinedEquality") // a future is equal only to itself
   public <T> CompletableFuture<T> submit(Supplier<Pending<T>> work) {
@@ -300,7 +300,9 @@ public final class ServerGroup implements AutoCloseable {
         : sendUnchecked(server, request);
   }
 
-  /** Requires the datacenter check to pass before any later request, except forwarded ones. */
+  /**
+   * Makes all later requests, except forwarded ones, wait until the datacenter check has passed.
+   */
   public void require(DatacenterCheck check) {
     datacenterCheck = check;
   }
@@ -343,8 +345,8 @@ public final class ServerGroup implements AutoCloseable {
   }
 
   /**
-   * Returns how long a blocking query should wait. It is less than configured if a proxy has timed
-   * out earlier queries. Call it on the driver thread.
+   * Returns how long a blocking query should wait. The wait is shorter than the configured value if
+   * a proxy has timed out earlier queries. Call it on the driver thread.
    */
   public Duration blockingWait() {
     return blockingWait.get();
@@ -398,9 +400,9 @@ public final class ServerGroup implements AutoCloseable {
 
   /**
    * Sends a forwarded request to this server only, and blocks while the reader reads the response,
-   * regardless of its status.
+   * whatever the status code.
    *
-   * @param cancellation aborts the request when it completes
+   * @param cancellation a future whose completion aborts the request
    */
   public <T> T stream(
       ConsulAddress server,

@@ -9,7 +9,7 @@ import java.util.List;
  *
  * <p>Engines select a server before the name is resolved, so the configured address itself stands
  * for one of the IP addresses, which the first lookup picks at random. Only addresses of the JVM's
- * preferred family count, or a dual-stack server would count twice.
+ * preferred family are used, so that a dual-stack server is not counted twice.
  *
  * <p>This class is confined to the driver thread, but any thread may call {@link #route}.
  */

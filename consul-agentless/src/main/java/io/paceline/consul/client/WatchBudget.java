@@ -20,19 +20,26 @@ import org.slf4j.LoggerFactory;
  * connection, and a server limits the connections from one IP address (Consul: {@code
  * http_max_conns_per_client}), which other processes may share.
  *
- * <p>By default, a process behind a proxy holds none, because all of the proxy's clients share its
- * address. Other sharing, such as NAT, shows only when a server refuses a connection. The process
- * then holds none either, so that registrations and other clients get through.
+ * <p>By default, a process behind a proxy holds no blocking queries, because all of the proxy's
+ * clients share the proxy's address. Other kinds of address sharing, such as NAT, are detected only
+ * when a server refuses a connection. The process then stops holding blocking queries, so that
+ * registrations and other clients get through.
  *
  * <p>This class is confined to the driver thread.
  */
 final class WatchBudget {
   private static final Logger log = LoggerFactory.getLogger(WatchBudget.class);
 
-  /** How long a decision lasts. A retry may exhaust the limit for other clients again. */
+  /**
+   * How long a budget decision stays valid. The period is long, because each retry may exhaust the
+   * connection limit for other clients again.
+   */
   private static final long VALID_NANOS = Duration.ofHours(1).toNanos();
 
-  /** Long enough for several probes, each of which finds out whether the limit is exhausted. */
+  /**
+   * The trial period of a new budget. It is long enough for several probes, each of which checks
+   * whether the connection limit is exhausted.
+   */
   private static final long TRIAL_NANOS = Duration.ofSeconds(40).toNanos();
 
   private final ServerGroup servers;
@@ -89,7 +96,10 @@ final class WatchBudget {
         });
   }
 
-  /** Returns whether the address is a Raft peer's, or loopback in front of peers on a network. */
+  /**
+   * Returns whether the server is reached directly. That is the case if its address belongs to a
+   * Raft peer, or is a loopback address while the peers have network addresses.
+   */
   static boolean isDirect(ConsulAddress server, JsonArray peers) {
     InetAddress ip = NetUtil.createInetAddressFromIpAddressString(server.destination());
     List<InetAddress> ips =

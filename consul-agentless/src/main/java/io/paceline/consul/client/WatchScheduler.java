@@ -58,7 +58,10 @@ public final class WatchScheduler {
   private final Set<Read> held = new LinkedHashSet<>();
   private final Set<Read> parked = new LinkedHashSet<>();
 
-  /** The reads that do not block. Those that wait for the leader must not hold up stale reads. */
+  /**
+   * The lanes for non-blocking reads. They are separate so that reads waiting for the leader do not
+   * hold up stale reads.
+   */
   private final Map<Reuse, Lane> lanes = new EnumMap<>(Reuse.class);
 
   private long displacedAt;
@@ -144,7 +147,7 @@ public final class WatchScheduler {
     this.activity = new CatalogActivity(servers, this::onActivity);
   }
 
-  /** Like {@link ServerGroup#sendTo}, for a read of the catalog that may block. */
+  /** Like {@link ServerGroup#sendTo}, but for a catalog read that may block. */
   public Pending<ConsulResponse> send(ConsulAddress server, ConsulRequest request) {
     Read read = new Read(server, request);
     read.result.onCancel(() -> withdraw(read));
@@ -182,7 +185,10 @@ public final class WatchScheduler {
     return !agents && held.size() > 3;
   }
 
-  /** Holds the query for this path if possible, because its result is about to change. */
+  /**
+   * Turns a parked query for this path into a held one if possible, because its result is about to
+   * change.
+   */
   public void expectChange(List<String> path) {
     for (Read read : List.copyOf(parked)) {
       if (read.request.segments().equals(path) && makeRoom()) {
@@ -196,7 +202,7 @@ public final class WatchScheduler {
     activity.abort();
   }
 
-  /** Records that any request of this process has failed. */
+  /** Records the failure of a request of any kind. */
   void onFailure(ConsulException e) {
     budget.onFailure(e);
   }

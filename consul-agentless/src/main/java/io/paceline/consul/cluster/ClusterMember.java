@@ -31,7 +31,7 @@ public interface ClusterMember {
     FAILED,
     /** Left gracefully. */
     LEFT,
-    /** Removed from the member list; only a listener sees this. */
+    /** Removed from the member list. Only listeners see this status. */
     REAPED
   }
 }

@@ -25,7 +25,7 @@ public abstract class ConsulConfig {
   /**
    * Returns a builder for one or more servers, each as {@code HOST[:PORT]} or as a URL like {@code
    * CONSUL_HTTP_ADDR}. Each IP address of a host name counts as a server. An address without a
-   * scheme means HTTPS if any TLS setting is given. Host names are always verified.
+   * scheme uses HTTPS if any TLS setting is given. Host names are always verified.
    */
   public static Builder builder(String... servers) {
     return new AutoValue_ConsulConfig.Builder().servers(List.of(servers));
@@ -81,7 +81,10 @@ public abstract class ConsulConfig {
     /** Sets the secret ID of the ACL token. It is sent only in a header. Default: none. */
     public abstract Builder token(String value);
 
-    /** Sets the file with the ACL token. Use it instead of {@link #token} to rotate the token. */
+    /**
+     * Sets the file with the ACL token. Use it instead of {@link #token} if you need to rotate the
+     * token.
+     */
     public abstract Builder tokenFile(Path value);
 
     /**
@@ -124,9 +127,9 @@ public abstract class ConsulConfig {
     public abstract Builder sessionTtl(Duration value);
 
     /**
-     * Sets how many blocking queries on the catalog this process may hold, from 0 to 64. Each takes
-     * a connection, and further services are polled. Default: 64, or 0 behind a proxy or a load
-     * balancer, whose clients share the servers' connection limit.
+     * Sets how many blocking queries on the catalog this process may hold, from 0 to 64. Each query
+     * takes a connection. Services beyond this limit are polled. The default is 64. Behind a proxy
+     * or load balancer it is 0, because all clients there share the servers' connection limit.
      */
     public abstract Builder maxWatches(int value);
 
@@ -135,8 +138,8 @@ public abstract class ConsulConfig {
     /**
      * Builds the configuration.
      *
-     * @throws IllegalArgumentException if only one of certificate and key is set, or both a token
-     *     and a token file
+     * @throws IllegalArgumentException if a certificate is set without a key or vice versa, or if
+     *     both a token and a token file are set
      */
     public ConsulConfig build() {
       ConsulConfig config = autoBuild();

@@ -7,8 +7,8 @@ public enum ServiceSource {
   /** Instances come only from Consul. */
   CONSUL,
   /**
-   * A service that Consul knows comes from Consul, and any other service from gossip. A service
-   * that is configured to be merged has the instances of both.
+   * Instances come from Consul if Consul knows the service, and from gossip otherwise. A service
+   * that is configured to be merged gets instances from both sources.
    */
   BOTH
 }

@@ -96,7 +96,7 @@ public final class NodeRegistration implements AutoCloseable {
   }
 
   /**
-   * Registers the node even if it has no service, for example to own the sessions of locks.
+   * Registers the node even if it has no service, for example so that it can own lock sessions.
    *
    * @return a future that completes when the node is first alive in the catalog, or fails if this
    *     registration is closed before then. If the servers reject the node, the write is retried,
@@ -188,8 +188,8 @@ public final class NodeRegistration implements AutoCloseable {
   }
 
   /**
-   * Changes the address of the node, and so of the instances without an address of their own. The
-   * change is written in the background. The node keeps its services and its sessions.
+   * Changes the node's address, which also applies to instances that have no address of their own.
+   * The change is written in the background. The node keeps its services and its sessions.
    *
    * @throws IllegalArgumentException if the address is empty or a wildcard
    */
@@ -201,7 +201,8 @@ public final class NodeRegistration implements AutoCloseable {
   }
 
   /**
-   * Replaces the metadata of the node in the background. It keeps its services and its sessions.
+   * Replaces the metadata of the node in the background. The node keeps its services and its
+   * sessions.
    *
    * @throws IllegalArgumentException if Consul's rules forbid the metadata
    */
@@ -228,7 +229,10 @@ public final class NodeRegistration implements AutoCloseable {
     return reaper;
   }
 
-  /** Runs on the driver thread, after each round of the engine. */
+  /**
+   * Updates the state and completes the futures of finished operations. Runs on the driver thread
+   * after each round of the engine.
+   */
   private synchronized void report() {
     state = new State(!changed && engine.isComplete(), engine.problem(), engine.incarnation());
     waiters.removeIf(this::settles);
@@ -255,9 +259,9 @@ public final class NodeRegistration implements AutoCloseable {
   }
 
   /**
-   * Removes the node and its services from the catalog in one Raft entry, and closes. Blocks for at
-   * most 5 s. If no server is reachable by then, the node is left to failure detection. A node that
-   * belongs to another process is not removed.
+   * Removes the node and its services from the catalog in one Raft entry, and closes this
+   * registration. Blocks for at most 5 s. If no server is reachable by then, the node is left to
+   * failure detection. A node that belongs to another process is not removed.
    *
    * @return whether the node was removed
    */

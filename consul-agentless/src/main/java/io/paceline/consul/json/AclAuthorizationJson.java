@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * {@code ACLAuthorizationResponse}).
  *
  * @param segment the name of the service or node
- * @param allow only in a response
+ * @param allow whether access is granted; set only in a response
  */
 public record AclAuthorizationJson(
     String resource, String segment, String access, @Nullable Boolean allow) {}

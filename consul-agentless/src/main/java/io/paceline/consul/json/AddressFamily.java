@@ -12,7 +12,10 @@ public final class AddressFamily {
 
   private AddressFamily() {}
 
-  /** Returns {@code ipv4}, {@code ipv6}, or "" for a host name and for no address. */
+  /**
+   * Returns {@code ipv4} or {@code ipv6} for an IP literal, or "" if the address is empty or a host
+   * name.
+   */
   static String of(String address) {
     if (IPV4.matcher(address).matches()) {
       return "ipv4";

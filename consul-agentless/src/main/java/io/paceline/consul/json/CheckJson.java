@@ -25,9 +25,10 @@ import org.jspecify.annotations.Nullable;
  * The last result of a check in the catalog (Consul: {@code HealthCheck}). A node check has no
  * service ID.
  *
- * @param interval a Go duration; known only for local checks
- * @param timeout a Go duration; known only for local checks
- * @param definition kept for an external monitor; as in Consul, no agent runs it
+ * @param interval the check interval as a Go duration; known only for local checks
+ * @param timeout the check timeout as a Go duration; known only for local checks
+ * @param definition the check definition, which is stored for external monitors. As in Consul, no
+ *     agent runs it
  */
 @Unsupported(
     feature = Feature.TENANCY,
@@ -112,7 +113,7 @@ public record CheckJson(
   /**
    * Returns a check to send to the Consul servers.
    *
-   * @param serviceId empty for a node check, as is the service name
+   * @param serviceId the service ID. For a node check, both the ID and the service name are empty
    */
   public static CheckJson forServers(
       String node, String serviceId, String serviceName, CheckReport check) {
@@ -138,7 +139,8 @@ public record CheckJson(
   /**
    * Returns a node's liveness check, to send to the Consul servers.
    *
-   * @param session the name of the session whose state the servers copy to it, if there is one
+   * @param session the name of the session whose state the servers copy to the check, or null if
+   *     there is none
    */
   public static CheckJson forServers(
       String node, String id, String name, HealthStatus status, @Nullable String session) {
@@ -198,9 +200,15 @@ public record CheckJson(
     return serviceId.isEmpty();
   }
 
-  /** The interval and the timeout of a check, as Go durations. They are empty if it has none. */
+  /**
+   * The interval and the timeout of a check, as Go durations. Each is empty if the check does not
+   * set it.
+   */
   public record Times(String interval, String timeout) {
-    /** As in Consul, the default timeout is not shown. */
+    /**
+     * Returns the interval and the timeout of a check. As in Consul, the default timeout is
+     * omitted.
+     */
     static Times of(HealthCheck check) {
       if (check.isTtl() || check.type().equals("alias")) {
         return new Times("", "");
@@ -277,7 +285,7 @@ public record CheckJson(
   /**
    * Converts a check from a client request, with its output and definition.
    *
-   * @throws IllegalArgumentException with Consul's message
+   * @throws IllegalArgumentException if the check is invalid; the message matches Consul's
    */
   public CheckReport toRegisteredReport() {
     JsonObject kept =
@@ -301,7 +309,7 @@ public record CheckJson(
   /**
    * Parses a status in a client's request.
    *
-   * @throws IllegalArgumentException with Consul's message
+   * @throws IllegalArgumentException if the status is invalid; the message matches Consul's
    */
   public static HealthStatus parseStatus(String text) {
     return known(text)
@@ -342,8 +350,8 @@ public record CheckJson(
 
     /**
      * Returns the definition as Consul writes it: without unknown fields and zero values. The
-     * definition is visible to all members and clients, so the headers, the body and the
-     * credentials of the URL are dropped too.
+     * definition is visible to all members and clients, so the headers, the body and any
+     * credentials in the URL are dropped too.
      */
     static JsonObject normalize(JsonObject given) {
       JsonObject json = ConsulJson.toTree(ConsulJson.readRequest(given, Definition.class));

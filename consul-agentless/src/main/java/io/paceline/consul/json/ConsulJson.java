@@ -64,7 +64,7 @@ public final class ConsulJson {
 
   /**
    * Reads a Consul response. Newer servers add fields, so unknown ones are ignored. A value of the
-   * wrong type, the whole response included, counts as absent.
+   * wrong type is treated as absent, even if it is the whole response.
    */
   public static <T extends Record> T readResponse(JsonElement json, Class<T> type) {
     return LENIENT.fromJson(json.isJsonObject() ? json : new JsonObject(), type);
@@ -99,21 +99,23 @@ public final class ConsulJson {
    * Reads the body of a client's request. The caller has already limited its size.
    *
    * @throws UnsupportedFieldException if it sets a field that is {@link Unsupported}
-   * @throws IllegalArgumentException for malformed JSON, a wrong type, or an unknown field
+   * @throws IllegalArgumentException if the JSON is malformed, a value has the wrong type, or a
+   *     field is unknown
    */
   public static <T extends Record> T readRequest(Bytes body, Class<T> type) {
     return readRequest(parseRequest(body), type);
   }
 
-  /** Like {@link #readRequest(Bytes, Class)}, for a request that is already parsed. */
+  /** Like {@link #readRequest(Bytes, Class)}, but for a request that is already parsed. */
   public static <T extends Record> T readRequest(JsonObject json, Class<T> type) {
     return COMPACT.fromJson(Normalizer.record(json, type), type);
   }
 
   /**
-   * Parses untrusted JSON with a strict grammar, bounded nesting and exactly one object.
+   * Parses untrusted JSON strictly. The input must be exactly one object, and its nesting depth is
+   * limited.
    *
-   * @throws IllegalArgumentException with the reason
+   * @throws IllegalArgumentException if the input is invalid; the message gives the reason
    */
   public static JsonObject parseRequest(Bytes body) {
     String text = body.utf8();
@@ -137,7 +139,10 @@ public final class ConsulJson {
     }
   }
 
-  /** Counts the commas and opening brackets outside of strings. */
+  /**
+   * Returns whether the JSON has too many values, estimated by counting commas and opening brackets
+   * outside strings.
+   */
   private static boolean hasTooManyValues(String json) {
     int values = 0;
     boolean quoted = false;
@@ -156,8 +161,8 @@ public final class ConsulJson {
   }
 
   /**
-   * Writes a duration in Go's format. It reads ISO 8601, to which {@link Normalizer} converts both
-   * of Go's forms.
+   * Writes a duration in Go's format. The adapter reads ISO 8601, because {@link Normalizer}
+   * converts both Go duration strings and nanosecond counts to that format.
    */
   private static final class DurationAdapter extends TypeAdapter<Duration> {
     @Override

@@ -21,7 +21,8 @@ public record LeaseJson(ServiceJson service, List<CheckJson> checks) {
   /**
    * Returns the instance, with no node assigned.
    *
-   * @throws IllegalArgumentException naming the part and its value, if one is invalid
+   * @throws IllegalArgumentException if a field is invalid; the message names the field and its
+   *     value
    */
   public ServiceInstance toInstance() {
     List<CheckReport> results = checks.stream().map(CheckJson::toRegisteredReport).toList();

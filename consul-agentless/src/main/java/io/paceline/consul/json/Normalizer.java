@@ -119,8 +119,8 @@ final class Normalizer {
   }
 
   /**
-   * Returns whether this is a Go zero value, or an object of them. Clients send these for unset
-   * fields.
+   * Returns whether this is a Go zero value, or an object that contains only zero values. Clients
+   * send these for unset fields.
    */
   static boolean isZero(JsonElement value) {
     if (value instanceof JsonObject object) {
@@ -206,7 +206,7 @@ final class Normalizer {
 
   private record Field(String name, Shape shape) {}
 
-  /** The fields of one record class, by every name that a client may use. Immutable. */
+  /** The fields of one record class, keyed by every name that a client may use. Immutable. */
   private static final class Schema {
     private final Map<String, Field> fields = new HashMap<>();
     private final List<Field> required = new ArrayList<>();

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * For {@code @JsonAdapter}: writes an empty list or map as {@code null}, as Go writes a nil one.
+ * A {@code @JsonAdapter} that writes an empty list or map as {@code null}, as Go does for a nil
+ * slice or map.
  */
 public final class NullIfEmpty implements TypeAdapterFactory {
   /** Creates the factory. Gson calls this constructor. */

@@ -8,7 +8,7 @@ import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonWriter;
 import java.io.IOException;
 
-/** For {@code @JsonAdapter}: writes the null values of a map, which Gson would leave out. */
+/** A {@code @JsonAdapter} that writes the null values of a map, which Gson would otherwise omit. */
 public final class NullValues implements TypeAdapterFactory {
   /** Creates the factory. Gson calls this constructor. */
   public NullValues() {}

@@ -59,7 +59,8 @@ public record ServiceDefinitionJson(
   /**
    * Returns the instance to register, with no node assigned.
    *
-   * @throws IllegalArgumentException naming the part and its value, if one is invalid
+   * @throws IllegalArgumentException if a field is invalid; the message names the field and its
+   *     value
    */
   public ServiceInstance toInstance() {
     if (AddressFamily.isUnspecified(address)) {
@@ -96,7 +97,7 @@ public record ServiceDefinitionJson(
   }
 
   /**
-   * Returns the checks without the empty ones. Consul numbers {@code Check} before {@code Checks}.
+   * Returns the non-empty checks. Consul numbers {@code Check} before {@code Checks}.
    *
    * @throws IllegalArgumentException as {@link ConsulJson#readRequest(JsonObject, Class)} does
    */

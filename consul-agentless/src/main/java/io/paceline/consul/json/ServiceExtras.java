@@ -9,7 +9,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The values of the fields that Paceline adds to a service. Each is null if it has its default. */
+/**
+ * The values of the fields that Paceline adds to a service. A field that has its default value is
+ * null.
+ */
 public record ServiceExtras(
     @Nullable Map<String, @Nullable String> attributes,
     @Nullable String transport,

@@ -144,7 +144,8 @@ public record ServiceJson(
   /**
    * Converts an instance from a server response, without its node and checks.
    *
-   * @throws IllegalArgumentException here or from the builder, if the catalog model rejects it
+   * @throws IllegalArgumentException if the catalog model rejects the instance. The returned
+   *     builder may also throw this exception
    */
   public ServiceInstance.Builder toInstance() {
     return ServiceInstance.builder(service)
@@ -159,7 +160,7 @@ public record ServiceJson(
   }
 
   /**
-   * Like {@link #toInstance}, with the fields that Paceline adds. It reverses {@link #of}.
+   * Like {@link #toInstance}, but includes the fields that Paceline adds. It reverses {@link #of}.
    *
    * @throws IllegalArgumentException if one of those fields is invalid
    */

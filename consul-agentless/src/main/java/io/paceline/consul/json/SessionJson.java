@@ -9,8 +9,8 @@ public record SessionJson(
   /**
    * The body of {@code PUT /v1/session/create}.
    *
-   * @param ttl a Go duration
-   * @param lockDelay a Go duration
+   * @param ttl the session TTL, as a Go duration
+   * @param lockDelay the lock delay, as a Go duration
    */
   public record Create(
       String node,

@@ -5,7 +5,7 @@
  *
  * <p>Each component corresponds to a field in Consul 1.22, in Consul's order. Fields that Consul
  * lacks, such as {@code Attributes} and {@code Zone}, appear only when set, so other instances look
- * exactly as in Consul. Paceline has no Raft log: it shows {@code CreateIndex} and {@code
+ * exactly as in Consul. Paceline has no Raft log, so it shows {@code CreateIndex} and {@code
  * ModifyIndex} as 0.
  */
 @NullMarked

@@ -48,8 +48,8 @@ public final class HealthResponse {
   /**
    * Parses the response of an agent, which has Paceline's extra properties in separate fields.
    *
-   * @param onNotCurrent receives each service that the agent marks as not current, which it does
-   *     with an entry that has no node
+   * @param onNotCurrent receives each service that the agent marks as not current. The marker is an
+   *     entry that has no node
    */
   public static List<ServiceEntry> parseOfAgent(String body, Consumer<String> onNotCurrent)
       throws ConsulException {
@@ -111,8 +111,9 @@ public final class HealthResponse {
   }
 
   /**
-   * Places an instance from Consul's catalog on its node. Its {@link Origin} is trusted only on a
-   * member's node. On other nodes, any client of a Consul agent can write the metadata.
+   * Places an instance from Consul's catalog on its node. The instance's {@link Origin} is trusted
+   * only on a member's node, because on other nodes any client of a Consul agent can write the
+   * metadata.
    */
   public static ServiceEntry entry(
       ServiceInstance.Builder described, List<CheckReport> checks, NodeEntry node) {

@@ -10,9 +10,10 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * The node of Consul's catalog that represents one process. Name and ID are derived from the
- * member's name, so a restarted process reclaims its node and peers can compute it. Consul itself
- * protects neither: another node of the same name would be overwritten silently.
+ * The node of Consul's catalog that represents one process. The node's name and ID are derived from
+ * the member's name, so a restarted process reclaims its node and peers can compute both values.
+ * Consul does not protect either value, so another node with the same name would be silently
+ * overwritten.
  *
  * @param name a DNS label, so that {@code NAME.node.consul} works
  * @param id a UUID; by default the version 5 UUID (RFC 9562) of the name

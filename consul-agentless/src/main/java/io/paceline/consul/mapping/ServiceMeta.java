@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the properties of an instance that Consul has no field for in Consul's service metadata:
+ * Uses Consul's service metadata to store the instance properties that Consul has no field for:
  * transport, zone, draining, warm-up and TXT attributes. Default values are not written, so an
  * instance that uses none of them looks like any other Consul instance.
  *
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * paceline-zone       eu-1a
  * paceline-draining   epoch milliseconds
  * paceline-warm-up    PT30S
- * paceline-txt-0 …    the strings of the TXT record, in order, as far as they are text
+ * paceline-txt-0 …    the strings of the TXT record, in order, if they are text
  * </pre>
  */
 public final class ServiceMeta {

@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 
 /**
  * Removes outdated copies from the results of prepared queries, as the merge does for the catalog
- * (rule A2). The other lookups are forwarded unchanged: they ask for a node, or for a datacenter
- * that gossip does not know.
+ * (rule A2). The other lookups are forwarded unchanged, because they ask for a node, or for a
+ * datacenter that gossip does not know.
  */
 final class CorrectedLookups implements ForwardedLookups {
   private final ForwardedLookups consul;

@@ -12,7 +12,8 @@ import java.util.function.Predicate;
  * matched with its original in gossip.
  *
  * @param member the member that owns the instance; absent if no member of this cluster does
- * @param key equal for a copy and its original, and different for all other instances
+ * @param key a value that is equal for a copy and its original, and different for all other
+ *     instances
  */
 public record InstanceIdentity(Optional<String> member, String key) {
   /** Returns the identity of an entry in the gossip catalog. */

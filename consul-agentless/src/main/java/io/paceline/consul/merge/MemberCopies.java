@@ -35,9 +35,9 @@ import java.util.function.Predicate;
  */
 final class MemberCopies {
   /**
-   * The freshness of a prepared query result after gossip has ruled out all its instances. It is
-   * unknown rather than absent, because Consul might have failed over had it known that they were
-   * gone.
+   * The freshness of a prepared query result after gossip has ruled out all its instances. The
+   * result is unknown rather than absent, because Consul might have failed over had it known that
+   * the instances were gone.
    */
   private static final Freshness ALL_ENDED =
       Cause.NOT_WRITTEN.unknown(
@@ -94,7 +94,7 @@ final class MemberCopies {
   /**
    * Returns Consul's entries of a service, corrected by gossip. An {@linkplain #outdated outdated}
    * copy turns critical or drains if its original does, and is omitted otherwise. A critical copy
-   * stays, so that monitoring sees it.
+   * is kept, so that monitoring sees it.
    *
    * @return the same view if no copy is outdated
    */
@@ -137,7 +137,8 @@ final class MemberCopies {
    * select by. A missing copy counts only if no other copy accepts traffic, because ACLs may reject
    * it permanently.
    *
-   * @param copies already {@linkplain #corrected(ServiceView) corrected}
+   * @param copies Consul's view of the service, already {@linkplain #corrected(ServiceView)
+   *     corrected}
    */
   Set<String> unwritten(ServiceView copies) {
     List<ServiceEntry> originals =
@@ -259,7 +260,7 @@ final class MemberCopies {
   /**
    * Returns the freshness of a negative result, meaning that no member has an instance missing from
    * Consul. A member that has not found its cluster relies on Consul alone, because it may never
-   * find it.
+   * find the cluster.
    */
   static Freshness freshnessOfAbsence(Freshness originals) {
     return originals.isStale() || Cause.LOADING.explains(originals) ? originals : Freshness.CURRENT;

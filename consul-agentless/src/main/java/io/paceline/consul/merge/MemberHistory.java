@@ -9,8 +9,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Remembers the earlier address of each member, and whether it has ever registered in Consul. Both
- * can make its node in Consul outdated. One thread updates, and any thread may read.
+ * Remembers the earlier address of each member, and whether it has ever registered in Consul.
+ * Either can mean that the member's node in Consul is outdated. One thread updates the history, and
+ * any thread may read it may read.
  */
 final class MemberHistory {
   private final Map<String, String> address = new HashMap<>();
@@ -25,7 +26,7 @@ final class MemberHistory {
     }
   }
 
-  /** Records whether a member registers in Consul, or forgets it if it has been reaped. */
+  /** Records whether a member registers in Consul, or forgets the member if it has been reaped. */
   void update(ClusterMember member) {
     if (member.status() == ClusterMember.Status.REAPED) {
       forget(member.name());
@@ -44,8 +45,8 @@ final class MemberHistory {
   }
 
   /**
-   * Returns whether the member has moved away from the given address. Any other address of its node
-   * in Consul may be intentional.
+   * Returns whether the member has moved away from the given address. If the member's node in
+   * Consul has any other address, the difference may be intentional.
    */
   boolean hasLeft(String member, String candidate) {
     return candidate.equals(formerAddress.get(member));

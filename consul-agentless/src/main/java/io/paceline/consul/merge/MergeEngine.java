@@ -288,7 +288,8 @@ final class MergeEngine {
   }
 
   /**
-   * Returns the instances of a shared service. If both catalogs have an instance, gossip's wins.
+   * Returns the instances of a shared service. If both catalogs have an instance, the gossip
+   * version wins.
    */
   private static ServiceView union(
       ServiceView gossipView, ServiceView consulView, MemberCopies copies) {

@@ -13,16 +13,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Lists the nodes of both catalogs. A node that Consul has comes from Consul, even if a member has
- * the same name. A member that has registered in Consul is listed only by its name there. Not
- * thread-safe.
+ * Lists the nodes of both catalogs. If Consul has a node, Consul's entry is used, even if a member
+ * has the same name. A member that has registered in Consul is listed only under its Consul node
+ * name. Not thread-safe.
  */
 final class MergedNodes {
   private final Map<String, NodeEntry> registered = new HashMap<>(); // by member
   private Collection<NodeEntry> inGossip = List.of();
   private Collection<NodeEntry> inConsul = List.of();
 
-  /** Applies the changes since the last call to the builder. */
+  /** Updates the builder with the changes made since the last call. */
   void update(CatalogSnapshot gossip, CatalogSnapshot consul, SnapshotBuilder builder) {
     Set<String> changed = new HashSet<>();
     Difference.ofNodes(inGossip, gossip.nodes()).forEach(one -> changed.add(one.latest().name()));

@@ -52,7 +52,7 @@ public final class MergedSource implements CatalogSource {
   /**
    * Starts merging. Close this source before the two catalogs.
    *
-   * @param shared the services that have instances in both
+   * @param shared the services that have instances in both catalogs
    * @param cluster identifies this cluster's nodes in Consul
    * @param store persists Consul's service names, in case Consul is unreachable at startup
    */
@@ -98,7 +98,7 @@ public final class MergedSource implements CatalogSource {
     return consul.servers().driver();
   }
 
-  /** Returns whether a node in Consul belongs to a member that runs and still registers there. */
+  /** Returns whether a node in Consul belongs to a running member that still registers there. */
   private boolean isMaintained(NodeEntry node) {
     return InstanceIdentity.registrant(node, cluster)
         .flatMap(peers::member)

@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Tracks the members' instances whose latest change has not reached Consul, and since when. A short
- * delay is normal. A long one means that the owner cannot write, and Consul's view is stale (rule
- * A2).
+ * Tracks the members' instances whose latest change has not reached Consul, and how long each
+ * change has been pending. A short delay is normal. A long one means that the owner cannot write,
+ * and Consul's view is stale (rule A2).
  *
  * <p>The caller supplies the time. Not thread-safe.
  */
@@ -24,8 +24,8 @@ final class PendingWrites {
   private static final String OVERDUE = "a member's change has not reached Consul";
 
   /**
-   * The start times, by service and identity. Each instance has its own start time, because a busy
-   * service may always have some write pending.
+   * The start times, keyed by service and identity. Each instance has its own start time, because a
+   * busy service may always have some write pending.
    */
   private final Map<String, Map<String, Long>> since = new TreeMap<>(Names.ORDER);
 

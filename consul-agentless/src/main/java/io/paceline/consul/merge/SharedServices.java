@@ -5,12 +5,12 @@ import java.util.List;
 
 /**
  * The names of the services that gossip and Consul share. Their instances are merged into one view.
- * Every other name that Consul knows is served only from Consul: its ACLs decide which instances
- * there are, and no member of the gossip cluster can add, change or hide one.
+ * Every other name that Consul knows is served only from Consul. Consul's ACLs decide which
+ * instances there are, and no member of the gossip cluster can add, change or hide one.
  *
- * <p>A name is exact, or a prefix that ends in {@code *}; {@code *} alone means every service.
- * Names are case-insensitive, as in Consul and in DNS. The {@code consul} service is never shared:
- * clients use it to find the Consul servers.
+ * <p>Each entry is either an exact name or a prefix that ends in {@code *}; {@code *} alone means
+ * every service. Names are case-insensitive, as in Consul and in DNS. The {@code consul} service is
+ * never shared, because clients use it to find the Consul servers.
  */
 public final class SharedServices {
   /** No service is shared. */
@@ -27,7 +27,7 @@ public final class SharedServices {
   /**
    * Parses the given names.
    *
-   * @throws IllegalArgumentException if one is not a name, a prefix or {@code *}
+   * @throws IllegalArgumentException if an entry is not a name, a prefix or {@code *}
    */
   public static SharedServices of(List<String> names) {
     return new SharedServices(names.stream().map(SharedServices::checked).toList());

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * rules, at {@code /v1/internal/acl/authorize}. Thread-safe; no method blocks.
  *
  * <p>As with the defaults of a Consul agent, a decision is cached for 30 s ({@code token_ttl}), and
- * for as long as no server responds ({@code down_policy = "extend-cache"}). The cache holds hashes
- * of the tokens.
+ * is kept beyond that for as long as no server responds ({@code down_policy = "extend-cache"}). The
+ * cache holds hashes of the tokens.
  */
 public final class AclAuthorizer implements AutoCloseable {
   private static final long TTL_NANOS = Duration.ofSeconds(30).toNanos();

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Forwards requests from Consul clients to the servers, as a Consul agent does. A read fails over
- * to the next server. A write fails over only if it cannot have been executed: a retried
+ * to the next server. A write fails over only if it cannot have been executed, because a retried
  * compare-and-set would report a false conflict.
  *
  * <p>Thread-safe; no method blocks. Each request in progress takes a thread and a connection.
@@ -62,10 +62,10 @@ public final class ConsulProxy implements AutoCloseable {
   /**
    * Sends a request. Canceling the future aborts it.
    *
-   * @param reader called at most once, on a thread of the proxy
-   * @return the reader's result. Fails with {@link ConsulException} if there is no complete
-   *     response; its kind is {@code RATE_LIMITED} beyond 100 blocking queries or 1,024 queued
-   *     requests
+   * @param reader reads the response. It is called at most once, on a thread of the proxy
+   * @return a future with the reader's result. It fails with {@link ConsulException} if there is no
+   *     complete response. The exception's kind is {@code RATE_LIMITED} if the limit of 100
+   *     blocking queries or 1,024 queued requests is exceeded
    */
   public <T> CompletableFuture<T> send(ForwardedRequest request, ResponseReader<T> reader) {
     Forwarding<T> forwarding = new Forwarding<>(request, reader);

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  * A client's request to Consul's HTTP API, for {@link ConsulProxy}.
  *
  * @param target the escaped path and query
- * @param token the client's token. Without one the request is anonymous: {@link
+ * @param token the client's token. If there is none, the request is anonymous; {@link
  *     ClientConfig#token()} is never used
  * @param blockingFor how long the server may hold the request, or zero if it does not block
  */

@@ -15,7 +15,8 @@ import java.util.List;
  * Reads the instances of one service, or of all services, from a Paceline agent.
  *
  * @param name a service, or {@link Interest#ALL}
- * @param watcher identifies this query, so that the agent can tell when it has received a drain
+ * @param watcher identifies this query, so that the agent can tell when the query has received a
+ *     drain
  */
 record AgentPart(String name, String watcher, ServerGroup agents) implements CatalogPart {
   @Override

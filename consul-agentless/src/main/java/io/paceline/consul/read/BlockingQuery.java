@@ -42,13 +42,13 @@ import org.jspecify.annotations.Nullable;
  *       emptied is an error.
  *   <li>A result with a lower index than the known one is confirmed in the same way: the server may
  *       be behind.
- *   <li>No result is current before one has come from a server that has passed the {@link
+ *   <li>No result is current until one has come from a server that has passed the {@link
  *       CatchUpCheck}, or from the leader. Until then, its instances are shown as stale.
- *   <li>Data may be lost if the leader confirms a lower index, or that a service has vanished
- *       during a failure. The result is then stale until the owners have had time to register
- *       again.
- *   <li>The result is as current as its server was at the last response or probe. It is stale when
- *       that is longer ago than {@code maxStale}, or when the server had no leader.
+ *   <li>Data may have been lost if the leader confirms a lower index, or confirms that a service
+ *       has vanished during a failure. The result is then stale until the owners have had time to
+ *       register again.
+ *   <li>The result is as current as its server was at the last response or probe. It is stale if
+ *       that was more than {@code maxStale} ago, or if the server had no leader.
  *   <li>A blocking request is always a stale read, so that the probed server holds it. A server
  *       forwards any other read, which then hangs for up to 40 s if the leader is partitioned,
  *       while the probes report the new leader. In the other consistency modes, each change is
@@ -354,14 +354,14 @@ final class BlockingQuery {
    * Queries" in its API documentation): an index that has gone backwards is reset, and 0, which
    * would not block, becomes 1.
    *
-   * @param value 0 to start over: such a query returns immediately
+   * @param value the index, or 0 to start over with a query that returns immediately
    */
   record ConsulIndex(long value) {
     static final ConsulIndex START = new ConsulIndex(0);
 
     /**
-     * Returns the index after a response. An unusable index resets it; the caller must then
-     * rate-limit.
+     * Returns the index to use after a response. If the response's index is unusable, the result is
+     * 0, and the caller must rate-limit its requests.
      */
     ConsulIndex next(OptionalLong answered) {
       if (answered.isEmpty() || answered.getAsLong() < value) {

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 
 /**
  * Checks that the selected server has reached the leader's catalog index (rule A5), because a
- * restarted server knows a leader before it has replayed its log. A passed check holds until a
- * server fails or another one is selected. This class is confined to the driver thread.
+ * restarted server knows a leader before it has replayed its log. A passed check stays valid until
+ * a server fails or another one is selected. This class is confined to the driver thread.
  */
 final class CatchUpCheck {
   // Once the server has responded, a check may take this long plus a few of its round trips.
@@ -56,7 +56,10 @@ final class CatchUpCheck {
     this.poll = new Alarm(servers.driver(), this::readServerIndex);
   }
 
-  /** Returns the status of the selected server, after a check if one is due or in progress. */
+  /**
+   * Returns the status of the selected server. If a check is due or in progress, the result
+   * completes after that check.
+   */
   Pending<Status> status() {
     if (monitor.isOutage()) {
       return Pending.of(Status.UNKNOWN);
@@ -72,7 +75,10 @@ final class CatchUpCheck {
     return result;
   }
 
-  /** Checks a server that has not passed yet, so that lookups rarely have to wait for that. */
+  /**
+   * Starts a check if the server has not passed one yet, so that lookups rarely have to wait for a
+   * check.
+   */
   void onProbed() {
     if (monitor.isInContact() && (isObsolete() || status != Status.CAUGHT_UP)) {
       start();
@@ -142,7 +148,7 @@ final class CatchUpCheck {
     released.forEach(one -> one.complete(found));
   }
 
-  /** Aborts the check in progress, which does not count as a failure of the server. */
+  /** Aborts the check in progress. An aborted check does not count as a server failure. */
   void close() {
     running = false;
     leaderRead.cancel();

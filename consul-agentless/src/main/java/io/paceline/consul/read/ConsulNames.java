@@ -79,7 +79,8 @@ public final class ConsulNames {
   }
 
   /**
-   * Returns whether a list has every name of the last complete one, which means that ACLs hid none.
+   * Returns whether the given list contains every name from the last complete list, which means
+   * that ACLs hid none of them.
    */
   boolean isKeptBy(Set<String> listed) {
     return complete && listed.containsAll(present);

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * Consul's catalog. It follows the services that are configured, retained or recently requested.
  * Any other service is unknown.
  *
- * <p>This class is the thread-safe facade for the {@link ReadEngine}, to which it passes each call
- * on the driver thread.
+ * <p>This class is the thread-safe facade for the {@link ReadEngine}, and runs each call to the
+ * engine on the driver thread.
  */
 public final class ConsulSource implements CatalogSource {
   private final ServerGroup servers;
@@ -40,7 +40,7 @@ public final class ConsulSource implements CatalogSource {
   private volatile Supplier<CompletableFuture<Void>> overlayCaughtUp = () -> Futures.DONE;
   private volatile boolean closed;
 
-  /** Confined to the driver thread. Null before startup and after closing. */
+  /** The engine, or null before startup and after closing. It is confined to the driver thread. */
   private @Nullable ReadEngine engine;
 
   /** Starts following services. Close this source before closing the Consul client. */
@@ -56,7 +56,10 @@ public final class ConsulSource implements CatalogSource {
     return servers;
   }
 
-  /** Overlays Consul's copies with the current instances of this process. Null ends the overlay. */
+  /**
+   * Overlays Consul's copies with the current instances of this process. Passing null removes the
+   * overlay.
+   */
   public void overlay(@Nullable OwnInstances own) {
     withEngine(started -> started.overlay(own));
   }

@@ -66,7 +66,8 @@ final class Interest {
   }
 
   /**
-   * Forgets the lookups of the matching names that have been idle for this long. Watches are kept.
+   * Forgets the lookups of the matching names that have been idle for the given time. Watches are
+   * kept.
    */
   void forget(Predicate<String> names, Duration idle) {
     FixedExpiration<String, ?> expiry = lookups.policy().expireAfterAccess().orElseThrow();
@@ -81,7 +82,7 @@ final class Interest {
     return name.equals(ALL) || OneService.canRead(name);
   }
 
-  /** Returns whether the name is wanted. It does not count as a lookup. */
+  /** Returns whether the name is wanted. This call does not count as a lookup. */
   boolean contains(String name) {
     return watches.containsKey(name) || lookups.policy().getIfPresentQuietly(name) != null;
   }
@@ -102,7 +103,7 @@ final class Interest {
   }
 
   /**
-   * Records that lookups of a name need not wait any longer. It does not count as a lookup.
+   * Records that lookups of a name need not wait any longer. This call does not count as a lookup.
    *
    * @return whether a lookup may be waiting
    */

@@ -11,7 +11,8 @@ import java.time.Duration;
 /**
  * How far a server was behind the leader at one moment.
  *
- * @param lag the time since it had heard from a leader (Consul: {@code X-Consul-LastContact})
+ * @param lag the time since the server last heard from a leader (Consul: {@code
+ *     X-Consul-LastContact})
  * @param index the index of the response, or 0 (Consul: {@code X-Consul-Index})
  */
 record LeaderContact(

@@ -23,10 +23,10 @@ import org.slf4j.LoggerFactory;
  * Reads the names of Consul's services, for {@link ConsulNames}.
  *
  * <p>Listing them costs a server as much as dozens of other requests, and a blocking query would
- * return it whenever any service changes. The list is therefore read once a minute only while
- * gossip has a service that Consul is not known to have, and otherwise about every half hour.
+ * return the whole list whenever any service changes. The list is therefore read once a minute only
+ * while gossip has a service that Consul is not known to have, and otherwise about every half hour.
  *
- * <p>It is confined to the driver thread.
+ * <p>This class is confined to the driver thread.
  */
 public final class NameList {
   private static final Logger log = LoggerFactory.getLogger(NameList.class);

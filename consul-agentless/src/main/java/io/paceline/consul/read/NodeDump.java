@@ -113,7 +113,9 @@ final class NodeDump {
     private final JsonObject fields = new JsonObject();
     private final Map<String, ServiceInstance.Builder> instances = new LinkedHashMap<>();
 
-    /** The checks by lower-case service ID. The node's own checks have the empty ID. */
+    /**
+     * The checks, keyed by lower-case service ID. Node checks are stored under the empty string.
+     */
     private final Map<String, List<CheckReport>> checks = new HashMap<>();
 
     private final Set<String> withInvalidCheck = new HashSet<>();

@@ -18,11 +18,14 @@ import java.util.regex.Pattern;
 record OneService(String name, ServerGroup servers) implements CatalogPart {
   private static final String NO_NODE = "_none";
 
-  /** Servers reject a path with other characters. */
+  /** Matches printable names. The servers reject a path that contains any other character. */
   private static final Pattern PRINTABLE =
       Pattern.compile("[\\p{L}\\p{M}\\p{N}\\p{P}\\p{S} ]{1," + Names.BYTES_MAX + "}");
 
-  /** A proxy may resolve a dot segment, which would let a client choose another endpoint. */
+  /**
+   * Matches a dot segment. A proxy may resolve such a segment, which would let a client reach
+   * another endpoint.
+   */
   private static final Pattern DOT_SEGMENT = Pattern.compile("(^|/)\\.{1,2}(/|$)");
 
   /** Returns whether the service name can be used in a request path. */
@@ -43,8 +46,8 @@ record OneService(String name, ServerGroup servers) implements CatalogPart {
   }
 
   /**
-   * Finds out whether an empty result is due to ACLs, if Consul has not said so because this
-   * process has no token. The read is then retried with the anonymous token.
+   * Checks whether ACLs caused an empty result, by retrying the read with the anonymous token. This
+   * is needed if the process has no token, because Consul then does not report filtering.
    */
   private Pending<Result> unlessHidden(ConsulAddress server, Result result) {
     if (!result.entries().isEmpty()

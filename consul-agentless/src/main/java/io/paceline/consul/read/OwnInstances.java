@@ -33,8 +33,8 @@ public record OwnInstances(OwnNode node, String address, NodeEntries wanted) {
   }
 
   /**
-   * Returns an entry of Consul's catalog as it will be after the pending writes, or empty if they
-   * remove it.
+   * Returns an entry of Consul's catalog as it will be after the pending writes, or empty if those
+   * writes remove the entry.
    */
   Optional<ServiceEntry> update(ServiceEntry copy) {
     if (!isOurs(copy.node())) {

@@ -63,7 +63,7 @@ final class QueryFollower {
     pause.set(query.reserve(now()));
   }
 
-  /** Returns the latest result, or null before the first. */
+  /** Returns the latest result, or null if there is none yet. */
   CatalogPart.@Nullable Result result() {
     return result;
   }

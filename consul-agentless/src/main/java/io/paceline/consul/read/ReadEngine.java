@@ -29,14 +29,14 @@ import org.jspecify.annotations.Nullable;
  * Keeps a copy of the part of Consul's catalog that the clients use (rule A3).
  *
  * <p>Each service in the clients' {@link Interest} has a {@link QueryFollower}. While a client
- * needs the lists, a single full-catalog query replaces them. The {@link ServerMonitor} selects the
- * server and finds out how current it is, and the {@link WatchScheduler} shares the connections. A
- * result goes to the {@link SnapshotPublisher} as soon as the {@link SessionWatch} knows whether
- * the owners of its instances are still running.
+ * needs the service and node lists, a single full-catalog query replaces the per-service queries.
+ * The {@link ServerMonitor} selects the server and finds out how current it is, and the {@link
+ * WatchScheduler} shares the connections. A result goes to the {@link SnapshotPublisher} as soon as
+ * the {@link SessionWatch} knows whether the owners of its instances are still running.
  *
  * <p>A response causes work only for its own query. Once a second, the engine also ends the queries
- * that have become idle and updates the freshness of the results. It has no clock and no thread: it
- * is confined to the thread of a {@code ConsulDriver}.
+ * that have become idle and updates the freshness of the results. The engine has no clock or thread
+ * of its own, and is confined to the thread of a {@code ConsulDriver}.
  */
 final class ReadEngine {
   /**
@@ -249,8 +249,8 @@ final class ReadEngine {
   }
 
   /**
-   * Returns whether the full-catalog query covers a service as well as its own query would. It does
-   * not if ACLs may have hidden the service, or if only that large query fails.
+   * Returns whether the full-catalog query can replace a service's own query. It cannot if ACLs may
+   * have hidden the service, or if only the full-catalog query is failing.
    */
   private boolean isCovered(String name) {
     QueryFollower all = running.get(ALL);
@@ -313,7 +313,9 @@ final class ReadEngine {
     }
   }
 
-  /** Releases the lookups waiting for a name, once its result has arrived or is unlikely to. */
+  /**
+   * Releases the lookups waiting for a name, once its result has arrived or is unlikely to arrive.
+   */
   private boolean settle(String name) {
     return (hasResult(name) || isCovered(name) || isUnavailable(name)) && interest.settle(name);
   }

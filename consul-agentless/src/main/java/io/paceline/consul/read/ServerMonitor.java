@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Selects the server for all blocking queries of a catalog, and probes it (rule A4). A blocking
- * query gets no response both when nothing changes and when its server is hung or partitioned from
- * the leader. A probe tells the two apart. This class is confined to the driver thread.
+ * query may be silent because nothing has changed, or because its server is hung or partitioned
+ * from the leader. A probe tells these cases apart. This class is confined to the driver thread.
  */
 public final class ServerMonitor {
   private static final Logger log = LoggerFactory.getLogger(ServerMonitor.class);
@@ -86,7 +86,7 @@ public final class ServerMonitor {
     return selected;
   }
 
-  /** Returns the last response of a selected server to a probe, or null before the first. */
+  /** Returns the last probe response from a selected server, or null if there is none yet. */
   @Nullable LeaderContact contact() {
     return contact;
   }
@@ -114,7 +114,7 @@ public final class ServerMonitor {
     return failureReason;
   }
 
-  /** Like {@link #failureReason}, with the error of the last probe during an outage. */
+  /** Like {@link #failureReason}, but appends the last probe's error during an outage. */
   String detailedFailureReason() {
     return outage ? failureReason + lastError : failureReason;
   }
@@ -184,7 +184,8 @@ public final class ServerMonitor {
 
   /**
    * Probes a server that is excluded after a failure, because it may be the only one with a leader.
-   * A response makes it available to the next round, but that round does not wait for the response.
+   * A response makes the server available to the next round, but that round does not wait for the
+   * response.
    */
   private void tryExcludedServer() {
     List<ConsulAddress> excluded = new ArrayList<>(servers.addresses());

@@ -24,8 +24,8 @@ public interface ServiceNameStore {
   Optional<Set<String>> read();
 
   /**
-   * Replaces the stored names. It must not block. A failure is logged: the names are written again
-   * when they change.
+   * Replaces the stored names. This method must not block. If the write fails, the failure is
+   * logged, and the names are written again the next time they change.
    */
   void write(Set<String> names);
 }

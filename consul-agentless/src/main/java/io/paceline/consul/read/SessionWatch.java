@@ -39,10 +39,10 @@ import org.slf4j.LoggerFactory;
  * Finds the Paceline nodes that Consul shows as passing although their session has ended.
  *
  * <p>Older servers change no check when a session ends, and there may be no process that marks the
- * node. While the catalog shows such a node, one blocking query follows the list of sessions. If
- * that list lacks the node's session, a read of that node's sessions decides: the list may be older
- * than the node, and ACLs may have hidden the session. Consul says whether it has hidden anything,
- * so the token needs no permission to read sessions.
+ * node critical. While the catalog shows such a node, one blocking query follows the list of
+ * sessions. If that list lacks the node's session, the watch confirms that by reading the node's
+ * own sessions, because the list may be older than the node, and ACLs may have hidden the session.
+ * Consul says whether it has hidden anything, so the token needs no permission to read sessions.
  *
  * <p>A node counts as alive if Consul cannot be queried. This class is confined to the driver
  * thread.
@@ -59,7 +59,7 @@ final class SessionWatch {
   private enum Verdict {
     /** No response has arrived yet. */
     NONE,
-    /** Gossip sees the member, so its session does not matter. */
+    /** The member is alive in gossip, so its session does not matter. */
     MEMBER_ALIVE,
     ALIVE,
     ENDED
@@ -184,10 +184,7 @@ final class SessionWatch {
     return new Key(Names.lowerCase(entry.node().name()), NodeIdentity.sessionName(member));
   }
 
-  /**
-   * Adapts to changes of the members and of the selected server. Call it after each round of
-   * probes.
-   */
+  /** Handles membership changes and server switches. Call it after each round of probes. */
   void onProbed() {
     if (serverFailures != monitor.failures()) { // the query may wait for an index that never comes
       serverFailures = monitor.failures();
@@ -307,7 +304,7 @@ final class SessionWatch {
     readNextNode();
   }
 
-  /** Drops the pending reads of nodes. The next list of sessions queues them again. */
+  /** Drops the pending per-node reads. They are queued again when the next session list arrives. */
   private void onNodeFailure(ConsulException e) {
     toRead.clear();
     listRead.cancel();

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * size, regardless of the catalog's size. A service's own query takes precedence over the
  * full-catalog query. Names are in lower case.
  *
- * <p>It is confined to the driver thread.
+ * <p>This class is confined to the driver thread.
  */
 final class SnapshotPublisher {
   private final ServerGroup servers;
@@ -78,7 +78,9 @@ final class SnapshotPublisher {
     return new Snapshot(0, empty.snapshot(), notRead(kind), false, AsciiTrie.empty());
   }
 
-  /** Returns the listeners that get the name of each service that the next snapshot may change. */
+  /**
+   * Returns the listeners that are notified of each service that may change in the next snapshot.
+   */
   List<Consumer<String>> serviceListeners() {
     return serviceListeners;
   }
@@ -205,7 +207,7 @@ final class SnapshotPublisher {
     }
   }
 
-  /** Applies the instances of this process to all results. Null ends the overlay. */
+  /** Overlays this process's instances on all results. Passing null removes the overlay. */
   void overlay(@Nullable OwnInstances now) {
     OwnInstances before = own;
     own = now;

@@ -33,9 +33,9 @@ import org.slf4j.LoggerFactory;
  * Consul (Consul: the leader's {@code reconcile}). Every registration runs one. It is confined to
  * the driver thread; only {@link #follow} and {@link #counts} are for other threads.
  *
- * <p>A node whose process may have stopped is an orphan. The reaper inspects it at the leader,
- * marks it critical, and removes it ten minutes later, both by compare-and-set. It acts on either
- * of two kinds of evidence:
+ * <p>A node whose process may have stopped is an orphan. The reaper reads an orphan from the
+ * leader, marks it critical, and removes it ten minutes later. Both writes use compare-and-set. The
+ * reaper acts on either of two kinds of evidence:
  *
  * <ol>
  *   <li>Gossip has reported that the member has failed, has left or no longer uses Consul, and the
@@ -46,12 +46,12 @@ import org.slf4j.LoggerFactory;
  *       outside this cluster, or is partitioned from it, renews its session and is not touched.
  * </ol>
  *
- * <p>A sweep finds the orphans of the second kind, with stale lists of the nodes and the sessions.
+ * <p>A sweep finds the orphans of the second kind, using stale reads of the node and session lists.
  * The process of rank r sweeps every 30 s · (r + 1)². Every process therefore sweeps eventually,
  * but a cluster of any size sweeps less than twice per 30 s (rule A8). The rank comes from the
- * gossip membership. A process without peers in gossip takes it from the {@link SessionQueue},
- * which also starts a sweep as soon as a session ends. With gossip, the first process uses that
- * watch while a node depends on its session alone.
+ * gossip membership. A process without peers in gossip takes its rank from the {@link
+ * SessionQueue}, which also starts a sweep as soon as a session ends. With gossip, the first
+ * process uses the queue's watch while a node depends on its session alone.
  */
 public final class DeadPeerReaper implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DeadPeerReaper.class);
@@ -248,8 +248,8 @@ public final class DeadPeerReaper implements AutoCloseable {
   }
 
   /**
-   * Schedules a sweep: at once for the first process in the queue, and after a random delay for the
-   * others, because many processes without a session may have been woken together.
+   * Schedules a sweep. The first process in the queue sweeps immediately. The others wait a random
+   * delay, because many processes without a session may have been woken together.
    */
   private void onSessionEnded() {
     long delay = queue.position() == 0 ? 0 : servers.random().nextLong(5 * SECOND);

@@ -31,13 +31,16 @@ import java.util.TreeMap;
  * record is unchanged since they read it.
  */
 final class PeerNodes {
-  /** The timeout per request. A server that failed with the member must not delay failover. */
+  /**
+   * The timeout per request. It is short, so that a server that failed together with the member
+   * does not delay failover.
+   */
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
   /**
    * A peer's node as read from the leader.
    *
-   * @param liveness absent if the node has no such check
+   * @param liveness the node's liveness check, or empty if the node has no such check
    */
   record PeerRecord(NodeJson node, Optional<CheckJson> liveness) {
     /**
@@ -110,7 +113,7 @@ final class PeerNodes {
     return servers.send(staleRead("session", "list")).map(this::holders);
   }
 
-  /** Returns the members that hold a session in this list, ordered from the oldest session. */
+  /** Returns the members that hold a session in this list, oldest session first. */
   List<String> holders(ConsulResponse sessions) throws ConsulException {
     return sessions.asList(SessionJson.class).stream()
         .sorted(Comparator.comparingLong(SessionJson::createIndex))

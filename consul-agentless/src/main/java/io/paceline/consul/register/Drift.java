@@ -19,8 +19,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the catalog differs from this process's desired state. Contents are compared, never indexes:
- * a check's index does not change when session expiry turns it critical.
+ * How the catalog differs from this process's desired state. The comparison uses contents instead
+ * of indexes, because a check's index does not change when session expiry turns it critical.
  *
  * @param nodeLost whether the node is missing, or was changed externally
  * @param livenessLost whether the liveness check is missing or not passing, if this process

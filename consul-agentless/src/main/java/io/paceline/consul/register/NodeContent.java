@@ -70,7 +70,7 @@ final class NodeContent {
 
   /**
    * The services that the node may have. This includes foreign services, and those whose write has
-   * failed, because it may have been applied anyway.
+   * failed, because a failed write may have been applied anyway.
    */
   private final Set<String> present = new LinkedHashSet<>();
 
@@ -162,7 +162,7 @@ final class NodeContent {
 
   /**
    * Returns the removals of obsolete checks. A check stays until its service has been written,
-   * because its replacement may be critical too.
+   * because the check's replacement may be critical too.
    */
   private List<Change> checkRemovals() {
     Set<String> kept = wantedCheckIds();
@@ -382,8 +382,8 @@ final class NodeContent {
   }
 
   /**
-   * Removes all services and checks, but keeps the node. A denial fails the result only after all
-   * items have been tried.
+   * Removes all services and checks, but keeps the node. If a removal is denied, the result fails,
+   * but only after all items have been tried.
    */
   Pending<Done> removeAll(NodeWriter last) {
     List<Supplier<Pending<Done>>> removals = new ArrayList<>();
@@ -464,7 +464,7 @@ final class NodeContent {
   }
 
   /**
-   * Returns the error with which the servers deny or reject the wanted form of the service, if any.
+   * Returns the error, if the servers have denied or rejected the desired version of the service.
    */
   Optional<ConsulException> refusal(String id) {
     return Optional.ofNullable(wanted.services().get(id))

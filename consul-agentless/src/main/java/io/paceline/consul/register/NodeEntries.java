@@ -19,12 +19,12 @@ import java.util.TreeSet;
  * Instances as they are arranged on a node in Consul. In Consul, each node check appears once, and
  * the ID of every check is unique within the node.
  *
- * <p>A check keeps its ID, because clients recognize maintenance by it and sessions refer to it. It
- * becomes {@code INSTANCE:ID} only if another check on the node has that ID too, ignoring case. A
- * number is appended if that is still not unique.
+ * <p>A check keeps its ID, because clients recognize maintenance by it and sessions refer to it.
+ * The ID becomes {@code INSTANCE:ID} only if another check on the node has that ID too, ignoring
+ * case. A number is appended if that is still not unique.
  *
- * @param services by ID, without the checks of the node
- * @param nodeChecks by ID, without the liveness check
+ * @param services the services without the node checks, keyed by ID
+ * @param nodeChecks the node checks other than the liveness check, keyed by ID
  */
 public record NodeEntries(
     Map<String, ServiceInstance> services, Map<String, CheckReport> nodeChecks) {

@@ -39,12 +39,17 @@ final class NodeWriter {
     this.token = token;
   }
 
-  /** Returns a writer that uses a service's token, or this process's token if that is empty. */
+  /**
+   * Returns a writer that uses a service's token, or this process's token if the service has none.
+   */
   NodeWriter with(ConsulToken ofService) {
     return new NodeWriter(servers, node, deadline, ofService);
   }
 
-  /** Reads the node from the catalog. The node's name is empty if it does not exist. */
+  /**
+   * Reads the node from the catalog. If the node does not exist, the node name in the result is
+   * empty.
+   */
   Pending<NodeServicesJson> readNode(ReadConsistency consistency) {
     return read(consistency, "catalog").map(response -> response.as(NodeServicesJson.class));
   }
@@ -89,7 +94,9 @@ final class NodeWriter {
     return register(() -> node.update(service));
   }
 
-  /** Retries without a field if the servers reject it as unknown. */
+  /**
+   * Sends a register request. If the servers reject a field as unknown, retries without that field.
+   */
   private Pending<Done> register(Supplier<RegisterJson> body) {
     RegisterJson sent = body.get();
     return put(sent, "catalog", "register")

@@ -196,9 +196,9 @@ public final class OwnNode {
   }
 
   /**
-   * Returns a request that describes the node of a member of the LAN pool. An existing node keeps
-   * its ID, because the servers reject another one while the node is healthy. A new node gets the
-   * {@code serfHealth} check, which makes the servers responsible for it.
+   * Returns a request that describes a LAN pool member's node. An existing node keeps its ID,
+   * because the servers reject a different ID while the node is healthy. A new node gets the {@code
+   * serfHealth} check, which makes the servers responsible for the node.
    */
   RegisterJson poolRegistration(NodeJson found) {
     boolean isNew = found.id().isEmpty();
@@ -217,7 +217,7 @@ public final class OwnNode {
 
   /**
    * Returns a register request that leaves an existing node unchanged. If the servers have lost the
-   * node, they create it from this request. Its metadata then shows that it is ours, and
+   * node, they create it from this request. The metadata then shows that the node is ours, and
    * incarnation 0 shows that it must be written again.
    */
   RegisterJson update(ServiceInstance instance) {
@@ -243,8 +243,8 @@ public final class OwnNode {
   }
 
   /**
-   * Returns the liveness check. A new check is critical until the session exists. Then the servers
-   * turn it passing, or this process does if they are too old for that.
+   * Returns the liveness check. A new check is critical until the session exists. The servers then
+   * mark it as passing. If they are too old to do so, this process marks it instead.
    */
   private CheckJson liveness() {
     return CheckJson.forServers(

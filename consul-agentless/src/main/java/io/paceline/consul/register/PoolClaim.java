@@ -17,8 +17,8 @@ import java.util.Set;
  * Claims the node of a member of Consul's LAN pool.
  *
  * <p>A process that replaces a Consul agent has the same node name, node ID and IP address, so the
- * catalog cannot tell the two apart. The servers' member list can: it has one gossip address for
- * each name, and keeps it for as long as that process is alive.
+ * catalog cannot tell the two apart. The servers' member list can, because it has one gossip
+ * address for each name, and keeps that address for as long as that process is alive.
  */
 final class PoolClaim {
   /** The status code of an alive member (Serf: {@code StatusAlive}). */
@@ -34,7 +34,7 @@ final class PoolClaim {
 
   /**
    * Verifies that the node is ours, and returns the IDs of its services. A missing node is created,
-   * because a leader that has missed the join takes up to a minute to do so.
+   * because a leader that has missed the join takes up to a minute to create it.
    */
   Pending<Set<String>> claim(NodeWriter writer) {
     return requireName(writer)
@@ -48,7 +48,10 @@ final class PoolClaim {
             });
   }
 
-  /** Creates the node. Without the {@code node:write} permission, that is left to the leader. */
+  /**
+   * Creates the node. If the token lacks the {@code node:write} permission, creation is left to the
+   * leader.
+   */
   private Pending<Done> create(NodeWriter writer, NodeJson missing) {
     return writer
         .writePoolNode(missing)

@@ -37,23 +37,23 @@ import org.slf4j.LoggerFactory;
  * anti-entropy). It is confined to the driver thread.
  *
  * <p>The node goes through the {@linkplain Stage stages} below. Initially no node is needed, so a
- * process that registers nothing writes nothing. The first service makes the engine claim the name,
- * write the node with a critical liveness check, and open a session. Only then does the check pass.
- * Readers and reapers can therefore assume that a passing node without a session belongs to a
- * stopped process. A node that is lost, or that a peer has marked critical, is claimed and written
- * again.
+ * process that registers nothing writes nothing. Registering the first service makes the engine
+ * claim the name, write the node with a critical liveness check, and open a session. Only then does
+ * the check pass. Readers and reapers can therefore assume that a passing node without a session
+ * belongs to a stopped process. A node that is lost, or that a peer has marked critical, is claimed
+ * and written again.
  *
  * <p>The work is done in rounds, one at a time, so the writes reach Consul in order. A round takes
- * the latest desired state and runs those of the {@linkplain Task tasks} that are due. Each task
- * fails independently, and is retried indefinitely with its own backoff. Only the renewal of the
- * {@link Session} and the watches of the node run concurrently with the rounds.
+ * the latest desired state and runs the {@linkplain Task tasks} that are due. Each task fails
+ * independently, and is retried indefinitely with its own backoff. Only the renewal of the {@link
+ * Session} and the watches of the node run concurrently with the rounds.
  *
- * <p>Unchanged entries are not rewritten; a comparison detects their loss. It runs about 10 s after
- * a watch has reported a change of the node, because that may have been a restored backup, or an
- * old write that a hung server has executed late. It uses a stale read and confirms differences
- * with the leader, because a follower may lack the last write. Other processes may have lost their
- * entries too, so a repair waits for a random fraction of the time that {@code expectedProcesses}
- * need at 100 writes per second.
+ * <p>Unchanged entries are not rewritten. A drift check detects whether they have been lost. The
+ * check runs about 10 s after a watch has reported a change of the node, because the cause may have
+ * been a restored backup, or an old write that a hung server has executed late. The check uses a
+ * stale read and confirms differences with the leader, because a follower may lack the last write.
+ * Other processes may have lost their entries too, so a repair waits for a random fraction of the
+ * time that {@code expectedProcesses} need at 100 writes per second.
  */
 public final class RegistrationEngine implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(RegistrationEngine.class);
@@ -97,7 +97,7 @@ public final class RegistrationEngine implements AutoCloseable {
     UNWANTED,
     /** No node is needed, and none exists. */
     ABSENT,
-    /** The node is wanted. It may be missing, outdated, or belong to another process. */
+    /** The node is wanted. It may be missing or outdated, or it may belong to another process. */
     UNCLAIMED,
     /** The catalog has the node, but its liveness check does not pass yet. */
     WRITTEN,
@@ -205,8 +205,8 @@ public final class RegistrationEngine implements AutoCloseable {
   /**
    * Sets the desired instances.
    *
-   * @param instances by ID
-   * @param ownTokens the tokens for their writes and their removal, by ID
+   * @param instances the instances, keyed by ID
+   * @param ownTokens the tokens used to write and remove the instances, keyed by instance ID
    */
   public void want(Map<String, ServiceInstance> instances, Map<String, ConsulToken> ownTokens) {
     wanted = new LinkedHashMap<>(instances);
@@ -227,7 +227,7 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   /**
-   * Sets the node's desired address. The node is then claimed and written again, which keeps its
+   * Sets the node's desired address. The node is then claimed and written again, but keeps its
    * session and its services.
    */
   public void wantAddress(String value) {
@@ -259,8 +259,8 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   /**
-   * Detects that a peer has marked the node critical. The session survives that, so its renewal
-   * would not reveal it.
+   * Detects that a peer has marked the node critical. The session survives that, so a session
+   * renewal would not reveal the change.
    */
   private void onChecks(ConsulResponse response) throws ConsulException {
     if (stage == Stage.ALIVE
@@ -324,8 +324,8 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   /**
-   * Takes the latest desired instances. A round does so again after it has read the node, or it
-   * would remove a service that was registered during that read.
+   * Takes the latest desired instances. A round does so again after it has read the node, because
+   * it would otherwise remove a service that was registered during that read.
    */
   private void takeInstances() {
     content.want(wanted.values());
@@ -400,7 +400,7 @@ public final class RegistrationEngine implements AutoCloseable {
   /**
    * Looks for a node that a previous run has left behind. Peers do not touch the node of a running
    * member, so its old services would otherwise stay indefinitely. Only the leader's response ends
-   * the search: a follower may lag, and a token that is refused may become valid again.
+   * the search, because a follower may lag, and a token that is refused may become valid again.
    */
   private Pending<Done> lookForEarlierNode() {
     return writer
@@ -427,7 +427,7 @@ public final class RegistrationEngine implements AutoCloseable {
 
   /**
    * Checks whether the node belongs to a previous run, which is replaced, or to another process.
-   * The result has the IDs of the services that it has.
+   * The result contains the IDs of the node's services.
    */
   private Pending<Set<String>> claim(NodeWriter reader) {
     return reader
@@ -460,8 +460,9 @@ public final class RegistrationEngine implements AutoCloseable {
 
   /**
    * Removes the services of a claimed node that are no longer wanted. On a dead node, they must be
-   * removed before it becomes alive again. If the node has stayed alive through a restart, their
-   * applications get a short time from that restart to register them again.
+   * removed before the node becomes alive again. If the node has stayed alive through a restart,
+   * applications get a short grace period, counted from the restart, to register those services
+   * again.
    */
   private Pending<Done> dropLeftovers(Set<String> found) {
     List<String> leftovers = found.stream().filter(id -> !content.isWanted(id)).sorted().toList();
@@ -495,9 +496,9 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   /**
-   * Makes the liveness check pass. Only the creation of a session turns its check passing, so a
-   * reused session is replaced. If a new session has no effect either, the servers are too old for
-   * session checks, and this process writes the status itself.
+   * Makes the liveness check pass. Consul marks the check as passing only when a session is
+   * created, so a reused session is replaced. If a new session has no effect either, the servers
+   * are too old for session checks, and this process writes the status itself.
    */
   private Pending<Done> turnPassing(boolean sessionIsNew) {
     if (node.isSessionBacked() && !sessionIsNew) {
@@ -549,7 +550,7 @@ public final class RegistrationEngine implements AutoCloseable {
 
   /**
    * Returns whether the watches will report the next change. Without session renewals, a failure of
-   * their server would go unnoticed.
+   * the watched server would go unnoticed.
    */
   private boolean isWatched() {
     return stage == Stage.ALIVE
@@ -603,9 +604,10 @@ public final class RegistrationEngine implements AutoCloseable {
   // Stopping.
 
   /**
-   * Stops, and takes the node out of the catalog in one Raft entry, which ends the session too. If
-   * the servers manage the node, only its services and checks are removed; the servers remove the
-   * node when its member leaves the pool. The result fails if the node belongs to another process.
+   * Stops the engine and removes the node from the catalog in one Raft entry, which ends the
+   * session too. If the servers manage the node, only its services and checks are removed; the
+   * servers remove the node when its member leaves the pool. The result fails if the node belongs
+   * to another process.
    */
   public Pending<Done> leave() {
     stop();
@@ -674,7 +676,9 @@ public final class RegistrationEngine implements AutoCloseable {
     return !content.isPresent(id);
   }
 
-  /** Returns why the servers deny or reject this instance or its node. It is retried anyway. */
+  /**
+   * Returns why the servers deny or reject this instance or its node. The write is retried anyway.
+   */
   public Optional<ConsulException> refusal(ServiceInstance instance) {
     return content
         .refusal(instance.id())

@@ -52,8 +52,9 @@ final class Session {
   }
 
   /**
-   * Reuses the session of a previous run, or creates one. With two sessions, the expiry of the old
-   * one would turn the liveness check critical. The result is whether the session is new.
+   * Reuses the session of a previous run, or creates one. If there were two sessions, the expiry of
+   * the old one would turn the liveness check critical. The result indicates whether the session is
+   * new.
    */
   Pending<Boolean> open() {
     forget();
@@ -158,7 +159,7 @@ final class Session {
 
   /**
    * Schedules the next renewal. Consul ends a session after twice its TTL, so three renewals in a
-   * row may fail.
+   * row can fail without ending it.
    */
   private void onRenewed() {
     backoff.reset();
@@ -169,8 +170,8 @@ final class Session {
   }
 
   /**
-   * A session survives a server outage, because a new leader restarts its TTL. Renewal is retried,
-   * quickly at first, until a server reports the session invalid.
+   * Retries a failed renewal, quickly at first, until a server reports that the session is invalid.
+   * A session survives a server outage, because a new leader restarts the session's TTL.
    */
   private void onFailure(ConsulException e) {
     log.debug("could not renew the session of node {}: {}", node.name(), e.getMessage());

@@ -180,9 +180,9 @@ public abstract class ClientConfig {
     public abstract Builder requestTimeout(Duration value);
 
     /**
-     * Sets how long a server holds a blocking query (Consul: {@code wait}), at most 10 min. A
-     * catalog shortens it automatically if a proxy ends requests earlier. Default: 5 min, as in
-     * Consul.
+     * Sets how long a server holds a blocking query (Consul: {@code wait}). The maximum is 10 min.
+     * A catalog shortens the wait automatically if a proxy ends requests earlier. Default: 5 min,
+     * as in Consul.
      */
     public abstract Builder blockingQueryWait(Duration value);
 

@@ -58,7 +58,7 @@ public abstract class ConsulAddress {
   /** Returns the address to connect to: the IP address set by {@link #at}, or else the host. */
   public abstract String destination();
 
-  /** Returns the server at one IP address of this host. */
+  /** Returns a copy of this address that connects to the given IP address of the host. */
   public final ConsulAddress at(String ip) {
     return new AutoValue_ConsulAddress(tls(), host(), port(), pathPrefix(), authorization(), ip);
   }

@@ -50,8 +50,8 @@ public abstract class ConsulCatalogConfig {
     public abstract Builder consistency(ReadConsistency value);
 
     /**
-     * Sets the age at which a view is marked stale; it is still served. Within this time, the
-     * catalog also switches away from a server that is hung or partitioned from the leader. The
+     * Sets the age at which a view is marked stale. A stale view is still served. Within this time,
+     * the catalog also switches away from a server that is hung or partitioned from the leader. The
      * minimum is 1 s. Default: 30 s.
      */
     public abstract Builder maxStale(Duration value);

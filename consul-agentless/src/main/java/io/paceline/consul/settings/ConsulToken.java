@@ -53,8 +53,8 @@ public final class ConsulToken {
 
   /**
    * Returns a token that tracks a service's token in the registry. It is empty, like {@link #NONE},
-   * if the service has no token. After the service is deregistered, it keeps its last value, which
-   * is needed to remove the service from Consul.
+   * if the service has no token. After the service is deregistered, the returned token keeps its
+   * last value, which is needed to remove the service from Consul.
    */
   public static ConsulToken ofService(ManagedRegistry registry, String id) {
     AtomicReference<String> last = new AtomicReference<>("");

@@ -5,8 +5,9 @@ import java.util.List;
 /**
  * An agent that takes the place of a Consul client in the LAN pool.
  *
- * @param node the name of its node
- * @param readTokens the tokens to try for lookups, in order, if its own may not read other nodes
+ * @param node the name of the agent's node
+ * @param readTokens the tokens to try for lookups, in order, if the agent's own token is not
+ *     allowed to read other nodes
  */
 public record PoolAgent(String node, List<ConsulToken> readTokens) {
   /**

@@ -19,7 +19,8 @@ public abstract class RegistrationConfig {
    * This process as a member of Consul's LAN pool.
    *
    * @param id the member's {@code id} tag, which is the ID of its node
-   * @param port the advertised gossip port, which distinguishes it from a Consul agent on its host
+   * @param port the advertised gossip port, which distinguishes the member from a Consul agent on
+   *     the same host
    */
   public record PoolMember(String id, int port) {}
 
@@ -92,13 +93,16 @@ public abstract class RegistrationConfig {
     return NodeIdentity.sessionName(member());
   }
 
-  /** Validates a session TTL before the node is known, and returns it or the default. */
+  /**
+   * Validates and returns the given session TTL, or returns the default if none is given. It can be
+   * called before the node is known.
+   */
   public static Duration sessionTtlOrDefault(Optional<Duration> given) {
     given.ifPresent(RegistrationConfig::requireValidTtl);
     return given.orElse(SESSION_TTL);
   }
 
-  /** Validates a node's metadata before the node is known, and returns it. */
+  /** Validates and returns node metadata. It can be called before the node is known. */
   public static Map<String, String> requireValidMeta(Map<String, String> meta, boolean inLanPool) {
     ServiceMeta.check(meta);
     for (String key : List.of("agentless", "member", "gossip", "incarnation")) {

@@ -3,9 +3,10 @@ package io.paceline.consul.status;
 /**
  * A failed request to Consul. After {@link Kind#UNREACHABLE}, {@link Kind#BAD_RESPONSE}, {@link
  * Kind#SERVER_ERROR} or {@link Kind#CANCELLED}, the server may have executed the request. After the
- * other kinds, it has changed nothing.
+ * other kinds, the request has changed nothing.
  *
- * <p>Callers see it as the cause of a failed future, or when they wait for a registration.
+ * <p>Callers see this exception as the cause of a failed future, or when they wait for a
+ * registration.
  */
 public final class ConsulException extends Exception {
   private static final long serialVersionUID = 1L;
@@ -19,7 +20,7 @@ public final class ConsulException extends Exception {
      * status code. Another server may succeed.
      */
     BAD_RESPONSE,
-    /** Status 500: there is no leader, or the server could not reach it. */
+    /** Status 500: there is no leader, or the server could not reach the leader. */
     SERVER_ERROR,
     /** Status 429: this server has too many connections or requests. */
     RATE_LIMITED,

@@ -82,8 +82,8 @@ public final class RegistrySync implements AutoCloseable {
   /**
    * Starts syncing. Close the sync before the registration and the catalog.
    *
-   * @param catalog shows changes to the local instances without waiting for Consul; a new instance
-   *     appears there when Consul has accepted it
+   * @param catalog the catalog that shows changes to the local instances without waiting for
+   *     Consul. A new instance appears there when Consul has accepted it
    */
   public static RegistrySync start(
       ServerGroup servers,
@@ -206,7 +206,10 @@ public final class RegistrySync implements AutoCloseable {
     registered = wanted;
   }
 
-  /** Adds the intervals and timeouts of the checks. Consul's catalog has them, unlike gossip. */
+  /**
+   * Adds the intervals and timeouts of the checks. Consul's catalog stores them, but gossip does
+   * not.
+   */
   private ServiceInstance withCheckTimes(ServiceInstance instance) {
     List<CheckReport> checks = new ArrayList<>();
     for (CheckReport report : instance.checks()) {
@@ -242,7 +245,7 @@ public final class RegistrySync implements AutoCloseable {
   }
 
   /**
-   * Returns the instances that the given member should have in Consul, by ID. Consul IDs are
+   * Returns the instances that the given member should have in Consul, keyed by ID. Consul IDs are
    * case-insensitive, so if two differ only in case, only the first is written. They would
    * otherwise overwrite each other at every repair.
    */
@@ -260,8 +263,8 @@ public final class RegistrySync implements AutoCloseable {
 
   /**
    * Returns the instance with the check outputs that gossip has published. The registry delays a
-   * change that affects only a check's output. Consul gets it no sooner than gossip does, because
-   * each write wakes every watcher of the service.
+   * change that affects only a check's output. Consul gets such a change no sooner than gossip
+   * does, because each write wakes every watcher of the service.
    */
   private static ServiceInstance withPublishedOutputs(
       ServiceInstance instance, CatalogSnapshot snapshot, String member) {
@@ -283,7 +286,10 @@ public final class RegistrySync implements AutoCloseable {
     return instance.toBuilder().checks(checks).build();
   }
 
-  /** Registers an instance. If it is rejected, that is logged once, and again after it changes. */
+  /**
+   * Registers an instance. A rejection is logged once, and is logged again only after the instance
+   * changes.
+   */
   private void register(ServiceInstance instance) {
     try {
       CompletableFuture<Void> unused =

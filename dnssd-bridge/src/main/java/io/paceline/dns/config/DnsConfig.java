@@ -96,7 +96,7 @@ public abstract class DnsConfig {
 
   public abstract Duration nodeTtl();
 
-  /** Returns the TTLs by service name or pattern, in lower case. */
+  /** Returns the TTLs keyed by lowercase service name or pattern. */
   public abstract Map<String, Duration> serviceTtls();
 
   public abstract Duration negativeTtl();
@@ -105,10 +105,16 @@ public abstract class DnsConfig {
 
   public abstract boolean txtTagsAndMeta();
 
-  /** Returns the limit on the records of one type in a response, or 0; see {@link #recordsMax}. */
+  /**
+   * Returns the limit on the records of one type in a response, or 0 if there is no limit; see
+   * {@link #recordsMax}.
+   */
   public abstract int recordLimit();
 
-  /** Returns the UDP response limit per second for each network and event loop, or 0 for none. */
+  /**
+   * Returns the UDP response limit per second for each network and event loop, or 0 if there is no
+   * limit.
+   */
   public abstract int rateLimit();
 
   public abstract List<String> recursors();
@@ -127,7 +133,9 @@ public abstract class DnsConfig {
   /** Returns how long a TCP connection may stay open without progress (RFC 7766 section 6.2.3). */
   public abstract Duration idleTimeout();
 
-  /** Returns the limit on TCP connections. One client address may have a quarter of them. */
+  /**
+   * Returns the limit on TCP connections. One client address may use up to a quarter of the limit.
+   */
   public abstract int connectionsMax();
 
   abstract Optional<List<String>> configuredBrowsingDomains();
@@ -154,7 +162,10 @@ public abstract class DnsConfig {
     return policy.build();
   }
 
-  /** Returns the TTL of one service, by its exact name or else by the longest prefix. */
+  /**
+   * Returns the TTL of one service. An exact name match takes precedence, followed by the longest
+   * matching prefix.
+   */
   public Duration serviceTtl(String service) {
     String name = Names.lowerCase(service);
     Duration best = serviceTtls().get(name);
@@ -217,7 +228,7 @@ public abstract class DnsConfig {
     return zone.toString();
   }
 
-  /** Validates a TTL, which has 31 bits (RFC 2181 section 8). */
+  /** Validates a TTL, which must fit in 31 bits (RFC 2181 section 8). */
   private static void requireTtl(String setting, Duration value) {
     boolean valid = !value.isNegative() && value.toSeconds() <= Integer.MAX_VALUE;
     Arguments.require(valid, setting, value, "be 0 to 2147483647 seconds");

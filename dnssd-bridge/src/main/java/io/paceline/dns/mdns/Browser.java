@@ -39,13 +39,16 @@ import org.xbill.DNS.Name;
 
 /**
  * Browses service types on one link, with JmDNS as the codec. Each {@link #scan} derives the
- * instances from the cached records, and queries those that are missing or expire soon (RFC 6762
- * section 5.2). Times are in milliseconds. Not thread-safe.
+ * instances from the cached records, and queries the records that are missing or expire soon (RFC
+ * 6762 section 5.2). Times are in milliseconds. Not thread-safe.
  */
 final class Browser {
   private static final Logger log = LoggerFactory.getLogger(Browser.class);
 
-  /** The limit on instances, because any host on a link can announce any number of them. */
+  /**
+   * The limit on instances. A limit is needed because any host on a link can announce any number of
+   * them.
+   */
   static final int INSTANCES_MAX = 1_000;
 
   /** How long after a query a unicast response is accepted (RFC 6762 section 6). */
@@ -58,15 +61,16 @@ final class Browser {
 
   /**
    * How long a node may be without its link before it stops counting as a source, as if it had
-   * failed. Otherwise one unplugged member would keep its types unknown in the whole cluster.
+   * failed. Otherwise one unplugged member would leave the service types that it browses unknown in
+   * the whole cluster.
    */
   static final long DOWN_MILLIS_MAX = 120_000;
 
   /**
    * The result of a scan.
    *
-   * @param complete whether the link has had time to respond or has been down for a long time, and
-   *     the limit is not reached
+   * @param complete whether the link has had time to respond or has been down for a long time,
+   *     provided that the instance limit has not been reached
    * @param beyondLimit the instances that exceed {@link #INSTANCES_MAX}
    */
   record Scan(
@@ -174,7 +178,7 @@ final class Browser {
   }
 
   /**
-   * Returns the instances by their lower-case ID, and adds the questions for missing records to
+   * Returns the instances keyed by lowercase ID, and adds the questions for missing records to
    * {@code open}.
    */
   private Map<String, Resolved> resolveAll(Set<RecordKey> open) {
@@ -268,7 +272,10 @@ final class Browser {
                 .thenComparingLong(DNSRecord::getCreated));
   }
 
-  /** Applies the instance limit, preferring known instances. Returns those that exceed it. */
+  /**
+   * Applies the instance limit, preferring known instances. Returns the instances that exceed the
+   * limit.
+   */
   private List<DiscoveredInstance> accept(Map<String, Resolved> all) {
     Map<String, Resolved> accepted = new LinkedHashMap<>();
     resolved.forEach(

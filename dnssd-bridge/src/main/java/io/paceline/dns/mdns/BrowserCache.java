@@ -43,7 +43,7 @@ final class BrowserCache {
   /** The records of each RRset, keyed by their data. */
   private final Map<RecordKey, Map<String, DNSRecord>> sets = new HashMap<>();
 
-  /** When a goodbye or a cache flush withdrew a record. */
+  /** The time at which each record was withdrawn by a goodbye or a cache flush. */
   private final IdentityHashMap<DNSRecord, Long> withdrawnAt = new IdentityHashMap<>();
 
   private final Set<String> hosts = new HashSet<>();

@@ -42,7 +42,7 @@ final class Claim {
     return publication;
   }
 
-  /** Returns the name on the link. */
+  /** Returns the name currently used on the link. */
   Name name() {
     return name;
   }
@@ -51,7 +51,7 @@ final class Claim {
     return attempt > 1;
   }
 
-  /** Returns the publication's records, with the names on the link. */
+  /** Returns the publication's records, with the names currently used on the link. */
   List<LinkRecord> records() {
     return records;
   }
@@ -76,8 +76,8 @@ final class Claim {
 
   /**
    * Returns the next probe's question. The first probe requests a unicast response, which is not
-   * rate limited (section 8.1). The others do not, because another responder on this host may
-   * receive it instead (section 15.1).
+   * rate limited (section 8.1). Later probes do not, because another responder on this host may
+   * receive the response instead (section 15.1).
    */
   Question nextProbe() {
     return new Question(

@@ -48,7 +48,10 @@ final class Claims {
     return byName.get(name);
   }
 
-  /** Replaces the publications. New ones start together, so that they can share packets. */
+  /**
+   * Replaces the publications. New publications start probing together, so that they can share
+   * packets.
+   */
   void publish(long now, Collection<Publication> publications, Set<Bytes> hostAddresses) {
     this.hostAddresses = hostAddresses;
     Map<Name, Publication> wanted = new LinkedHashMap<>();
@@ -87,8 +90,8 @@ final class Claims {
   }
 
   /**
-   * Returns the claim of an instance's SRV target, while that name may still belong to another
-   * host.
+   * Returns the claim for an instance's SRV target if that name may still belong to another host,
+   * or null otherwise.
    */
   @Nullable Claim unverifiedTarget(Claim instance) {
     for (LinkRecord record : instance.uniqueRecords()) {
@@ -125,7 +128,8 @@ final class Claims {
   }
 
   /**
-   * Returns whether a record agrees with our claim. NSEC records are derived, so they always do.
+   * Returns whether a record agrees with our claim. NSEC records always agree, because they are
+   * derived from other records.
    */
   private boolean isConsistent(Claim claim, LinkRecord received) {
     return received.type() == Type.NSEC

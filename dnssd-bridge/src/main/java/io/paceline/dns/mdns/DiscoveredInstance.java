@@ -27,7 +27,7 @@ record DiscoveredInstance(
   /**
    * Chooses the address to import. An address in the link's subnets is preferred, because many
    * hosts also announce the address of a Docker bridge. After that, IPv4 is preferred. The result
-   * is empty if no member could use any of them.
+   * is empty if no member could use any of the addresses.
    */
   static Optional<InetAddress> choose(Collection<InetAddress> announced, List<LinkAddress> link) {
     return announced.stream()

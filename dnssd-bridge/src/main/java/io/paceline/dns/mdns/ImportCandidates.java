@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 
 /**
  * Selects the instances on the link that this node should import: those that no member has
- * published or registered. If several nodes see an instance, the first by rendezvous hash keeps it.
- * This class registers nothing itself. Not thread-safe.
+ * published or registered. If several nodes see an instance, the node that ranks first by
+ * rendezvous hash imports it. This class registers nothing itself. Not thread-safe.
  */
 final class ImportCandidates {
   /** The limit on remembered hosts: one per instance, and as many again for departed hosts. */
@@ -97,7 +97,8 @@ final class ImportCandidates {
   /** The catalog's instances of one service. */
   private final class Registered {
     /**
-     * The instances that were not imported, by the name under which a member would publish them.
+     * The instances that were not imported, keyed by the name under which a member would publish
+     * them.
      */
     private final Map<String, ServiceEntry> originals = new HashMap<>();
 

@@ -49,7 +49,7 @@ final class Importer {
   /** The IDs of an earlier run's imports that the link has not confirmed yet. */
   private final Set<String> restored;
 
-  /** The registry updates from the last pass, which the next pass waits for. */
+  /** The registry updates from the last pass, which must complete before the next pass. */
   private CompletableFuture<Void> changes = Futures.DONE;
 
   private Set<String> droppedIds = Set.of();
@@ -59,7 +59,7 @@ final class Importer {
 
   /**
    * Creates an importer. The catalog must include the registry's instances, because the members use
-   * it to decide which of them imports an instance.
+   * the catalog to decide which member imports an instance.
    */
   Importer(
       Set<String> services,
@@ -150,7 +150,7 @@ final class Importer {
 
   /**
    * Reports the result of a pass once its changes are visible, so that no service is marked
-   * complete too early. It may run on another thread, but the next pass waits for it.
+   * complete too early. This method may run on another thread, but the next pass waits for it.
    */
   private void report(boolean scanComplete, Map<DiscoveredInstance, String> failures) {
     Set<String> missing = new TreeSet<>(scanComplete ? Set.of() : services);

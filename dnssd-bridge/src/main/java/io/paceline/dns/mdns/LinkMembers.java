@@ -85,8 +85,8 @@ public final class LinkMembers implements AutoCloseable {
   }
 
   /**
-   * Returns the published addresses, including the local one. It waits until the local one is
-   * published, so if two processes start together, at least one finds the other.
+   * Returns the published addresses, including the local one. This method waits until the local
+   * address is published, so if two processes start together, at least one finds the other.
    *
    * @throws IOException if the interface cannot be used
    */

@@ -15,7 +15,7 @@ import org.xbill.DNS.Type;
 
 /**
  * A resource record of class IN, without its TTL. Equal records are "identical" in the sense of RFC
- * 6762, however they were compressed.
+ * 6762, regardless of how they were compressed.
  *
  * @param data the record's data, without the target; for an NSEC record, only the type bitmap
  * @param target the name that ends the data of a PTR or SRV record
@@ -63,7 +63,7 @@ record LinkRecord(Name name, int type, Bytes data, @Nullable Name target) {
         name, Type.NSEC, Bytes.wrap(Arrays.copyOfRange(data, bitmap, data.length)), null);
   }
 
-  /** Returns whether one responder owns the whole RRset. DNS-SD shares only its PTR records. */
+  /** Returns whether one responder owns the whole RRset. In DNS-SD, only PTR records are shared. */
   boolean isUnique() {
     return type != Type.PTR;
   }

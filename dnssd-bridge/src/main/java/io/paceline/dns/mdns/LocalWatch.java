@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 
 /**
  * Reports changes to the given services in the local datacenter. An ordinary service watch would
- * miss these during a failover. Called by one thread at a time.
+ * miss these changes during a failover. Called by one thread at a time.
  */
 final class LocalWatch implements Consumer<CatalogSnapshot> {
   private final Collection<String> services;

@@ -135,7 +135,7 @@ public final class MdnsDriver implements AutoCloseable {
     thread.newThread(this::run).start();
   }
 
-  /** Returns this host's name on the first link that has one. */
+  /** Returns this host's name on the first link on which the name has been established. */
   public Optional<String> hostName() {
     return links.stream()
         .flatMap(link -> Stream.ofNullable(link.established().get(host)))

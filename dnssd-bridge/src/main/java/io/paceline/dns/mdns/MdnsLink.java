@@ -21,8 +21,9 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.WireParseException;
 
 /**
- * Connects a responder to the interface that has a configured address. It stays with that interface
- * when the address changes. Confined to one thread, but any thread may read its names.
+ * Connects a responder to the interface that has a configured address. The link stays with that
+ * interface when the address changes. Confined to one thread, but any thread may read the
+ * established names.
  */
 final class MdnsLink implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(MdnsLink.class);
@@ -68,7 +69,7 @@ final class MdnsLink implements AutoCloseable {
   /**
    * Checks the interface, and returns whether it has new addresses.
    *
-   * @param used the names of the interfaces already in use; this method adds its own
+   * @param used the names of the interfaces already in use; this method adds this link's interface
    */
   boolean poll(Set<String> used) {
     try {

@@ -20,7 +20,7 @@ import org.xbill.DNS.WireParseException;
  * <p>Only the data of PTR, SRV and NSEC records is interpreted. dnsjava's {@code Message} would
  * reject a whole message for one record that it cannot parse, which section 6.1 forbids.
  *
- * @param ednsBytes the payload size of the OPT record; zero without one
+ * @param ednsBytes the payload size of the OPT record, or zero if there is no OPT record
  */
 record MdnsMessage(
     int id, int flags, List<Question> questions, List<Entry> entries, int ednsBytes) {
@@ -34,7 +34,10 @@ record MdnsMessage(
   static final int TRUNCATED = 0x0200;
   static final int RECURSION_DESIRED = 0x0100;
 
-  /** Means "unicast response" in a question and "cache flush" in a record. */
+  /**
+   * The top bit of the class field, which means "unicast response" in a question and "cache flush"
+   * in a record.
+   */
   static final int CLASS_TOP_BIT = 0x8000;
 
   private static final int OPCODE_AND_RCODE = 0x780f;
@@ -115,7 +118,7 @@ record MdnsMessage(
     return (flags & flag) != 0;
   }
 
-  /** Returns the records that a query does not want to receive again (section 7.1). */
+  /** Returns the records that the querier does not want to receive again (section 7.1). */
   Set<LinkRecord> knownAnswers() {
     Set<LinkRecord> known = new HashSet<>();
     for (Entry entry : entries) {
@@ -127,7 +130,8 @@ record MdnsMessage(
   }
 
   /**
-   * Returns the records that a probe proposes, by name; empty for any other query (section 8.2).
+   * Returns the records that a probe proposes, keyed by name. The map is empty if the query is not
+   * a probe (section 8.2).
    */
   Map<Name, List<LinkRecord>> proposals() {
     Map<Name, List<LinkRecord>> proposals = new LinkedHashMap<>();

@@ -5,7 +5,7 @@ interface MdnsOutbox {
   /** Returns the largest packet that the link can carry without fragmentation. */
   int packetBytesMax();
 
-  /** Sends to the group of each address family that the link has. */
+  /** Sends a packet to the multicast group of each address family on the link. */
   void multicast(byte[] packet);
 
   /** Responds to a source in one of the link's subnets. */

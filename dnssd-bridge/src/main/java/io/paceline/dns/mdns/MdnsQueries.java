@@ -13,11 +13,11 @@ import java.util.random.RandomGenerator;
 import org.xbill.DNS.Name;
 
 /**
- * Decides which records answer a query, when they are sent, and whether by unicast (RFC 6762
- * sections 5.4 to 7.2). Not thread-safe.
+ * Decides which records answer a query, when they are sent, and whether they are sent by unicast
+ * (RFC 6762 sections 5.4 to 7.2). Not thread-safe.
  */
 final class MdnsQueries {
-  /** The limit on sources with a delayed response. Further sources get theirs without a delay. */
+  /** The limit on sources with a delayed response. Further sources are answered immediately. */
   static final int DELAYED_MAX = 32;
 
   private static final int SHARED_DELAY_MILLIS = 20;

@@ -145,8 +145,8 @@ final class MdnsResponder {
   }
 
   /**
-   * Skips the goodbyes for a lost name, which would remove the winner's identical records from
-   * caches.
+   * Skips the goodbyes for a lost name, because they would remove the winner's identical records
+   * from caches.
    */
   private void skipGoodbyes(Claim lost) {
     lost.uniqueRecords().forEach(cached::remove);

@@ -33,8 +33,8 @@ final class MemberQuery {
   private static final long ATTEMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
   /**
-   * The limit on responses that are read. It exceeds what a node uses, so the node reports its own
-   * limit first.
+   * The maximum number of responses to read. It is higher than the number that a node uses, so the
+   * node reaches and reports its own limit first.
    */
   private static final int MEMBERS_MAX = 2_048;
 

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where a packet came from.
  *
- * @param local the address for a unicast response to come from; null if the sender is in none of
+ * @param local the address from which to send a unicast response; null if the sender is in none of
  *     the link's subnets
  * @param direct whether the packet was sent to this host instead of the multicast group
  */

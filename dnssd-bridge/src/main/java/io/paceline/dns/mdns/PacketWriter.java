@@ -40,8 +40,8 @@ final class PacketWriter {
   private int flags;
 
   /**
-   * Whether a record did not fit. Nothing can follow then, because {@link #names} still points into
-   * that record.
+   * Whether a record did not fit. If so, nothing more can be added, because {@link #names} still
+   * points into that record.
    */
   private boolean full;
 
@@ -72,8 +72,8 @@ final class PacketWriter {
   }
 
   /**
-   * Returns the next probes for some names. All records of one name are in one packet (section
-   * 8.2).
+   * Returns the next probes for the given claims. All records of one name are in one packet
+   * (section 8.2).
    */
   static List<byte[]> probes(List<Claim> claims, int bytesMax) {
     PacketWriter packet = new PacketWriter(Kind.PROBE, bytesMax);

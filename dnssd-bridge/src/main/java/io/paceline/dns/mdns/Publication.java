@@ -20,7 +20,9 @@ record Publication(Name name, List<LinkRecord> records) {
     return name.labels() == LOCAL.labels() + 1;
   }
 
-  /** Returns the name for an attempt: {@code host-2} or {@code Instance (2)} for the second one. */
+  /**
+   * Returns the name for an attempt: {@code host-2} or {@code Instance (2)} for the second attempt.
+   */
   Name name(int attempt) {
     if (attempt == 1) {
       return name;

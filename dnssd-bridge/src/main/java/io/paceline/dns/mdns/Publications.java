@@ -39,7 +39,7 @@ final class Publications {
   /** The TXT data limit, chosen so that a probe with the longest names fits an Ethernet frame. */
   private static final int TEXT_BYTES_MAX = 1_200;
 
-  /** A label of a service type (RFC 6335 section 5.1), without its length limit of 15. */
+  /** A label of a service type (RFC 6335 section 5.1), without the RFC's 15-character limit. */
   private static final Pattern TYPE_LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,60}[a-z0-9])?");
 
   static final Name ALL_TYPES = Name.fromConstantString("_services._dns-sd._udp.local.");
@@ -180,8 +180,9 @@ final class Publications {
   }
 
   /**
-   * Returns whether this is the host's only address in its address family. All links count: two of
-   * them may be bridged, and different SRV records would then be a conflict (RFC 6762 section 14).
+   * Returns whether this is the host's only address in its address family. All links count, because
+   * two of them may be bridged, and different SRV records would then be a conflict (RFC 6762
+   * section 14).
    */
   private boolean isOnlyAddress(IpAddress ip) {
     List<IpAddress> family =

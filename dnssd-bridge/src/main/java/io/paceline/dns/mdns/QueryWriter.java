@@ -9,7 +9,7 @@ import javax.jmdns.impl.DNSRecord;
 /** Multicasts questions and then known answers, in as many packets as JmDNS needs for them. */
 final class QueryWriter {
   private interface Addition {
-    /** Adds this item to a packet, and throws if the packet is full. */
+    /** Adds this item to a packet, or throws if the packet is full. */
     void addTo(DNSOutgoing packet) throws IOException;
   }
 
@@ -26,8 +26,8 @@ final class QueryWriter {
   }
 
   /**
-   * Adds a known answer. If it needs another packet, the TC bit tells responders that more follow
-   * (RFC 6762 section 7.2).
+   * Adds a known answer. If the answer needs another packet, the TC bit tells responders that more
+   * follow (RFC 6762 section 7.2).
    */
   void addKnownAnswer(DNSRecord record) {
     add(out -> out.addAnswer(record, 0), MdnsMessage.TRUNCATED);

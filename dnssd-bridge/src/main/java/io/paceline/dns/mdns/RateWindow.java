@@ -21,7 +21,7 @@ final class RateWindow {
     times.addLast(now);
   }
 
-  /** Returns the earliest time for another event. */
+  /** Returns the earliest time at which another event is allowed. */
   long next(long now) {
     return times.size() < eventsMax ? now : Math.max(now, times.getFirst() + periodMillis);
   }

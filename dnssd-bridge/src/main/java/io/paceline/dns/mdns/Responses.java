@@ -49,7 +49,7 @@ final class Responses {
     }
   }
 
-  /** Multicasts as soon as the rate limit allows. */
+  /** Multicasts the records as soon as the rate limit allows. */
   void announce(long now, RecordGroup group) {
     due.merge(group, earliest(now, group, MULTICAST_INTERVAL_MILLIS), Math::min);
   }
@@ -78,7 +78,7 @@ final class Responses {
     return due.isEmpty() ? MdnsResponder.NEVER : Collections.min(due.values());
   }
 
-  /** Sends everything that is due, aggregated (section 6.4). */
+  /** Sends all records that are due, aggregated into shared packets (section 6.4). */
   void onDeadline(long now) {
     List<RecordGroup> answers =
         due.entrySet().stream().filter(e -> e.getValue() <= now).map(Map.Entry::getKey).toList();

@@ -11,8 +11,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The largest datagram that reaches a client without IP fragmentation, from the kernel's path MTU.
- * Available on Linux only. Owned by one event loop.
+ * Determines the largest datagram that can reach a client without IP fragmentation, using the
+ * kernel's path MTU. Available on Linux only. Owned by one event loop.
  */
 final class PacketSizes {
   /** The largest IPv6 payload on Linux loopback. IPv4 allows 20 more bytes. */

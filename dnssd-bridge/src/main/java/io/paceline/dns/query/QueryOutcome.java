@@ -13,11 +13,12 @@ public sealed interface QueryOutcome {
   /**
    * The response is ready.
    *
-   * @param response with its length prefix over TCP; valid until the processor's next call
+   * @param response the encoded response, including the length prefix if it is sent over TCP. It is
+   *     valid until the processor's next call
    */
   record Answered(WireBuffer response) implements QueryOutcome {}
 
-  /** No response is sent: the message is not a query. */
+  /** No response is sent, because the message is not a query. */
   record Dropped() implements QueryOutcome {}
 
   /** The response needs work that the processor cannot do. */

@@ -45,8 +45,8 @@ import org.xbill.DNS.Type;
  * <ol>
  *   <li>{@link #respond} parses the message, applies the rate limit and rejects invalid queries.
  *   <li>{@link #lookUp} takes the records from the cache. This path allocates nothing.
- *   <li>{@link #compute} takes them from the zones instead, or defers the query.
- *   <li>{@link #write} fits them into a response for this client.
+ *   <li>{@link #compute} takes the records from the zones instead, or defers the query.
+ *   <li>{@link #write} fits the records into a response for this client.
  * </ol>
  *
  * <p>A deferred query comes back through {@link #resume} or {@link #relay}.
@@ -141,8 +141,8 @@ public final class QueryProcessor {
   /**
    * Resumes a deferred query once its service has loaded or its host names have resolved.
    *
-   * @param mayWait whether to wait for further services or names that it refers to; otherwise they
-   *     are omitted
+   * @param mayWait whether to wait for further services or names that the query refers to;
+   *     otherwise they are omitted
    */
   public QueryOutcome resume(Deferred deferred, boolean mayWait, long nowEpochMillis) {
     if (deferred instanceof AwaitsLoad waiting) {
@@ -165,7 +165,7 @@ public final class QueryProcessor {
   /**
    * Relays a recursor's response, truncated to the client's size limit.
    *
-   * @param found null if no recursor responded
+   * @param found the recursor's response, or null if no recursor responded
    */
   public Answered relay(Forwarded forwarded, @Nullable Message found, long nowEpochMillis) {
     DnsQuery query = forwarded.query();

@@ -15,15 +15,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A cache of encoded responses by name and type. An entry is valid while its catalog data is
- * unchanged. Only names in the catalog are cached, so clients cannot fill it with invented ones.
- * Its memory is bounded. Thread-safe: entries are immutable and reads take no lock.
+ * unchanged. Only names in the catalog are cached, so clients cannot fill the cache with made-up
+ * names. Memory use is bounded. Thread-safe: entries are immutable and reads take no lock.
  *
  * <p>The table is 8-way set-associative, so it needs no rehashing or chaining. A full set evicts
  * one of its entries. At the memory limit, entries are evicted by the CLOCK (second chance)
  * algorithm.
  */
 public final class ResponseCache {
-  /** The maximum entry age. Only a cache miss tells the catalog that a service is still in use. */
+  /**
+   * The maximum entry age. Entries must expire, because only a cache miss tells the catalog that a
+   * service is still in use.
+   */
   private static final long AGE_MILLIS_MAX = 60_000;
 
   private static final int WAYS = 8;
@@ -104,7 +107,9 @@ public final class ResponseCache {
   private final AtomicReferenceArray<@Nullable Entry> slots = new AtomicReferenceArray<>(SLOTS);
   private final HeapAccount heap;
 
-  /** Guarded by this, as are all writes to the slots. */
+  /**
+   * The memory used by the entries. Guarded by this cache's lock, as are all writes to the slots.
+   */
   private long bytes;
 
   private int hand;
@@ -186,7 +191,10 @@ public final class ResponseCache {
     slots.setRelease(slot, entry);
   }
 
-  /** Returns the slot that holds the same query, or else the first free slot or the first slot. */
+  /**
+   * Returns the slot that holds the same query. If there is none, returns the first free slot, or
+   * the first slot if the set is full.
+   */
   private int slotOf(Entry entry) {
     int free = slot(entry.hash, 0);
     for (int way = WAYS - 1; way >= 0; way--) {

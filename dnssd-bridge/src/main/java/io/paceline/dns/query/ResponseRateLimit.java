@@ -20,9 +20,9 @@ import org.slf4j.LoggerFactory;
  * TC=1, so that a real client retries over TCP, which cannot be spoofed. The caller exempts TCP and
  * valid cookies. Owned by one event loop.
  *
- * <p>It stores no addresses. A keyed hash of the network chooses one of a fixed number of counters,
- * so its memory does not grow, and a client without the key cannot choose two networks that share a
- * counter. Networks that happen to share one are limited a little early.
+ * <p>The limiter stores no addresses. A keyed hash of the network chooses one of a fixed number of
+ * counters, so memory use does not grow, and a client without the key cannot choose two networks
+ * that share a counter. Networks that happen to share one are limited a little early.
  */
 public final class ResponseRateLimit {
 

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * servers give one client the same instances. Used by one event loop.
  *
  * <p>Addresses are multiplied by the golden ratio, and the fractional part is used. The offsets of
- * N neighbouring addresses then divide the instances into arcs of nearly equal length, whatever N
- * is [1]: each instance is given to nearly as many clients as any other. A hash would leave some
+ * N neighboring addresses then divide the instances into arcs of nearly equal length, whatever N is
+ * [1]: each instance is given to nearly as many clients as any other. A hash would leave some
  * instances with few clients.
  *
  * <p>[1] D. Knuth, "The Art of Computer Programming", volume 3, section 6.4, theorem S.

@@ -10,8 +10,8 @@ import java.util.List;
 
 /**
  * The catalog data that a cached response depends on. The response is valid until it expires or the
- * catalog replaces these objects. Catalogs replace a service's view exactly when the service
- * changes, so comparing references suffices.
+ * catalog replaces that data. Catalogs replace a service's view exactly when the service changes,
+ * so comparing references suffices.
  *
  * <p>A dependency holds no strong references to the catalog, because the cache counts only its own
  * bytes, and an entry whose name is not queried again stays until it is evicted.

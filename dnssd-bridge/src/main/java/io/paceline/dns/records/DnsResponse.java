@@ -11,7 +11,7 @@ import org.xbill.DNS.Record;
  *
  * @param rcode the response code
  * @param authoritative whether the name lies in one of our zones
- * @param aliases the CNAME records that lead from the question's name to that of the answer
+ * @param aliases the CNAME records that lead from the question's name to the answer's name
  * @param answers the records of the queried type
  * @param weights how often each answer should come first; empty if all are equal
  * @param limit the maximum number of answers per response
@@ -21,7 +21,7 @@ import org.xbill.DNS.Record;
  *     truncation drops the last ones
  * @param extendedError the extended error, or null
  * @param freshness the freshness of the catalog data that the response was made from
- * @param originBytes length of the zone's name, whose letter case the records repeat
+ * @param originBytes the length of the zone name. The records preserve that name's letter case
  * @param dependency the catalog state that the response is valid for; null if it must not be cached
  */
 public record DnsResponse(
@@ -42,7 +42,10 @@ public record DnsResponse(
     return error(rcode, extendedError, Freshness.CURRENT);
   }
 
-  /** Returns SERVFAIL, for a name that is missing while the catalog is stale or incomplete. */
+  /**
+   * Returns a SERVFAIL response for a name that is missing while the catalog is stale or
+   * incomplete.
+   */
   public static DnsResponse unknown(Freshness freshness) {
     return error(Rcode.SERVFAIL, null, freshness);
   }

@@ -9,7 +9,10 @@ import java.util.Arrays;
 
 /** An extended DNS error (RFC 8914), which gives EDNS clients more detail. Immutable. */
 public final class ExtendedError {
-  /** The text limit. A response with the longest question and all options still fits 512 bytes. */
+  /**
+   * The maximum text length, chosen so that a response with the longest question and all options
+   * still fits in 512 bytes.
+   */
   private static final int TEXT_BYTES_MAX = 150;
 
   private static final int NOT_READY_CODE = 14; // section 4.15
@@ -31,7 +34,7 @@ public final class ExtendedError {
   public static final ExtendedError NO_REACHABLE_AUTHORITY =
       new ExtendedError(NO_REACHABLE_AUTHORITY_CODE, "");
 
-  /** INFO-CODE and EXTRA-TEXT (section 2). Shared, so it must not be changed. */
+  /** INFO-CODE and EXTRA-TEXT (section 2). The array is shared, so it must not be changed. */
   public final byte[] data;
 
   private ExtendedError(int code, String text) {

@@ -27,7 +27,10 @@ public final class InstanceName {
   /** The attribute that sets a custom instance name. */
   public static final String ATTRIBUTE = "dnssd.name";
 
-  /** The meta key for a custom name. It takes precedence and is not included in the TXT record. */
+  /**
+   * The meta key for a custom name. It takes precedence over the attribute, and is not included in
+   * the TXT record.
+   */
   public static final String META = "dnssd-name";
 
   private static final int DIGEST_BYTES = 6;
@@ -75,7 +78,7 @@ public final class InstanceName {
     return Names.lowerCase(sent) + "." + entry.instance().transport().label();
   }
 
-  /** Returns the name that an instance gets if it is unique and short enough. */
+  /** Returns the name that an instance gets if that name is unique and short enough. */
   public static String requested(ServiceEntry entry) {
     ServiceInstance instance = entry.instance();
     String name =

@@ -20,7 +20,10 @@ public record IpAddress(Bytes bytes) {
   private static final int IPV4_BYTES = 4;
   private static final int IPV6_BYTES = 16;
 
-  /** Parses an address literal, or returns null for a host name. Never queries a resolver. */
+  /**
+   * Parses an address literal, or returns null if the text is a host name. Never queries a
+   * resolver.
+   */
   public static @Nullable IpAddress parse(String text) {
     byte[] bytes = NetUtil.createByteArrayFromIpAddressString(text);
     return bytes == null ? null : new IpAddress(Bytes.wrap(bytes));

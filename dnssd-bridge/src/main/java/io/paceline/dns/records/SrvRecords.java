@@ -14,7 +14,10 @@ public final class SrvRecords {
 
   private SrvRecords() {}
 
-  /** Creates an instance's SRV record. It is alone at its name, so the weight is not scaled. */
+  /**
+   * Creates an instance's SRV record. It is the only SRV record at its name, so the weight is not
+   * scaled.
+   */
   public static Record of(Name owner, long ttl, ServiceEntry entry, Name target) {
     int port = entry.instance().port();
     return new SRVRecord(owner, DClass.IN, ttl, PRIORITY, configuredWeight(entry), port, target);

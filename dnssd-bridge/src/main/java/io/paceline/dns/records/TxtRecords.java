@@ -68,8 +68,8 @@ public final class TxtRecords {
   }
 
   /**
-   * Reads the data of a TXT record. RFC 6763 section 6.4: strings without a key are ignored, as are
-   * truncated ones.
+   * Reads the data of a TXT record. Strings without a key are ignored (RFC 6763 section 6.4), as
+   * are truncated strings.
    */
   public static TxtAttributes attributes(byte[] text) {
     List<Attribute> attributes = new ArrayList<>();

@@ -9,7 +9,7 @@ import org.xbill.DNS.Name;
 
 /**
  * Caches the records of host names that are used as service addresses. Entries expire with their
- * TTL, but stay until they are evicted, in case no resolver responds. Owned by one event loop.
+ * TTL, but are kept until they are evicted, in case no resolver responds. Owned by one event loop.
  */
 public final class HostCache {
   static final int ENTRIES_MAX = 4_096;
@@ -45,7 +45,7 @@ public final class HostCache {
   }
 
   /**
-   * Looks up the external host names that one query needs in the cache, and records the misses.
+   * Searches the cache for the external host names that one query needs, and records the misses.
    * Used by one query.
    */
   public static final class Lookups {

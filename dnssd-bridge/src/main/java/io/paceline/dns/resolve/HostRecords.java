@@ -35,10 +35,13 @@ public record HostRecords(
 
   private static final long TTL_SECONDS_MAX = 86_400;
 
-  /** RFC 2308 section 7: how long a failure, or a negative response without a SOA, is cached. */
+  /**
+   * How long a failure, or a negative response without an SOA record, is cached (RFC 2308 section
+   * 7).
+   */
   private static final long FAILURE_SECONDS = 5;
 
-  /** RFC 8767 section 5: how long stale records are served after a failed refresh. */
+  /** How long stale records are served after a failed refresh (RFC 8767 section 5). */
   private static final long STALE_SECONDS = 30;
 
   /** The minimum cache time, which lets waiting queries use a response whose TTL is 0. */
@@ -47,7 +50,7 @@ public record HostRecords(
   /**
    * Extracts the records for the query from a response.
    *
-   * @param response null if no resolver responded
+   * @param response the resolver's response, or null if no resolver responded
    */
   static HostRecords of(HostQuery query, @Nullable Message response, long nowEpochMillis) {
     if (response == null) {

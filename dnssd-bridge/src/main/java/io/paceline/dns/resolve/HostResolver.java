@@ -70,8 +70,8 @@ public final class HostResolver {
   /**
    * Resolves host names.
    *
-   * @param done called once, when the cache has a result for each of them, or immediately if too
-   *     many queries are already waiting
+   * @param done called once, when the cache has a result for every name, or immediately if too many
+   *     queries are already waiting
    */
   public void resolve(Set<HostQuery> wanted, Runnable done) {
     if (waiting >= WAITING_MAX) {

@@ -38,9 +38,9 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.config.ResolvConfResolverConfigProvider;
 
 /**
- * Queries the configured or the system's resolvers in turn until one responds. It does not cache or
- * follow referrals. Each query has its own socket, so an attacker must guess the port as well as
- * the ID (RFC 5452). Owned by one event loop.
+ * Queries the configured resolvers, or else the system resolvers, in turn until one responds. It
+ * does not cache or follow referrals. Each query has its own socket, so an attacker must guess the
+ * port as well as the ID (RFC 5452). Owned by one event loop.
  */
 public final class Recursor {
   /** The limit on queries in progress, each of which holds a socket. */
@@ -78,7 +78,8 @@ public final class Recursor {
   }
 
   /**
-   * Reads {@code /etc/resolv.conf} on each call, because it changes when the host changes networks.
+   * Reads {@code /etc/resolv.conf} on each call, because the file changes when the host changes
+   * networks.
    */
   private static List<InetSocketAddress> systemServers() {
     var system = new ResolvConfResolverConfigProvider();

@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The address of a configured recursor. A host name is re-resolved in the background while it is in
- * use. Queries never wait for this, because the system resolver may point back at this server. A
- * failed lookup keeps the last address. Thread-safe.
+ * use. Queries never wait for that lookup, because the system resolver may point back at this
+ * server. A failed lookup keeps the last address. Thread-safe.
  */
 final class RecursorAddress {
   private static final Logger log = LoggerFactory.getLogger(RecursorAddress.class);
@@ -30,7 +30,7 @@ final class RecursorAddress {
   private volatile InetSocketAddress address;
   private volatile long lookedUpNanos;
 
-  /** Creates the address, and blocks for the first lookup. */
+  /** Creates the address, and blocks until the first lookup completes. */
   RecursorAddress(
       HostAndPort server,
       Function<HostAndPort, InetSocketAddress> resolver,

@@ -43,7 +43,7 @@ public final class SrvLookup {
    *
    * @param name the name to look up. Without a trailing dot, the search list of {@code
    *     /etc/resolv.conf} applies too
-   * @param server the name server to ask, or empty for those in {@code /etc/resolv.conf}
+   * @param server the name server to ask, or empty to use the servers in {@code /etc/resolv.conf}
    * @throws IllegalArgumentException if the name is malformed
    */
   public SrvLookup(String name, Optional<HostAndPort> server) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * descriptor of the same socket. Owned by the channel's event loop. Needs Netty 4.2.
  */
 final class BatchedUdpHandler extends UdpHandler {
-  /** The number of full batches after which the event loop's other sockets get their turn. */
+  /** The number of full batches after which the event loop's other sockets are served. */
   private static final int BATCHES_MAX = 8;
 
   private final DatagramBatch batch;

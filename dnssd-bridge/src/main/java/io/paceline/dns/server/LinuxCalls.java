@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Linux system calls that neither the JDK nor Netty exposes, bound by JNA if it is present (ADR
- * 13). Pointers are passed as longs to avoid allocation. Stateless.
+ * The Linux system calls that neither the JDK nor Netty exposes. They are bound through JNA if JNA
+ * is present (ADR 13). Pointers are passed as longs to avoid allocation. Stateless.
  */
 final class LinuxCalls {
   private static final Logger log = LoggerFactory.getLogger(LinuxCalls.class);
@@ -33,8 +33,8 @@ final class LinuxCalls {
   private static final long SHORTEST_SLICE_NANOS = 100_000;
 
   /**
-   * Whether JNA is usable. It is skipped if the application can be undeployed, because its cleaner
-   * thread would leak the class loader (ADR 103).
+   * Whether JNA is usable. JNA is not used if the application can be undeployed, because its
+   * cleaner thread would leak the class loader (ADR 103).
    */
   private static final boolean ARE_AVAILABLE =
       (IS_X86_64 || IS_AARCH64) && !Unloading.isPossible() && bind();
@@ -66,8 +66,8 @@ final class LinuxCalls {
   }
 
   /**
-   * Lets the calling thread preempt others when it wakes up, such as the JIT compilers. Its CPU
-   * share stays the same. Needs no privileges, and has no effect before Linux 6.12.
+   * Lets the calling thread preempt other threads, such as the JIT compiler threads, when it wakes
+   * up. Its CPU share stays the same. Needs no privileges, and has no effect before Linux 6.12.
    */
   static void requestShortTimeSlices() {
     ByteBuffer attributes = ByteBuffer.allocate(SCHED_ATTR_BYTES).order(ByteOrder.nativeOrder());

@@ -25,8 +25,8 @@ import java.util.List;
 
 /**
  * Opens the sockets of a server: one port for TCP and UDP, with a UDP socket for each event loop
- * where the transport can share a port. It opens either all of them or none. Thread-safe, but it
- * must not be called on an event loop, because it waits for them.
+ * where the transport can share a port. It opens either all of the sockets or none. Thread-safe,
+ * but it must not be called on an event loop, because it waits for the event loops.
  */
 final class Listeners {
   /** How many free TCP ports are tried, in case the same port is taken for UDP. */
@@ -45,8 +45,8 @@ final class Listeners {
 
   /**
    * A pooled allocator with 128 KiB chunks and no heap buffers. Netty's default is not used,
-   * because small programs set it to unpooled, which costs a server with many small messages a
-   * third of its time.
+   * because small programs set it to unpooled, which wastes a third of the time of a server that
+   * handles many small messages.
    */
   static final PooledByteBufAllocator BUFFERS =
       new PooledByteBufAllocator(true, 0, 1, 8_192, 4, 256, 64, false);
@@ -116,8 +116,8 @@ final class Listeners {
   }
 
   /**
-   * Binds TCP first. Its port is exclusive, so a second server fails instead of silently sharing
-   * the UDP queries.
+   * Binds TCP first. The TCP port is exclusive, so a second server fails instead of silently
+   * sharing the UDP queries.
    */
   private void openAll(InetSocketAddress wanted, List<Channel> opened) throws IOException {
     Channel tcp = bind(tcp(), wanted, Transport.TCP);
@@ -139,9 +139,10 @@ final class Listeners {
   }
 
   /**
-   * Returns the loops that get a UDP socket. Several can share a port if the kernel balances
-   * queries among them. An ephemeral port is never shared, because the kernel could also assign it
-   * to a client that uses SO_REUSEPORT, such as dig, which would then receive our queries.
+   * Returns the loops that get a UDP socket. Several sockets can share a port if the kernel
+   * balances queries among them. An ephemeral port is never shared, because the kernel could also
+   * assign that port to a client that uses SO_REUSEPORT, such as dig, which would then receive our
+   * queries.
    */
   private List<ServerLoop> udpLoops(int port) {
     return transport.isEpoll() && port < EPHEMERAL_PORT_MIN ? loops : loops.subList(0, 1);
@@ -183,7 +184,8 @@ final class Listeners {
   }
 
   /**
-   * Binds the wildcard socket without batching, or Netty would not report destination addresses.
+   * Binds the wildcard socket without batching, because Netty would otherwise not report
+   * destination addresses.
    */
   private Channel bindWildcard(WildcardSockets sockets, InetSocketAddress address)
       throws BindException {

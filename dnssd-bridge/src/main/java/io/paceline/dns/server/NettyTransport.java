@@ -96,8 +96,8 @@ public record NettyTransport(
   }
 
   /**
-   * Returns the group's loop through the interface, because in the classes {@code next} returns a
-   * type that Netty 4.1 lacks.
+   * Returns the group's loop through the interface, because the concrete classes' {@code next}
+   * returns a type that Netty 4.1 lacks.
    */
   private static EventLoop loopOf(EventLoopGroup group) {
     return group.next();

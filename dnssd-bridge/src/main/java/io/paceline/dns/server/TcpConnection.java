@@ -42,7 +42,10 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
     implements ConnectionSlots.Connection {
   private static final Logger log = LoggerFactory.getLogger(TcpConnection.class);
 
-  /** Pipelined responses are batched up to this size, as a write costs more than building one. */
+  /**
+   * Pipelined responses are batched up to this size, because a write costs more than building a
+   * response.
+   */
   private static final int BATCH_BYTES = 4_096;
 
   private final ServerLoop loop;
@@ -143,7 +146,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
     ctx.close();
   }
 
-  /** Answers complete queries while the channel is writable. */
+  /** Answers fully received queries while the channel is writable. */
   private void respondToAll(ChannelHandlerContext ctx) {
     if (responding) {
       return; // a flush below made the channel writable again: the loop will see it

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server behind {@code DnsServer}: its event loops, sockets and cache. A member uses it
- * directly, to move it to a new address and to read its counters. Thread-safe.
+ * The server behind {@code DnsServer}: its event loops, sockets and cache. A member uses this class
+ * directly, to move the server to a new address and to read the counters. Thread-safe.
  */
 public final class UnicastServer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(UnicastServer.class);
@@ -100,9 +100,9 @@ public final class UnicastServer implements AutoCloseable {
   }
 
   /**
-   * Moves the UDP and TCP listeners to another IP address, on the same port. Use it when the host
-   * gets a new address; a server that is bound to a wildcard does not need it. Open connections
-   * stay open.
+   * Moves the UDP and TCP listeners to another IP address, on the same port. Call this method when
+   * the host gets a new address; a server that is bound to a wildcard does not need to be rebound.
+   * Open connections stay open.
    *
    * @throws java.net.BindException if the server cannot listen on that address. Nothing is changed
    *     in that case

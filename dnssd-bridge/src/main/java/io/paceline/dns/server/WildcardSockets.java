@@ -30,9 +30,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>This class also handles the wildcard socket itself, which only receives queries sent to an
  * address without a socket: a new address, or one that belongs to this host by a route alone, such
- * as 127.0.0.53. It never responds. It opens a socket for the address, which answers the query.
- * Netty knows the address that a query was sent to for IPv4 on Linux only; elsewhere the query is
- * dropped, and the interfaces are listed again, so that the client's retry is answered.
+ * as 127.0.0.53. The wildcard socket never responds. Instead, this class opens a socket for the
+ * address, and that socket answers the query. Netty reports a query's destination address only for
+ * IPv4 on Linux; elsewhere the query is dropped, and the interfaces are listed again, so that the
+ * client's retry is answered.
  *
  * <p>Owned by one event loop.
  */

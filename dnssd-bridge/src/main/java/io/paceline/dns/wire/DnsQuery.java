@@ -65,12 +65,14 @@ public final class DnsQuery {
   int ednsVersion;
   boolean dnssecOk;
 
-  /** Where the COOKIE option's data begins; its length is 0 if there is none. */
+  /** The offset of the COOKIE option's data. The data length is 0 if the option is absent. */
   int cookieAt;
 
   int cookieBytes;
 
-  /** Where the client subnet option's data begins; its length is 0 if there is none. */
+  /**
+   * The offset of the client subnet option's data. The data length is 0 if the option is absent.
+   */
   int subnetAt;
 
   int subnetBytes;

@@ -113,7 +113,8 @@ public final class EdnsWriter {
   }
 
   /**
-   * Returns whether to send the keepalive option: on request, over TCP (RFC 7828 section 3.3.2).
+   * Returns whether to send the keepalive option, which is sent only if the client requested it
+   * over TCP (RFC 7828 section 3.3.2).
    */
   private static boolean keepsAlive(DnsQuery query) {
     return query.keepAlive && query.overTcp;

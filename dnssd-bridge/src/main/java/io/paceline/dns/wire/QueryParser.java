@@ -16,7 +16,10 @@ import org.xbill.DNS.Type;
  * still be answered with FORMERR, the right ID and the readable question.
  */
 public final class QueryParser {
-  /** Means that the message is dropped. Answering a response could start a loop between servers. */
+  /**
+   * The result for a message that must be dropped. Answering a response could start a loop between
+   * servers.
+   */
   public static final int DROP = -1;
 
   private static final int NAME_BYTES_MAX = 255;
@@ -93,7 +96,10 @@ public final class QueryParser {
     };
   }
 
-  /** Reads the question and hashes its name. Returns the offset after it, or {@link #BROKEN}. */
+  /**
+   * Reads the question and hashes its name. Returns the offset after the question, or {@link
+   * #BROKEN}.
+   */
   private static int readQuestion(DnsQuery query) {
     int size = query.size;
     int at = DnsQuery.HEADER_BYTES;

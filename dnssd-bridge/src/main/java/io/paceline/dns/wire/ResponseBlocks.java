@@ -13,8 +13,8 @@ import java.util.List;
  * RRset is usually the target of a record before it, and points there. Such pointers are patched
  * later.
  *
- * <p>The metadata of all blocks is in one array. An object per block would add a CPU cache miss
- * each, which is the main cost with thousands of cached responses.
+ * <p>The metadata of all blocks is in one array. Separate objects would add one CPU cache miss per
+ * block, and cache misses are the main cost with thousands of cached responses.
  */
 public final class ResponseBlocks {
   /**
@@ -66,15 +66,15 @@ public final class ResponseBlocks {
   final int authorities;
 
   /**
-   * The additional blocks for each answer, or -1 for none. They are written one array at a time, in
-   * answer order.
+   * The additional blocks for each answer, or -1 where an answer has none. They are written one
+   * array at a time, in answer order.
    */
   final int[][] phases;
 
   /** Additional blocks that don't belong to any answer. They are written last. */
   final int[] loose;
 
-  /** The offset of the SOA serial (the catalog's version); -1 without a SOA. */
+  /** The offset of the SOA serial (the catalog's version), or -1 if there is no SOA record. */
   final int serialAt;
 
   /**
@@ -156,7 +156,7 @@ public final class ResponseBlocks {
 
   /**
    * Returns the index of a block's first unpatched pointer, which is also the end of the previous
-   * block's.
+   * block's pointers.
    */
   int firstOpen(int block) {
     return index[block * FIELDS + FIRST_OPEN];

@@ -86,7 +86,10 @@ public final class ResponseEncoder {
         serialAt);
   }
 
-  /** Finds the end of an RRset. It is never split, as clients would treat a part as complete. */
+  /**
+   * Finds the end of an RRset. An RRset is never split, because clients would treat a partial set
+   * as complete.
+   */
   private static int endOfSet(List<Record> records, int from) {
     int to = from + 1;
     while (to < records.size() && records.get(from).sameRRset(records.get(to))) {
@@ -102,7 +105,10 @@ public final class ResponseEncoder {
     blocks.add(new Block(start, 1, Owner.SPELLED, List.of()));
   }
 
-  /** Encodes an RRset once per target, because a subset may include any one without the others. */
+  /**
+   * Encodes an RRset once per target, because a subset may include any one target without the
+   * others.
+   */
   private void set(List<Record> set, int answers) {
     List<Target> owners = targets.get(set.get(0).getName());
     if (owners == null) {
@@ -192,9 +198,9 @@ public final class ResponseEncoder {
   /**
    * Remembers the name that has just been written.
    *
-   * <p>As in Consul, the addresses of a host are repeated for each SRV answer that names it. RFC
-   * 2181 section 5.2 calls that superfluous, but HAProxy gives each address record to one server,
-   * and leaves a third instance on the same host without an address.
+   * <p>As in Consul, the addresses of a host are repeated for each SRV answer that names the host.
+   * RFC 2181 section 5.2 calls that superfluous, but HAProxy gives each address record to one
+   * server, and leaves a third instance on the same host without an address.
    */
   private void target(Name name, int at, int root) {
     List<Target> known = targets.computeIfAbsent(name, n -> new ArrayList<>());

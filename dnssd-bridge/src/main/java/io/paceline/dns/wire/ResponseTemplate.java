@@ -25,7 +25,7 @@ public class ResponseTemplate {
   /** Whether the name lies in one of our zones. */
   public final boolean authoritative;
 
-  /** The extended error for EDNS clients (RFC 8914); null for none. */
+  /** The extended error for EDNS clients (RFC 8914), or null if there is none. */
   public final @Nullable ExtendedError extendedError;
 
   /** The freshness of the catalog data that the response was made from. */
@@ -54,7 +54,7 @@ public class ResponseTemplate {
 
   /**
    * For small responses, the complete sections in every order, precomputed by {@link
-   * ResponseWriter}. They follow a subclass's prefix.
+   * ResponseWriter}. In the array, they follow the prefix that a subclass supplies.
    */
   public final byte[] arrangements;
 
@@ -73,7 +73,7 @@ public class ResponseTemplate {
   /**
    * Creates a template that stores a prefix ahead of the precomputed orderings.
    *
-   * @param before data that is always read together with them
+   * @param before data that is always read together with the orderings
    */
   public ResponseTemplate(DnsResponse response, ResponseBlocks blocks, byte[] before) {
     this.rcode = response.rcode();
@@ -123,8 +123,8 @@ public class ResponseTemplate {
   }
 
   /**
-   * Returns the first answer with the same cumulative weight. The later ones have weight 0, and are
-   * never drawn.
+   * Returns the first answer with the same cumulative weight as the given answer. Later answers
+   * with that cumulative weight have weight 0, and are never drawn.
    */
   private int firstOf(int found) {
     int at = found;

@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
  * Owned by one event loop, and allocates nothing once it has seen the largest response.
  *
  * <p>Records are shuffled for each response. The first is drawn by weight, and the rest follow at a
- * stride coprime to their count. This visits each once and needs only two random numbers.
+ * stride coprime to their count. This visits each record once and needs only two random numbers.
  *
  * <p>The set of records is stable. If a response cannot hold them all, a client gets those that
  * follow its {@code SubsetOffset}, in any order. This matters for clients such as HAProxy, which
@@ -19,7 +19,10 @@ public final class ResponseWriter {
   private static final int POINTER = 0xc000;
   static final int POINTER_MAX = 0x3fff;
 
-  /** Primes above any record count, so their remainders are coprime to it. */
+  /**
+   * Primes that are larger than any record count, so their remainders modulo the count are coprime
+   * to the count.
+   */
   private static final int[] STEPS = {
     1_000_003, 1_000_033, 1_000_037, 1_000_039, 1_000_081, 1_000_099, 1_000_117, 1_000_121
   };
@@ -32,7 +35,7 @@ public final class ResponseWriter {
 
   /**
    * A copy of the current response's blocks. A sequential copy runs at memory bandwidth; reading
-   * them in shuffled order would cause a CPU cache miss each.
+   * the blocks in shuffled order would cause one CPU cache miss per block.
    */
   private byte[] copy = new byte[512];
 
@@ -58,7 +61,7 @@ public final class ResponseWriter {
    * omitted.
    *
    * @param out holds a header and a question
-   * @param start where the header begins: offsets in a message count from there
+   * @param start the offset of the header, which offsets within the message are relative to
    * @param bytesMax the size limit for the header, question and sections
    * @param answersMax the maximum number of answers
    * @param serial the serial number for the SOA record, if there is one
@@ -102,7 +105,7 @@ public final class ResponseWriter {
   /**
    * Writes as many answers as fit in one response.
    *
-   * @param subsetOffset the start of this client's subset: {@code SubsetOffset}
+   * @param subsetOffset the start of this client's subset; see {@code SubsetOffset}
    */
   public void writeSubset(
       ResponseTemplate template,
@@ -155,9 +158,9 @@ public final class ResponseWriter {
   }
 
   /**
-   * Precomputes the sections in every possible order, concatenated and of equal length. Most
-   * responses are short and have few orders, so they can be copied whole. Empty if that would take
-   * too much memory or a serial must be patched.
+   * Precomputes the sections in every possible order, and concatenates the results, which all have
+   * the same length. Most responses are short and have few orders, so they can be copied whole. The
+   * array is empty if precomputing would take too much memory or a serial must be patched.
    */
   static byte[] arrangements(ResponseBlocks blocks) {
     int count = blocks.answers;

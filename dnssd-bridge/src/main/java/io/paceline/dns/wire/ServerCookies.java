@@ -7,8 +7,8 @@ import java.util.random.RandomGenerator;
 /**
  * DNS server cookies, which prove that a client's source address is not forged (RFC 7873, in the
  * interoperable form of RFC 9018). Holds the current secret and the one before it. Does not decide
- * what a missing or wrong cookie means. One per server, used by all its event loops: the secrets
- * are replaced as one immutable pair.
+ * what a missing or wrong cookie means. Each server has one instance, which its event loops can
+ * share because the secrets are replaced as one immutable pair.
  */
 public final class ServerCookies {
   static final int CLIENT_BYTES = 8;

@@ -35,8 +35,8 @@ record AddressRecords(Name owner, IpAddress ip, long ttl, boolean addsOtherFamil
   }
 
   /**
-   * Returns an address record, or an alias if the address is a host name. The list is empty if it
-   * is neither.
+   * Returns an address record, or an alias if the address is a host name. The list is empty if the
+   * address is neither an IP address nor a host name.
    */
   public static List<Record> of(Name owner, String address, long ttl) {
     IpAddress ip = IpAddress.parse(address);

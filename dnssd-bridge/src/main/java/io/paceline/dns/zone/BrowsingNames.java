@@ -45,7 +45,10 @@ final class BrowsingNames {
     this.policy = policy;
   }
 
-  /** The domain being browsed. It reports the freshness of the data it reads to the lookup. */
+  /**
+   * The domain being browsed. Whenever it reads data, it reports that data's freshness to the
+   * lookup.
+   */
   interface Domain {
     /** Returns the domain's name, in the letter case of the query. */
     Name name();
@@ -139,7 +142,9 @@ final class BrowsingNames {
     };
   }
 
-  /** Returns PTR records for the selected instances. Others can still be resolved by name. */
+  /**
+   * Returns PTR records for the selected instances. Other instances can still be resolved by name.
+   */
   private @Nullable NameRecords pointers(
       ServiceType type, Domain domain, Lookup lookup, Predicate<ServiceEntry> wanted) {
     Candidates candidates = domain.instances(type.service());
@@ -228,8 +233,8 @@ final class BrowsingNames {
   }
 
   /**
-   * The records of a service instance name: where it listens and its attributes (RFC 6763 sections
-   * 5 and 6).
+   * The records of a service instance name: the instance's endpoint and attributes (RFC 6763
+   * sections 5 and 6).
    *
    * @param owner the instance name
    * @param lookup provides the domain for the SRV target

@@ -59,7 +59,7 @@ final class CatalogIndex {
     return !indexes.byDatacenter.find(catalog.nodes(), Names.lowerCase(datacenter) + END).isEmpty();
   }
 
-  /** Returns whether some node's name ends in a dot and this text. */
+  /** Returns whether some node's name ends in a dot followed by this text. */
   boolean hasNodeBelow(String suffix) {
     return !indexes.byReversedName.find(catalog.nodes(), reverse("." + suffix)).isEmpty();
   }
@@ -124,7 +124,10 @@ final class CatalogIndex {
         END, Names.lowerCase(instance.service()), entry.node().name(), instance.id());
   }
 
-  /** Returns an index key prefixed with the address length, or an empty string for a host name. */
+  /**
+   * Returns an index key prefixed with the address length, or an empty string if the text is empty
+   * or a host name.
+   */
   private static String addressKey(String text, String owner) {
     IpAddress address = text.isEmpty() ? null : IpAddress.parse(text);
     return address == null ? "" : address.hex().length() + END + address.hex() + END + owner;
@@ -172,7 +175,8 @@ final class CatalogIndex {
     }
 
     /**
-     * Applies removals first, as a different sort order may report an element as added and removed.
+     * Applies removals first, because a different sort order may report an element as added and
+     * removed.
      */
     private SortedTree<String, T> apply(List<Difference<T>> changes, SortedTree<String, T> old) {
       SortedTree<String, T> tree = old;

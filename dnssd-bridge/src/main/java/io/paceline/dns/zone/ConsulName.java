@@ -6,17 +6,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A parsed name in Consul's grammar: {@code LABELS.KIND[.DATACENTER[.dc]]}. The kind is the
- * rightmost label that names one. Only the syntax is checked.
+ * rightmost label that names a kind. Only the syntax is checked.
  *
  * @param kind the type of lookup
- * @param labels the labels before the kind, leftmost first; none for the kind's own name
- * @param datacenter empty if the name has none
+ * @param labels the labels before the kind, leftmost first; empty if the name starts with the kind
+ * @param datacenter the datacenter, or empty if the name does not specify one
  */
 record ConsulName(Kind kind, List<String> labels, String datacenter) {
   enum Kind {
     /** {@code [TAG.]NAME.service} or {@code _NAME._TAG.service}. */
     SERVICE,
-    /** {@code _NAME._TAG} directly below the domain, which has no addresses. */
+    /** {@code _NAME._TAG} directly below the domain. Such a name has no addresses. */
     SERVICE_IMPLIED,
     /** {@code NAME.query} or {@code _NAME._tcp.query}: a prepared query. */
     QUERY,
@@ -33,8 +33,9 @@ record ConsulName(Kind kind, List<String> labels, String datacenter) {
   /**
    * Parses the labels before the domain.
    *
-   * @return null for an invalid name and for unsupported kinds: {@code connect}, {@code ingress},
-   *     {@code virtual}, and every namespace, partition and peer
+   * @return the parsed name, or null if the name is invalid or unsupported. The following are
+   *     unsupported: {@code connect}, {@code ingress}, {@code virtual}, and every namespace,
+   *     partition and peer
    */
   static @Nullable ConsulName parse(List<String> labels) {
     for (int i = labels.size() - 1; i >= 0; i--) {

@@ -31,7 +31,7 @@ import org.xbill.DNS.Type;
 final class ConsulZone implements Zone {
   private static final String ANY_TRANSPORT = "_tcp";
 
-  /** Consul's SRV priority. Linked datacenters follow it in failover order. */
+  /** Consul's SRV priority. Linked datacenters get the subsequent priorities, in failover order. */
   private static final int LOCAL_PRIORITY = 1;
 
   private final Name origin;
@@ -130,7 +130,8 @@ final class ConsulZone implements Zone {
   }
 
   /**
-   * Wraps a forwarded result. It is not cached, because the catalog cannot tell when it changes.
+   * Wraps a forwarded result. It is not cached, because the catalog cannot tell when the result
+   * changes.
    */
   private static Candidates forwarded(Lookup lookup, List<ServiceEntry> entries) {
     return new Candidates(entries, withoutRoundTrips(lookup), 0, null);

@@ -37,7 +37,7 @@ public final class DnsResponder {
   private final DnsConfig settings;
   private final String node;
 
-  /** Answers for the addresses that are in no configured reverse zone. */
+  /** The zone that answers queries for the addresses that are in no configured reverse zone. */
   private final ReverseZone anyAddress;
 
   /** The index of the most recently queried snapshot. */
@@ -208,7 +208,10 @@ public final class DnsResponder {
         targets.dependency);
   }
 
-  /** Answers ANY with all RRsets over TCP, but one over UDP to limit amplification (RFC 8482). */
+  /**
+   * Answers ANY with all RRsets over TCP, but with only one over UDP to limit amplification (RFC
+   * 8482).
+   */
   private List<Record> any(DnsQuestion question, NameRecords found) {
     List<Record> records = new ArrayList<>();
     for (int type : found.types()) {
@@ -280,10 +283,16 @@ public final class DnsResponder {
    * and leave our zones. Used by one query.
    */
   private final class Targets {
-    /** The most host names to resolve for an SRV response. Clients look up the rest themselves. */
+    /**
+     * The maximum number of host names to resolve for an SRV response. Clients look up the rest
+     * themselves.
+     */
     private static final int SERVERS_MAX = 100;
 
-    /** TTLs count down, so a response with upstream records is valid for a second. */
+    /**
+     * How long a response with upstream records is valid. It is only one second, because their TTLs
+     * count down.
+     */
     private static final long RESOLVED_MILLIS = 1_000;
 
     private final DnsQuestion question;
@@ -339,7 +348,8 @@ public final class DnsResponder {
     }
 
     /**
-     * Returns the addresses of SRV targets that have none among the additional records yet.
+     * Returns the addresses of SRV targets whose addresses are not among the additional records
+     * yet.
      *
      * @param servers records of any type
      */

@@ -54,7 +54,10 @@ final class HostNames {
     return !isDatacenter(name.datacenter(), lookup.index()) && linked(name, lookup) == null;
   }
 
-  /** Returns the linked datacenter in a name, or null. One in the gossip pool takes precedence. */
+  /**
+   * Returns the linked datacenter that a name specifies, or null if there is none. A datacenter in
+   * the gossip pool takes precedence over a linked one.
+   */
   @Nullable RemoteDatacenter linked(ConsulName name, Zone.Lookup lookup) {
     return linked(name.datacenter(), lookup);
   }
@@ -72,9 +75,9 @@ final class HostNames {
    * Returns an instance's SRV target, based on its own address if it has one and otherwise on its
    * node. The target is never an alias (RFC 2782).
    *
-   * <p>Unlike Consul, it uses a node's name only if that is a valid host name: Go's resolver fails
-   * for the whole service otherwise. Nor does it use a name that resolves to another address,
-   * because another node has the same name in DNS.
+   * <p>Unlike Consul, this method uses a node's name only if it is a valid host name, because Go's
+   * resolver would otherwise fail for the whole service. Nor does it use a name that resolves to
+   * another address, which happens if another node has the same name in DNS.
    *
    * @return null if the instance has no valid target name
    */
@@ -168,7 +171,7 @@ final class HostNames {
 
   /**
    * Looks up a node of a linked datacenter. Nodes arrive with their services, and another agent may
-   * have returned this name, so an unknown one starts a scan (rule X4).
+   * have returned this name, so an unknown name starts a scan (rule X4).
    */
   private @Nullable NameRecords remoteNode(
       String name, RemoteDatacenter remote, Zone.Lookup lookup) {

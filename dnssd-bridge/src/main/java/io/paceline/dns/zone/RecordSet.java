@@ -9,8 +9,8 @@ import org.xbill.DNS.Record;
 /**
  * An RRset (RFC 2181 section 5), together with its weights and additional records.
  *
- * @param records those of the requested type, or in their place the CNAME records to choose one
- *     from
+ * @param records the records of the requested type or, if the name is an alias, the CNAME records
+ *     from which one is chosen
  * @param weights how often each record comes first, relative to the others; empty if all are equal
  * @param additional the records that a client would query next, the most useful first
  */

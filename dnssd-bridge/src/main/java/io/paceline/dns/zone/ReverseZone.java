@@ -12,8 +12,9 @@ import org.xbill.DNS.PTRRecord;
 import org.xbill.DNS.Record;
 
 /**
- * A reverse zone that this server owns: the addresses of nodes and of services, and the browsing
- * domains for clients that look for them by their network (RFC 6763 section 11). Immutable.
+ * A reverse zone that this server owns. It serves the addresses of nodes and of services, and the
+ * browsing domains for clients that discover those domains from their network address (RFC 6763
+ * section 11). Immutable.
  */
 final class ReverseZone implements Zone {
   private final Name origin;

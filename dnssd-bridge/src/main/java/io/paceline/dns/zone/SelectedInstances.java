@@ -13,12 +13,12 @@ import java.util.stream.IntStream;
 
 /**
  * The instances that a response contains, and the weight of each in SRV records (RFC 2782).
- * Configured weights are used unchanged, as in Consul. If warm-up or zone preference reduces one,
- * all are scaled so that the greatest is 65,535: a weight of 1 cannot be halved, and HAProxy only
- * looks at the high byte.
+ * Configured weights are used unchanged, as in Consul. If warm-up or zone preference reduces any
+ * weight, all weights are scaled so that the greatest is 65,535, because a weight of 1 cannot be
+ * halved, and HAProxy only looks at the high byte.
  *
  * <p>Weight 0 is RFC 2782's last resort: such instances are returned with the others, with that
- * weight, so that clients decide; they are never listed first. Immutable.
+ * weight, so that clients can decide. These instances are never listed first. Immutable.
  *
  * <p>Instances are ordered by hash, because a client that gets only a subset of a large service
  * gets adjacent entries, and those should not all be in one rack. An instance that is added or

@@ -86,7 +86,10 @@ public final class ServiceLoads {
     }
   }
 
-  /** Returns the loads started since the last call, or null if there is nothing to wait for. */
+  /**
+   * Returns a future for the loads started since the last call, or null if there is nothing to wait
+   * for.
+   */
   public @Nullable CompletableFuture<Void> takePending() {
     CompletableFuture<Void> taken = pending;
     pending = null;

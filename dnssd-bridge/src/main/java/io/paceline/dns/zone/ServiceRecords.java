@@ -19,8 +19,8 @@ import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Type;
 
 /**
- * The records of a service under Consul's domain: the addresses of its instances, where each of
- * them listens, and their attributes. Used by one query.
+ * The records of a service under Consul's domain: the addresses, endpoints and attributes of its
+ * instances. Used by one query.
  */
 record ServiceRecords(
     Zone.Lookup lookup,
@@ -90,7 +90,8 @@ record ServiceRecords(
 
   /**
    * Returns an alias for each host name that is registered in place of an address. An alias must be
-   * alone at its name (RFC 1034 section 3.6.2), so one instance with an address suppresses them.
+   * the only record at its name (RFC 1034 section 3.6.2), so no aliases are returned if any
+   * instance has an IP address.
    */
   private RecordSet aliases() {
     Map<Name, Integer> sums = new LinkedHashMap<>();

@@ -22,7 +22,8 @@ import org.xbill.DNS.SRVRecord;
  * </pre>
  *
  * <p>The strings follow RFC 6763 section 6. If a key is duplicated, only the first value is
- * written, so an attribute cannot spoof the target or port, however a client parses the record.
+ * written, so an attribute cannot spoof the target or port, regardless of how a client parses the
+ * record.
  */
 final class ServiceTxt {
   private static final String TARGET = "srv-target";
@@ -71,7 +72,10 @@ final class ServiceTxt {
     }
   }
 
-  /** Adds tags as values, since they may contain any text. Meta is sorted so all servers agree. */
+  /**
+   * Adds the tags and meta. Tags are written as values because they may contain any text. Meta is
+   * sorted so that all servers return the same record.
+   */
   private void addTagsAndMeta(ServiceInstance instance) {
     List<String> tags = instance.tags();
     for (int i = 0; i < tags.size(); i++) {
@@ -80,7 +84,10 @@ final class ServiceTxt {
     new TreeMap<>(instance.meta()).forEach((key, value) -> addIfItFits(META_PREFIX + key, value));
   }
 
-  /** Adds a pair if it fits. It is never truncated, because a client could not detect that. */
+  /**
+   * Adds a key-value pair if it fits. A pair is never truncated, because a client could not detect
+   * the truncation.
+   */
   private void addIfItFits(String key, String value) {
     Bytes string = string(key, value);
     if (isKey(key)

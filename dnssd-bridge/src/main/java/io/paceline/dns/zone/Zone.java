@@ -15,7 +15,7 @@ interface Zone {
 
   /**
    * Returns the records for a name below the apex, or null if the catalog has no such name. The
-   * zone reports the freshness of all data that it reads to the lookup.
+   * zone reports to the lookup how fresh the data it read was.
    */
   @Nullable NameRecords find(Lookup lookup);
 
@@ -23,8 +23,8 @@ interface Zone {
    * The context for looking up one name.
    *
    * @param name the name as it appears in the query
-   * @param origin the zone's apex in the letter case of the question, which the targets in the
-   *     response repeat
+   * @param origin the zone's apex in the letter case of the question. Targets in the response use
+   *     the same case
    * @param labels the labels before the origin, leftmost first
    * @param catalog the snapshot to answer from
    * @param index the index of that snapshot
@@ -69,8 +69,8 @@ interface Zone {
     }
 
     /**
-     * Returns the result for a name that could have records, but has none in the catalog. Only
-     * current data shows that it is an empty non-terminal.
+     * Returns the result for a name that could have records, but has none in the catalog. The name
+     * is treated as an empty non-terminal only if the data is current.
      *
      * @param hasNamesBelow whether the catalog has names below it
      */

@@ -114,7 +114,10 @@ final class ZoneAuthority {
     return announced == null ? bound : announced;
   }
 
-  /** Returns the domain of the name server's name. Reverse zones have no hosts of their own. */
+  /**
+   * Returns the domain that contains the name server's host name. Reverse zones have no hosts of
+   * their own, so they use the primary domain.
+   */
   private Name serverDomain(Name origin) {
     return ReverseName.isBelowArpa(origin) ? domain : origin;
   }

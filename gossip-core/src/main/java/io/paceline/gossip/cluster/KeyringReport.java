@@ -45,14 +45,14 @@ public abstract class KeyringReport {
   public abstract Map<String, String> errors();
 
   /**
-   * Returns how many members have each key, by the key's base64 text. The map is populated only
-   * when keys are listed.
+   * Returns how many members have each key, indexed by the key's base64 text. The map is populated
+   * only when keys are listed.
    */
   public abstract Map<String, Integer> keyCounts();
 
   /**
-   * Returns how many members encrypt with each key, by the key's base64 text. The map is populated
-   * only when keys are listed.
+   * Returns how many members encrypt with each key, indexed by the key's base64 text. The map is
+   * populated only when keys are listed.
    */
   public abstract Map<String, Integer> primaryKeyCounts();
 

@@ -39,7 +39,10 @@ public abstract class Member {
   /** Returns the member's Serf status. */
   public abstract MemberStatus status();
 
-  /** Returns whether the member is suspected of having failed, and has not refuted that yet. */
+  /**
+   * Returns whether the member is suspected of having failed, and has not refuted the suspicion
+   * yet.
+   */
   public abstract boolean suspect();
 
   /**

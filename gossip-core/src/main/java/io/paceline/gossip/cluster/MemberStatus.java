@@ -13,7 +13,7 @@ public enum MemberStatus {
   /** The failure detector has declared the member dead. */
   FAILED;
 
-  /** Returns whether the member is alive or leaving, so that its services are shown. */
+  /** Returns whether the member is alive or leaving, in which case its services are shown. */
   public boolean isUp() {
     return this == ALIVE || this == LEAVING;
   }

@@ -3,10 +3,10 @@ package io.paceline.gossip.cluster;
 import java.net.InetSocketAddress;
 
 /**
- * Receives the events of the cluster. It is called one event at a time, in the order in which the
- * local node learned of them, and never on the event loop. Exceptions are logged; the listener
- * keeps receiving events. A slow listener does not delay other listeners; its events are coalesced
- * per member. Events that the executor rejects are delivered with the next event.
+ * Receives the events of the cluster. A listener is called with one event at a time, in the order
+ * in which the local node learned of them, and never on the event loop. Exceptions are logged; the
+ * listener keeps receiving events. A slow listener does not delay other listeners; its events are
+ * coalesced per member. Events that the executor rejects are delivered with the next event.
  */
 @FunctionalInterface
 public interface MembershipListener {

@@ -53,7 +53,7 @@ public abstract class Metric {
     BUCKET,
     /** The sum of all observations in the histogram with this name, in nanoseconds. */
     SUM_NANOS,
-    /** A duration at this moment, in nanoseconds. */
+    /** A current duration, in nanoseconds. */
     GAUGE_NANOS
   }
 }

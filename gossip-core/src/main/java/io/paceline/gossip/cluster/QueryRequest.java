@@ -27,8 +27,8 @@ public abstract class QueryRequest {
   public abstract List<String> nodeFilter();
 
   /**
-   * Returns the tag filters, each a tag with a regular expression. A targeted member matches all of
-   * them.
+   * Returns the tag filters. Each pairs a tag name with a regular expression, and a member must
+   * match all filters to be targeted.
    */
   public abstract List<Map.Entry<String, String>> tagFilters();
 
@@ -42,12 +42,12 @@ public abstract class QueryRequest {
   public abstract int relayFactor();
 
   /**
-   * Returns how long to wait for responses. If it is absent, the timeout is derived from the
-   * cluster size.
+   * Returns how long to wait for responses. If no timeout is set, it is derived from the cluster
+   * size.
    */
   public abstract Optional<Duration> timeout();
 
-  /** Returns a builder for a query to all members, with acknowledgements and an empty payload. */
+  /** Returns a builder for a query to all members, with acks enabled and an empty payload. */
   public static Builder builder(String name) {
     return new AutoValue_QueryRequest.Builder()
         .name(name)

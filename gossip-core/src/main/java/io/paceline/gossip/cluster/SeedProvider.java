@@ -12,7 +12,8 @@ import java.util.List;
  * and parts of a cluster that started separately merge later.
  *
  * <p>Include the node's own address. A node that finds only that address is the first of its
- * cluster, and is ready. After an empty list or an exception, it waits for a later call.
+ * cluster, and is ready. If the provider returns an empty list or throws, the node waits for a
+ * later call.
  *
  * <p>Each node makes one call at a time, on a thread that may block. After 30 seconds the call
  * counts as failed, and the thread is interrupted. The next call starts only when the previous one
@@ -22,7 +23,7 @@ import java.util.List;
 public interface SeedProvider {
   /**
    * Returns the current seeds, each as {@code HOST} or {@code HOST:PORT}. Malformed entries are
-   * skipped. If the list has more than 1,024 entries, that many are chosen at random.
+   * skipped. If the list has more than 1,024 entries, 1,024 of them are chosen at random.
    *
    * @param self the address that the node advertises, for a provider that publishes it
    * @throws Exception if the seeds are currently unavailable. The exception is logged once a

@@ -41,7 +41,10 @@ final class AnnouncedTags {
   private Map<String, String> reserved =
       new TreeMap<>(Map.of(CatalogProtocol.INCOMPLETE_TAG, "", CatalogProtocol.RESTART_TAG, ""));
 
-  /** Creates the tags. If they are invalid, {@code withFixedTags} throws and nothing is changed. */
+  /**
+   * Creates the tags. If a later update is invalid, {@code withFixedTags} throws and nothing is
+   * changed.
+   */
   AnnouncedTags(
       Map<String, String> own,
       UnaryOperator<Map<String, String>> withFixedTags,

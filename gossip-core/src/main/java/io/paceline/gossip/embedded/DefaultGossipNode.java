@@ -88,7 +88,7 @@ public final class DefaultGossipNode implements GossipNode {
   private final AnnouncedTags announcedTags;
   private final SharedThreads.Lease sharedThreads;
 
-  /** Whether gossip has started. Before that, a leave would notify no peer. */
+  /** Whether gossip has started. Until then, a leave would not reach any peer. */
   private volatile boolean gossiping;
 
   private DefaultGossipNode(GossipConfig config, NodeStore store, DatacenterLinks links)
@@ -413,8 +413,8 @@ public final class DefaultGossipNode implements GossipNode {
   }
 
   /**
-   * Returns the coordinates of this node and of all peers that have acked one of its pings, by
-   * name.
+   * Returns the coordinates of this node and of all peers that have acked one of its pings, keyed
+   * by member name.
    */
   public CompletableFuture<Map<String, Coordinate>> coordinates() {
     return driver.read(GossipEngine::coordinates);
@@ -450,8 +450,8 @@ public final class DefaultGossipNode implements GossipNode {
 
   /**
    * Returns messages for operators about gossip that was rejected in the last two minutes, because
-   * its sender has a different key or label. Any host can cause them, so unlike {@link #problems}
-   * they do not show that something is wrong with this node. Their wording may change.
+   * its sender has a different key or label. Any host can trigger these warnings, so unlike {@link
+   * #problems} they do not show that something is wrong with this node. Their wording may change.
    */
   public List<String> warnings() {
     return NodeProblems.warnings(driver);
@@ -461,7 +461,7 @@ public final class DefaultGossipNode implements GossipNode {
    * Returns a member's suspicion events, oldest first: suspicions with their source and
    * incarnation, missing acks, confirmations and refutations. Up to 32 events are kept for each of
    * the 256 most recently suspected members, even after they are removed. For the local member, the
-   * history shows what it refuted.
+   * history shows the suspicions that it refuted.
    */
   public CompletableFuture<List<SuspicionEvent>> suspicionHistory(String name) {
     requireNonNull(name, "name");

@@ -105,7 +105,7 @@ public abstract class GossipConfig {
    */
   public abstract Optional<InetSocketAddress> advertise();
 
-  /** Returns the interface or CIDR block in which the node follows address changes. */
+  /** Returns the interface or CIDR block that the node monitors for address changes. */
   public abstract Optional<String> network();
 
   /** Returns the members to join through. Their names are resolved again while the node runs. */
@@ -217,7 +217,7 @@ public abstract class GossipConfig {
   /**
    * Returns the tags that are announced to peers, given the node's own tags and those of its links.
    *
-   * @throws IllegalArgumentException if they are too large, or Consul would reject one
+   * @throws IllegalArgumentException if the tags are too large, or Consul would reject one of them
    */
   final Map<String, String> announced(Map<String, String> own, Map<String, String> linkTags) {
     Map<String, String> all =
@@ -441,8 +441,8 @@ public abstract class GossipConfig {
     }
 
     /**
-     * Sets the network interface or CIDR block, such as {@code eth0} or {@code 10.0.0.0/8}, in
-     * which the node follows changes of this host's address. This is the network from which {@code
+     * Sets the network interface or CIDR block, such as {@code eth0} or {@code 10.0.0.0/8}, that
+     * the node monitors for changes to this host's address. This is the network from which {@code
      * bind} was selected, or {@code advertise} if the node is bound to a wildcard. Default: none.
      */
     public abstract Builder network(String value);
@@ -507,9 +507,9 @@ public abstract class GossipConfig {
     }
 
     /**
-     * Sets several keys, with the primary key first. All keys decrypt, and the primary key
-     * encrypts. If the node has a data directory, later key rotations survive a restart, until
-     * different keys are configured here.
+     * Sets several keys, with the primary key first. All keys are used for decryption, and only the
+     * primary key is used for encryption. If the node has a data directory, later key rotations
+     * survive a restart, until different keys are configured here.
      */
     public abstract Builder keys(List<Bytes> value);
 
@@ -537,8 +537,8 @@ public abstract class GossipConfig {
     public abstract Builder allow(List<String> value);
 
     /**
-     * Sets whether the node may use a non-loopback address although it has no key, or although
-     * {@link #encryption} is not {@code REQUIRE}. Default: false.
+     * Sets whether the node may use a non-loopback address even if it has no key, or if {@link
+     * #encryption} is not {@code REQUIRE}. Default: false.
      */
     public abstract Builder allowUnencrypted(boolean value);
 
@@ -597,7 +597,7 @@ public abstract class GossipConfig {
      * Builds the configuration.
      *
      * @throws IllegalArgumentException if a setting is invalid or contradicts another; the message
-     *     names them
+     *     names the settings
      */
     public GossipConfig build() {
       join(List.copyOf(join()));

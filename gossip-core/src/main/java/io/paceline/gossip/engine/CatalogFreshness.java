@@ -24,8 +24,8 @@ public final class CatalogFreshness {
   static final Duration PAUSE = Duration.ofSeconds(10);
 
   /**
-   * If the cluster search takes this long, other peers may have joined through this node in the
-   * meantime.
+   * The duration after which a cluster search counts as long. By then, peers may have joined
+   * through this node.
    */
   private static final Duration LONG_SEARCH = Duration.ofSeconds(2);
 
@@ -129,8 +129,8 @@ public final class CatalogFreshness {
   }
 
   /**
-   * Returns whether to serve an incomplete catalog. A member that its seeds reject never does,
-   * which halts a rollout that has the wrong key.
+   * Returns whether to serve an incomplete catalog. A member that is rejected by its seeds never
+   * serves one, so that a rollout with the wrong key halts.
    */
   private boolean hasWaitedLongEnough(long nowNanos) {
     return search.isOlderThan(ClusterSearch.TIMEOUT, nowNanos)
@@ -139,7 +139,7 @@ public final class CatalogFreshness {
         && !stopped;
   }
 
-  /** Returns null if the catalog is current. */
+  /** Returns the reason why the catalog is not current, or null if it is current. */
   private @Nullable Problem problem(long nowNanos, boolean isolated) {
     if (stopped) {
       return Problem.STOPPED;

@@ -6,7 +6,8 @@ import java.util.stream.Collectors;
 
 /**
  * Decides whether a starting node is still looking for its cluster (rule F3). Until the search is
- * over, the node never reports that a service doesn't exist. {@link #decide} is the whole policy.
+ * over, the node never reports that a service doesn't exist. {@link #decide} contains the whole
+ * policy.
  */
 final class ClusterSearch {
   /** The search timeout. It covers four attempts by a peer that has this node as its seed. */
@@ -120,8 +121,8 @@ final class ClusterSearch {
 
   /**
    * Returns whether the ports of the missing members are closed. A timeout proves nothing, because
-   * a partition looks the same. A cluster may also run without its seeds, so closed seeds count
-   * only for a node that other members dial.
+   * a partition looks the same. A cluster may also run without its seeds, so closed seed ports
+   * count as evidence only if other members would dial this node.
    */
   private boolean noOtherMemberRuns(int peersUp) {
     if (previous.hadCluster()) {
@@ -132,8 +133,8 @@ final class ClusterSearch {
   }
 
   /**
-   * Returns the seed errors, as clauses to append to a message. It suggests a bootstrap only if no
-   * process runs at a seed, because that would otherwise start a second cluster.
+   * Returns the seed errors, as clauses to append to a message. The text suggests a bootstrap only
+   * if no process runs at a seed, because a bootstrap would otherwise start a second cluster.
    */
   String diagnosis() {
     return seeds.failures().stream().map(failure -> "; " + failure).collect(Collectors.joining())

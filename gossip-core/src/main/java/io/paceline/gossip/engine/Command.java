@@ -21,7 +21,9 @@ public sealed interface Command {
    */
   record ExpectCluster(boolean hasSeeds, PreviousRun previous) implements Command {}
 
-  /** Stop waiting for seeds and lost peers: the members that respond are the whole cluster. */
+  /**
+   * Stop waiting for seeds and lost peers, and treat the members that respond as the whole cluster.
+   */
   record Bootstrap() implements Command {}
 
   /** The engine is about to be stopped, so its last catalog must not claim to be current. */
@@ -97,7 +99,8 @@ public sealed interface Command {
   record Release() implements Command {}
 
   /**
-   * Wait until the peers have the local services; {@link EngineEvent.Acknowledged} reports it.
+   * Wait until the peers have the local services; {@link EngineEvent.Acknowledged} reports the
+   * result.
    *
    * @param token the owner's identifier for this wait
    */
@@ -127,10 +130,12 @@ public sealed interface Command {
    * List or change the keys of all members; {@link EngineEvent.KeysOperated} reports the result.
    *
    * @param token the owner's identifier for this operation
-   * @param key empty when listing keys
+   * @param key the key to operate on, or empty when listing keys
    */
   record OperateKeys(long token, KeyOperation operation, Bytes key) implements Command {}
 
-  /** Mark a failed member as left; with prune, remove it from all member lists. */
+  /**
+   * Mark a failed member as left. If prune is set, also remove the member from all member lists.
+   */
   record ForceLeave(String name, boolean prune) implements Command {}
 }

@@ -23,7 +23,7 @@ final class DeliveryGate {
     this.out = out;
   }
 
-  /** Returns false if the step was dropped at the limit. */
+  /** Defers a step. Returns false if the step was dropped because the queue is full. */
   boolean add(Runnable step) {
     if (next.size() == STEPS_MAX) {
       return false;

@@ -35,7 +35,7 @@ public abstract class EngineConfig {
   /** Returns the advertised address. */
   public abstract PeerAddress address();
 
-  /** Returns the local member's tags; the catalog's own tag is added. */
+  /** Returns the local member's tags. The engine adds the catalog's own tag to them. */
   public abstract Map<String, String> tags();
 
   /** Returns the timing of failure detection and gossip. */
@@ -43,13 +43,13 @@ public abstract class EngineConfig {
 
   public abstract SerfConfig serf();
 
-  /** Returns the addresses that members may have. */
+  /** Returns a predicate that tests whether a member's address is allowed. */
   public abstract Predicate<InetAddress> allowList();
 
   /** Returns whether the driver delivers only messages encrypted with a key of the cluster. */
   public abstract boolean authenticated();
 
-  /** Returns the catalog epoch of this node's previous run, 0 if unknown. */
+  /** Returns the catalog epoch of this node's previous run, or 0 if it is unknown. */
   public abstract long lastEpoch();
 
   /** Returns the wall-clock startup time. It is used only to limit forged Lamport times. */

@@ -21,7 +21,7 @@ public sealed interface EngineEvent {
   /**
    * A seed's address was tried.
    *
-   * @param error empty if the push/pull was merged
+   * @param error the error message, or empty if the push/pull was merged
    * @param pending how many other addresses of the seed have no result yet
    */
   record SeedTried(String seed, PeerAddress address, Optional<String> error, int pending)
@@ -39,7 +39,7 @@ public sealed interface EngineEvent {
   record TransportBlocked(String peer, PeerAddress to, Transport transport)
       implements EngineEvent {}
 
-  /** A seed lists the local address only: there is no peer to join yet. */
+  /** A seed lists only the local address, so there is no peer to join yet. */
   record SeedIsLocal(String seed) implements EngineEvent {}
 
   /** The leave broadcasts have finished or timed out. */

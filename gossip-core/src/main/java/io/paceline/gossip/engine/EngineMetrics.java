@@ -40,12 +40,16 @@ public record EngineMetrics(
   /**
    * A histogram of the round-trip times of direct pings.
    *
-   * @param atMost for each of {@link #BOUNDS_NANOS}, how many took no longer
-   * @param count how many there were
-   * @param sumNanos their total time
+   * @param atMost for each of {@link #BOUNDS_NANOS}, the number of round trips that did not exceed
+   *     that bound
+   * @param count the total number of round trips
+   * @param sumNanos the sum of all round-trip times
    */
   public record RoundTrips(List<Long> atMost, long count, long sumNanos) {
-    /** The bucket bounds: from 0.25 ms, as within a rack, to the WAN profile's probe timeout. */
+    /**
+     * The bucket bounds. They range from 0.25 ms, which is typical within a rack, to the WAN
+     * profile's probe timeout.
+     */
     public static final List<Long> BOUNDS_NANOS =
         List.of(
             250_000L,

@@ -24,7 +24,7 @@ import java.util.Set;
  * have already arrived are then read before any member is suspected.
  */
 public interface GossipEngine {
-  /** Starts the engine; must be the first input. */
+  /** Starts the engine. This call must be the first input. */
   void start(long nowNanos);
 
   /** Handles the messages of one packet; {@code from} is the datagram's source. */
@@ -43,7 +43,7 @@ public interface GossipEngine {
    * Executes a command.
    *
    * @throws IllegalArgumentException if the command is invalid; nothing is changed
-   * @throws IllegalStateException if it comes too late; nothing is changed
+   * @throws IllegalStateException if the command arrives too late; nothing is changed
    */
   void onCommand(long nowNanos, Command command);
 
@@ -53,7 +53,10 @@ public interface GossipEngine {
   /** Runs the timers that are due. A late call is safe; an early call does nothing. */
   void onDeadline(long nowNanos);
 
-  /** Returns when {@link #onDeadline} is next due, {@link Long#MAX_VALUE} if never. */
+  /**
+   * Returns when {@link #onDeadline} is next due, or {@link Long#MAX_VALUE} if no timer is
+   * scheduled.
+   */
   long nextDeadline();
 
   /**
@@ -76,7 +79,10 @@ public interface GossipEngine {
   /** Returns the current counters and queue lengths. */
   EngineMetrics metrics();
 
-  /** Returns the coordinates of this member and of all peers that acked its pings, by name. */
+  /**
+   * Returns the coordinates of this member and of all peers that acked its pings, keyed by member
+   * name.
+   */
   Map<String, Coordinate> coordinates();
 
   /** Returns the keys of {@link #coordinates}. The same instance is returned until they change. */

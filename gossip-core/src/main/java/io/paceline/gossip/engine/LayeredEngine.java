@@ -53,8 +53,8 @@ import org.jspecify.annotations.Nullable;
 public final class LayeredEngine implements GossipEngine {
 
   /**
-   * The limit on direct and indirect pings in one packet. Peers send one, and a packet full of them
-   * would cause hundreds of acks.
+   * The limit on direct and indirect pings in one packet. Peers normally send only one, and a
+   * packet full of pings would cause hundreds of acks.
    */
   private static final int PINGS_MAX = 16;
 
@@ -88,7 +88,7 @@ public final class LayeredEngine implements GossipEngine {
 
   /**
    * @param random the engine's only source of randomness
-   * @param keys null if nothing is encrypted
+   * @param keys the key manager, or null if gossip is not encrypted
    */
   public LayeredEngine(
       EngineConfig config,
@@ -226,7 +226,10 @@ public final class LayeredEngine implements GossipEngine {
     }
   }
 
-  /** Returns the response to a message on a stream; empty if there is none. */
+  /**
+   * Handles a user message. Returns the response to send on its stream, or an empty body if there
+   * is no response.
+   */
   private Bytes onUserMessage(long nowNanos, @Nullable PeerAddress from, Bytes body) {
     if (!body.isEmpty() && body.at(0) == CatalogProtocol.FIRST_BYTE) {
       return catalog.onMessage(nowNanos, from, body);

@@ -3,9 +3,12 @@ package io.paceline.gossip.engine;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.SwimOutbox;
 
-/** The output of the whole engine; the contract is that of {@link SwimOutbox}. */
+/** The output of the whole engine. It follows the same contract as {@link SwimOutbox}. */
 public interface Outbox extends SwimOutbox {
-  /** Report an event to the node's owner. Its code must run elsewhere, never within this call. */
+  /**
+   * Report an event to the node's owner. The owner's code must run elsewhere, never within this
+   * call.
+   */
   void event(EngineEvent event);
 
   /**

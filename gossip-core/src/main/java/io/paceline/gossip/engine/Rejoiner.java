@@ -15,16 +15,16 @@ import java.util.random.RandomGenerator;
 
 /**
  * Rejoins the cluster of the previous run without a seed (Serf: rejoin from the snapshot). It pings
- * each remembered peer until that name is a member; then the Serf layer takes over. Only a peer
- * that acks is joined, because its address may now belong to another cluster.
+ * each remembered peer until a member with that name is known; then the Serf layer takes over. Only
+ * a peer that acks is joined, because its address may now belong to another cluster.
  *
- * <p>Without alive peers it pings a few every {@link #INTERVAL_ALONE}. After a total outage the
- * first node to return reaches no peer, but later ones ping it. With alive peers it pings one every
- * {@link #INTERVAL_WITH_PEERS}, because two halves of a cluster may have restarted separately. All
- * delays are jittered between 50 and 100 %.
+ * <p>While no peer is alive, it pings a few former peers every {@link #INTERVAL_ALONE}. After a
+ * total outage the first node to return reaches no peer, but later ones ping it. Once a peer is
+ * alive, this node pings one former peer every {@link #INTERVAL_WITH_PEERS}, because two halves of
+ * a cluster may have restarted separately. All delays are jittered between 50 and 100 %.
  *
- * <p>A node that has left may have been moved to another cluster, and must not merge the two. It
- * pings its former peers only while its seeds have led to no peer.
+ * <p>A node that has left may have been moved to another cluster, and must not merge the two
+ * clusters. It pings its former peers only while its seeds have led to no peer.
  */
 final class Rejoiner {
   static final Duration INTERVAL_ALONE = Duration.ofSeconds(8);

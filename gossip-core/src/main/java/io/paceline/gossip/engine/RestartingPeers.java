@@ -6,9 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The peers that have announced a restart, and until when they are not probed (rule S4). The
- * announcement is a tag, so the restarted process withdraws it with its first alive message.
- * Confined to the engine's thread.
+ * Tracks the peers that have announced a restart, so that they are not probed during their grace
+ * period (rule S4). The announcement is a tag, so the restarted process withdraws it with its first
+ * alive message. Confined to the engine's thread.
  */
 public final class RestartingPeers {
   /** Limits how long a forged or mistaken tag can hide a crash. */

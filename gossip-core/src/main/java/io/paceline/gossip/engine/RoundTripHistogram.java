@@ -10,7 +10,7 @@ import java.util.List;
 final class RoundTripHistogram {
   private static final List<Long> BOUNDS = EngineMetrics.RoundTrips.BOUNDS_NANOS;
 
-  /** The last bucket is for times beyond every bound. */
+  /** The count for each bucket. The last bucket counts the times that exceed the highest bound. */
   private final long[] cells = new long[BOUNDS.size() + 1];
 
   private long sumNanos;

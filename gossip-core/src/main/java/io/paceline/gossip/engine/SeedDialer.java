@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Dials the addresses of seeds, and joins through them with a push/pull. A dial waits for the
- * previous one only if that is transferring data, because a connection that was opened while the
- * network was partitioned hangs until its timeout, and TCP's own retries back off. The halves of a
- * partition thus merge within ten seconds after it heals.
+ * previous one only if that dial is transferring data. The reason is that a connection that was
+ * opened while the network was partitioned hangs until its timeout, and TCP's own retries back off.
+ * The halves of a partition thus merge within ten seconds after it heals.
  *
  * <p>The address of a member that has failed or left may have been given to a member of another
  * cluster, and a push/pull would merge the two clusters. So the former member is first pinged by
@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  *       record has expired from all DNS caches, or
  *   <li>the seed is an IP address, and the process there knows a member of this cluster, or is
  *       found alone twice. It is then the former member's successor under a new name. An empty
- *       push/pull reveals this: it gets a normal response, but discloses no member.
+ *       push/pull is used for this check, because it gets a normal response without disclosing any
+ *       member.
  * </ul>
  */
 final class SeedDialer {
@@ -127,7 +128,7 @@ final class SeedDialer {
   private final Map<PeerAddress, Target> targets = new HashMap<>();
 
   /**
-   * Creates a dialer. {@code tried} receives each dialed address with the error, which is empty if
+   * Creates a dialer. {@code tried} receives each dialed address and its error, which is empty if
    * the push/pull succeeded.
    */
   SeedDialer(
@@ -145,7 +146,7 @@ final class SeedDialer {
     return address.ip().isLoopbackAddress();
   }
 
-  /** Returns whether an alive member, or a suspect one, has the address. */
+  /** Returns whether the address belongs to an alive or suspect member. */
   boolean isAliveMember(PeerAddress address) {
     SwimMember member = memberAt(address);
     return member != null && member.state().isUp();

@@ -28,14 +28,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>While a seed leads to no peer it is resolved and dialed every {@link #RETRY}. The first few
  * retries come sooner, because nodes that start together, as after a power outage, miss their seeds
- * only by a moment. Once it leads to a peer, or lists the local address only, its name is resolved
- * every {@link #REFRESH}, and less often in a large cluster. All waits are jittered, so that many
- * nodes do not dial one seed at once.
+ * only by a moment. Once a seed leads to a peer, or lists the local address only, its name is
+ * resolved every {@link #REFRESH}, and less often in a large cluster. All waits are jittered, so
+ * that many nodes do not dial one seed at once.
  *
  * <p>Each seed has one timer, so an idle member with a working seed rarely wakes.
  *
- * <p>In a {@linkplain SeedKind#SHARED_LIST shared list}, an address that could not be joined counts
- * as another cluster's. It does not delay readiness, and is retried with the longer backoff.
+ * <p>In a {@linkplain SeedKind#SHARED_LIST shared list}, an address that could not be joined is
+ * assumed to belong to another cluster. It does not delay readiness, and is retried with the longer
+ * backoff.
  */
 final class SeedJoiner {
   static final Duration RETRY = Duration.ofSeconds(5);
@@ -61,7 +62,10 @@ final class SeedJoiner {
     final SeedKind kind;
     final Backoff backoff = Backoff.withoutJitter(FIRST_RETRY, RETRY);
 
-    /** The timer while the seed is settled. Otherwise a retry is scheduled. */
+    /**
+     * The refresh timer, which is set only while the seed is settled. For an unsettled seed, a
+     * retry is scheduled instead.
+     */
     DeadlineQueue.@Nullable Timer refresh;
 
     List<PeerAddress> addresses = List.of();
@@ -70,7 +74,7 @@ final class SeedJoiner {
     /** Whether the attempt that {@link #join} began has no result yet. */
     boolean trying;
 
-    /** Why the last attempt failed; empty if it did not. */
+    /** The reason why the last attempt failed, or empty if it did not fail. */
     Optional<String> failure = Optional.empty();
 
     long askedNanos;
@@ -119,7 +123,7 @@ final class SeedJoiner {
     return seeds.values().stream().anyMatch(seed -> seed.trying);
   }
 
-  /** Returns why the first few of the failing seeds could not be joined. */
+  /** Returns the error messages of the first few seeds that could not be joined. */
   List<String> failures() {
     return seeds.values().stream()
         .flatMap(seed -> seed.failure.stream())
@@ -135,7 +139,8 @@ final class SeedJoiner {
   }
 
   /**
-   * Returns whether there are seeds, and each shows that this node is the only one of its cluster.
+   * Returns whether there are seeds, and each shows that this node is the only member of its
+   * cluster.
    */
   boolean listOnlyLocal() {
     return !seeds.isEmpty() && seeds.values().stream().allMatch(this::listsOnlyLocal);
@@ -231,7 +236,9 @@ final class SeedJoiner {
             .anyMatch(address -> dialer.isPeer(nowNanos, address));
   }
 
-  /** Resumes the retries of the seeds that are no longer settled, as after the loss of a member. */
+  /**
+   * Resumes retrying the seeds that are no longer settled, for example after a member has failed.
+   */
   void retryUnsettled(long nowNanos) {
     seeds.forEach(
         (name, seed) -> {
@@ -299,7 +306,7 @@ final class SeedJoiner {
     }
   }
 
-  /** Picks a few addresses of a long list at random, so that dead ones cannot starve the rest. */
+  /** Picks a few addresses from a long list at random, so that dead ones cannot starve the rest. */
   private List<PeerAddress> chosen(Seed seed, List<PeerAddress> others) {
     List<PeerAddress> missing = new ArrayList<>(others);
     missing.removeIf(dialer::isAliveMember);

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A block of IP addresses, {@code 10.0.0.0/8} or {@code fd00::/8} (RFC 4632). An IPv4 address
- * matches only IPv4 blocks, even in its IPv4-mapped IPv6 form. Immutable.
+ * A block of IP addresses, such as {@code 10.0.0.0/8} or {@code fd00::/8} (RFC 4632). An IPv4
+ * address matches only IPv4 blocks, even in its IPv4-mapped IPv6 form. Immutable.
  *
  * @param network the first address of the block
  * @param prefix the prefix length in bits

@@ -33,9 +33,9 @@ public final class LocalAddress {
   private LocalAddress() {}
 
   /**
-   * Parses a bind or advertise address in any form of {@link HostAndPort#parseLocal}. The host may
-   * also be a template for {@link #find}; {@code :PORT} stands for all addresses of this host, of
-   * both families where it has both.
+   * Parses a bind or advertise address in any form accepted by {@link HostAndPort#parseLocal}. The
+   * host may also be a template for {@link #find}; {@code :PORT} stands for all addresses of this
+   * host, including both IPv4 and IPv6 if the host supports them.
    *
    * @throws IllegalArgumentException if the text is malformed
    * @throws BindException if this host has no such address at the moment
@@ -84,9 +84,9 @@ public final class LocalAddress {
   /**
    * Resolves a template to an address, preferring IPv4.
    *
-   * @param template an IP address; a block like {@code 10.0.0.0/8}, for the host's address in it;
-   *     the name of a network interface, for its address; or a host name, resolved to an address of
-   *     this host if possible
+   * @param template an IP address; a block like {@code 10.0.0.0/8}, which selects this host's
+   *     address in that block; the name of a network interface, which selects that interface's
+   *     address; or a host name, resolved to an address of this host if possible
    * @throws IllegalArgumentException if a block is malformed
    * @throws BindException if there is no such address at the moment; the message lists the host's
    *     addresses
@@ -160,8 +160,8 @@ public final class LocalAddress {
   }
 
   /**
-   * Returns the interface or CIDR block named in an argument of {@link #parse}; absent if it names
-   * neither.
+   * Returns the interface or CIDR block named in an argument of {@link #parse}, or empty if the
+   * argument names neither.
    */
   public static Optional<String> network(String text) throws IOException {
     String host = isBarePort(text) ? "" : HostAndPort.parseLocal(text, 0).host();
@@ -172,7 +172,8 @@ public final class LocalAddress {
   }
 
   /**
-   * Returns this host's name; absent if it cannot be found. Except on Linux, it may block for DNS.
+   * Returns this host's name, or empty if it cannot be determined. On systems other than Linux,
+   * this method may block on a DNS lookup.
    */
   public static Optional<String> hostName() {
     // The JDK method fails unless the name resolves.

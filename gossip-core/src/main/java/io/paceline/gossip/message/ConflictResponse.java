@@ -4,11 +4,12 @@ import io.paceline.common.collect.OrderedMap;
 import java.util.Map;
 
 /**
- * A member's response to Serf's name conflict query: the member that it knows by that name. An
- * unknown name is nil on the wire and an empty {@code Optional} in Java.
+ * A member's response to Serf's name conflict query. It describes the member that the responder
+ * knows by the disputed name. An unknown name is nil on the wire and an empty {@code Optional} in
+ * Java.
  *
- * @param name the name in question
- * @param address where its owner listens
+ * @param name the disputed name
+ * @param address the address of the name's owner
  * @param tags the owner's tags
  * @param status Serf's status code: 0 none, 1 alive, 2 leaving, 3 left, 4 failed
  * @param versions the owner's protocol versions

@@ -7,8 +7,8 @@ import java.util.List;
  *
  * @param result whether the operation succeeded
  * @param message the error or a remark; may be empty
- * @param keys all keys in base64, only in answers to a listing
- * @param primaryKey the one in use, in base64, only in answers to a listing, else empty
+ * @param keys all keys in base64; empty unless the query lists keys
+ * @param primaryKey the key used for encryption, in base64; empty unless the query lists keys
  */
 public record KeyResponse(boolean result, String message, List<String> keys, String primaryKey) {
   public KeyResponse {

@@ -9,16 +9,16 @@ public sealed interface Message {
   MessageType type();
 
   /**
-   * A direct probe (SWIM's ping). The ack goes to {@code source} where one is given, else to the
-   * sender of the datagram.
+   * A direct probe (SWIM's ping). The ack goes to {@code source} if that is set, and otherwise to
+   * the sender of the datagram.
    *
-   * @param seqNo copied into the ack
-   * @param node the intended recipient's name; empty is accepted by any member
+   * @param seqNo the sequence number, which is copied into the ack
+   * @param node the intended recipient's name; if it is empty, any member accepts the ping
    * @param sourceNode the sender's name, empty if unknown
    * @param source where the ack should go
    * @param target if present, only a process that advertises this address acks. This field is a
    *     Paceline extension; other members ignore it and ack by name alone
-   * @param watch whether the stream of this ping is to stay open after the ack; also a Paceline
+   * @param watch whether the stream of this ping should stay open after the ack; also a Paceline
    *     extension
    */
   record Ping(
@@ -51,8 +51,8 @@ public sealed interface Message {
 
     /**
      * Returns whether the sender advertises an IP address other than the datagram's source.
-     * Addresses of different families are not compared: a dual-stack host uses the receiver's
-     * address family.
+     * Addresses of different families are not compared, because a dual-stack host uses the
+     * receiver's address family.
      */
     public boolean advertisesOtherIp(PeerAddress from) {
       return source != null
@@ -64,12 +64,12 @@ public sealed interface Message {
   /**
    * A request to probe a third member (SWIM's ping-req).
    *
-   * @param seqNo the requester's number, the same as in its direct ping
+   * @param seqNo the requester's sequence number, the same as in its direct ping
    * @param target address of the member to probe; port 0 stands for the receiver's own port
    * @param node the target's name
-   * @param nack whether the requester wants a nack when no ack came in time
+   * @param nack whether the requester wants a nack if no ack arrives in time
    * @param sourceNode the requester's name, empty if unknown
-   * @param source where the answer should go
+   * @param source where the response should go
    */
   record IndirectPing(
       long seqNo,
@@ -89,12 +89,13 @@ public sealed interface Message {
    * The response to a ping. Its last two fields are Paceline extensions, which other
    * implementations ignore.
    *
-   * @param seqNo copied from the ping
+   * @param seqNo the ping's sequence number
    * @param payload Serf's network coordinate, empty over TCP and in forwarded acks
-   * @param seen where the ping came from, if that is not the IP address that its sender advertises
-   *     and the sender is not an alive member here: it may not be reachable there
-   * @param uptimeMillis how long the process has been running; only in the ack of a ping with a
-   *     {@link Ping#target}, else 0
+   * @param seen the ping's source address. It is set only if the sender advertises a different IP
+   *     address and is not known to be alive, because the advertised address may then be
+   *     unreachable
+   * @param uptimeMillis how long the process has been running. It is set only when acking a ping
+   *     with a {@link Ping#target}, and is 0 otherwise
    */
   record Ack(long seqNo, Bytes payload, @Nullable PeerAddress seen, long uptimeMillis)
       implements Message {
@@ -111,10 +112,10 @@ public sealed interface Message {
   }
 
   /**
-   * The response of a peer that was asked for an indirect ping and got no ack in time: the peer is
-   * healthy, the target may not be (Lifeguard).
+   * The response of a peer that was asked for an indirect ping and got no ack in time. It shows
+   * that the peer is healthy, although the target may not be (Lifeguard).
    *
-   * @param seqNo the requester's number
+   * @param seqNo the requester's sequence number
    */
   record Nack(long seqNo) implements Message {
     @Override
@@ -129,8 +130,8 @@ public sealed interface Message {
    * @param incarnation the suspected incarnation
    * @param node the suspect
    * @param from the suspecting member
-   * @param crash whether it is a crash report: the watch of {@code from} broke before its pings
-   *     failed. This field is a Paceline extension
+   * @param crash whether this is a crash report, which means that the crash watch held by {@code
+   *     from} broke before its pings failed. This field is a Paceline extension
    */
   record Suspect(long incarnation, String node, String from, boolean crash) implements Message {
     /** Creates an ordinary suspicion. */
@@ -147,11 +148,12 @@ public sealed interface Message {
   /**
    * Announces that a member is alive, with its address and metadata.
    *
-   * @param incarnation at least 1 to have any effect
+   * @param incarnation the member's incarnation, which must be at least 1 to have any effect
    * @param node the member's name
-   * @param address where it listens; port 0 stands for the receiver's own port
-   * @param meta its tags, encoded; at most 512 bytes
-   * @param versions the protocol versions that it speaks
+   * @param address the address that the member listens on; port 0 stands for the receiver's own
+   *     port
+   * @param meta the member's encoded tags, at most 512 bytes
+   * @param versions the protocol versions that the member speaks
    */
   record Alive(long incarnation, String node, PeerAddress address, Bytes meta, Versions versions)
       implements Message {
@@ -162,9 +164,9 @@ public sealed interface Message {
   }
 
   /**
-   * Declares a member dead, or announces that it leaves.
+   * Declares a member dead, or announces that it is leaving.
    *
-   * @param incarnation the incarnation that it refers to
+   * @param incarnation the incarnation that this message refers to
    * @param node the dead member
    * @param from the declaring member; equal to {@code node} for a graceful leave
    */
@@ -185,7 +187,7 @@ public sealed interface Message {
   /**
    * One side of an anti-entropy exchange over a stream: the sender's whole state.
    *
-   * @param join whether the opener joins, as opposed to periodic anti-entropy
+   * @param join whether the initiator is joining, rather than running periodic anti-entropy
    * @param nodes all members that the sender knows, itself included
    * @param userState the Serf layer's state, empty if there is none
    */
@@ -199,7 +201,7 @@ public sealed interface Message {
   /**
    * An opaque payload for the upper layer: a Serf message or a Paceline catalog message.
    *
-   * @param body starts with that layer's own type byte
+   * @param body the payload, which starts with that layer's own type byte
    */
   record UserMessage(Bytes body) implements Message {
     @Override

@@ -10,13 +10,13 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An IP address and a port; never a host name, so that nothing here resolves one. IPv4 addresses
- * that were sent in their IPv6-mapped form are the IPv4 address. Immutable. Not a record, because
- * it caches its text, which a cluster view needs for every member.
+ * An IP address and a port. It never holds a host name, so it never causes a DNS lookup. An
+ * IPv4-mapped IPv6 address is treated as the plain IPv4 address. Immutable. This class is not a
+ * record because it caches its text form, which a cluster view needs for every member.
  */
 public final class PeerAddress implements Comparable<PeerAddress> {
 
-  /** The port of memberlist and Serf. */
+  /** The default port of memberlist and Serf. */
   public static final int DEFAULT_PORT = 7946;
 
   private final InetAddress ip;

@@ -12,8 +12,8 @@ public record PushPullNode(
     SwimState state,
     Versions versions) {
   /**
-   * Hand-written, because the generated method loads 70 hidden classes on first use. Every node
-   * compares its peers' member lists with its own.
+   * Compares all fields. This method is hand-written because the generated one loads 70 hidden
+   * classes on first use. Every node compares its peers' member lists with its own.
    */
   @Override
   public boolean equals(@Nullable Object other) {

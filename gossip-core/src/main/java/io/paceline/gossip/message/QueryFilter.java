@@ -2,9 +2,15 @@ package io.paceline.gossip.message;
 
 import java.util.List;
 
-/** Selects the members that a query addresses. On the wire a type byte and a msgpack value. */
+/**
+ * Selects the members that a query targets. A filter is encoded as a type byte followed by a
+ * msgpack value.
+ */
 public sealed interface QueryFilter {
-  /** Members with one of these names (type 0: an array). */
+  /**
+   * Selects the members that have one of these names. It is encoded as type 0, followed by an
+   * array.
+   */
   record Nodes(List<String> names) implements QueryFilter {
     public Nodes {
       names = List.copyOf(names);
@@ -12,9 +18,10 @@ public sealed interface QueryFilter {
   }
 
   /**
-   * Members with a tag that matches (type 1: a map {@code Expr}, {@code Tag}).
+   * Selects the members whose tag matches. It is encoded as type 1, followed by a map with the keys
+   * {@code Expr} and {@code Tag}.
    *
-   * @param expression in RE2's syntax, searched for anywhere in the value
+   * @param expression a regular expression in RE2 syntax, which may match anywhere in the value
    */
   record Tag(String name, String expression) implements QueryFilter {}
 }

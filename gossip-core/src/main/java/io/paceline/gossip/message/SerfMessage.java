@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A message of the Serf layer: what a {@link Message.UserMessage} or the state of a push/pull
- * carries.
+ * A message of the Serf layer, carried in a {@link Message.UserMessage} or in the state of a
+ * push/pull.
  */
 public sealed interface SerfMessage {
   SerfMessageType type();
@@ -14,7 +14,7 @@ public sealed interface SerfMessage {
   /**
    * Announces that a member has joined; it overrides older leave intents.
    *
-   * @param lTime member clock
+   * @param lTime the Lamport time of the member clock
    * @param node the joining member
    */
   record JoinIntent(long lTime, String node) implements SerfMessage {
@@ -27,9 +27,9 @@ public sealed interface SerfMessage {
   /**
    * Announces that a member is about to leave, or that an operator forced a failed one to leave.
    *
-   * @param lTime member clock
+   * @param lTime the Lamport time of the member clock
    * @param node the leaving member
-   * @param prune whether peers should forget it altogether
+   * @param prune whether peers should also remove the member from their lists
    */
   record LeaveIntent(long lTime, String node, boolean prune) implements SerfMessage {
     @Override
@@ -41,10 +41,10 @@ public sealed interface SerfMessage {
   /**
    * A user event as it is gossiped.
    *
-   * @param lTime event clock
+   * @param lTime the Lamport time of the event clock
    * @param name the event's name
-   * @param payload for the application
-   * @param coalesce whether receivers may coalesce several of one name into the latest
+   * @param payload the application's payload
+   * @param coalesce whether receivers may keep only the latest of several events with this name
    */
   record UserEventMessage(long lTime, String name, Bytes payload, boolean coalesce)
       implements SerfMessage {
@@ -57,16 +57,17 @@ public sealed interface SerfMessage {
   /**
    * A query as it is gossiped.
    *
-   * @param lTime query clock
-   * @param id random, unsigned 32 bits
-   * @param source where responses go
+   * @param lTime the Lamport time of the query clock
+   * @param id a random unsigned 32-bit ID
+   * @param source the address to send responses to
    * @param sourceNode the originating member
-   * @param filters each one filter type byte and a msgpack value; all must pass
+   * @param filters the filters, each encoded as a type byte and a msgpack value; a member must
+   *     match all of them
    * @param flags {@link #FLAG_ACK} and {@link #FLAG_NO_BROADCAST}
    * @param relayFactor how many copies of each response are relayed by other members
-   * @param timeoutNanos how long responses are awaited
-   * @param name names that start with {@code _serf_} are internal
-   * @param payload for the application
+   * @param timeoutNanos how long the sender waits for responses
+   * @param name the query's name; names that start with {@code _serf_} are internal
+   * @param payload the application's payload
    */
   record QueryMessage(
       long lTime,
@@ -116,8 +117,8 @@ public sealed interface SerfMessage {
    * A message that the receiver forwards to another member.
    *
    * @param destination the address to forward to
-   * @param destinationName the name of the member there
-   * @param message a complete Serf message, type byte first
+   * @param destinationName the name of the member at that address
+   * @param message a complete Serf message, starting with its type byte
    */
   record Relay(PeerAddress destination, String destinationName, Bytes message)
       implements SerfMessage {
@@ -130,12 +131,12 @@ public sealed interface SerfMessage {
   /**
    * The Serf layer's part of a push/pull.
    *
-   * @param lTime member clock
-   * @param statusLTimes last status time of every known member
-   * @param leftMembers names in state left
-   * @param eventLTime event clock
+   * @param lTime the Lamport time of the member clock
+   * @param statusLTimes the Lamport time of each known member's last status change
+   * @param leftMembers the names of the members that have left
+   * @param eventLTime the Lamport time of the event clock
    * @param events recent user events, oldest slot first; empty slots are left out
-   * @param queryLTime query clock
+   * @param queryLTime the Lamport time of the query clock
    */
   record SerfState(
       long lTime,
@@ -145,7 +146,7 @@ public sealed interface SerfMessage {
       List<EventsAt> events,
       long queryLTime)
       implements SerfMessage {
-    /** The user events of one Lamport time. */
+    /** The user events that share one Lamport time. */
     public record EventsAt(long lTime, List<Event> events) {}
 
     /** A remembered user event. */

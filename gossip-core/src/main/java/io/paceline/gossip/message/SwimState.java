@@ -1,17 +1,20 @@
 package io.paceline.gossip.message;
 
-/** The state of a member in SWIM, with memberlist's numbers. */
+/** The state of a member in SWIM. The numeric codes match those of memberlist. */
 public enum SwimState {
   /** The member is believed to be healthy. */
   ALIVE,
-  /** Suspected; declared dead unless it refutes before the suspicion times out. */
+  /**
+   * The member is suspected of having failed. It is declared dead unless it refutes the suspicion
+   * in time.
+   */
   SUSPECT,
-  /** Declared failed. */
+  /** The member was declared dead. */
   DEAD,
-  /** Left gracefully. */
+  /** The member has left gracefully. */
   LEFT;
 
-  /** Returns the number on the wire. */
+  /** Returns the code that represents this state on the wire. */
   public int code() {
     return ordinal();
   }

@@ -31,7 +31,9 @@ public record Versions(
   /** The lowest {@code protocolMax} of a member that understands checksummed packets. */
   public static final int CRC = 5;
 
-  /** Hand-written for speed: see {@link PushPullNode#equals}. */
+  /**
+   * Compares all fields. This method is hand-written for speed; see {@link PushPullNode#equals}.
+   */
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof Versions that

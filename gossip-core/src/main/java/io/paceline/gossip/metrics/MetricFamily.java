@@ -10,13 +10,13 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Declares a group of metrics that share a name. It holds no value: components count in their own
- * fields, and call {@link #of} only when the metrics are read. Immutable.
+ * Declares a group of metrics that share a name. It holds no values, because components count in
+ * their own fields, and call {@link #of} only when the metrics are read. Immutable.
  *
  * <p>A family is a constant next to the code that reads its values. {@code
  * docs/reference/metrics.md} is generated from these constants.
  *
- * @param name in Micrometer's dotted form
+ * @param name the metric name, in Micrometer's dotted form
  * @param description plain text, which becomes Prometheus' HELP and Micrometer's description
  * @param tags the possible values of each tag; an empty list allows any value
  */
@@ -47,7 +47,8 @@ public record MetricFamily(
   }
 
   /**
-   * Returns this family with one more tag, which has one of these values, or any if none is given.
+   * Returns a copy of this family with one more tag. The tag is restricted to the given values, or
+   * unrestricted if none are given.
    */
   public MetricFamily tag(String tag, String... values) {
     Map<String, List<String>> more = new LinkedHashMap<>(tags);
@@ -68,8 +69,8 @@ public record MetricFamily(
   /**
    * Returns one metric of this family.
    *
-   * @param tagValues one for each tag, in the order of their declaration
-   * @throws IllegalArgumentException if they differ from the declaration
+   * @param tagValues one value for each tag, in declaration order
+   * @throws IllegalArgumentException if the values do not match the declaration
    */
   public Metric of(long value, String... tagValues) {
     if (tagValues.length != tags.size()) {

@@ -19,11 +19,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tracks changes to this host's address, such as a new DHCP lease. A node that is bound to a
- * wildcard address advertises the new one; a node that is bound to the address of an interface
- * listens at the new one, too. Addresses that were configured stay as they are.
+ * wildcard address advertises the new one; a node that is bound to the address of an interface also
+ * listens on the new address. Addresses that were configured stay as they are.
  *
- * <p>An address is kept for as long as the host has it. If a wildcard node's address was the one of
- * the default route, the next one must be on the default route too. While a network cable is
+ * <p>An address is kept for as long as the host has it. If a wildcard node's address was on the
+ * default route, its next address must be on the default route too. While a network cable is
  * unplugged, the address of a container bridge may be the only one left, and no peer would reach
  * it.
  */

@@ -28,8 +28,8 @@ final class AdvertisedAddress {
   private static final Logger LOG = LoggerFactory.getLogger(AdvertisedAddress.class);
 
   /**
-   * The ranges that are not routed on the Internet (RFC 6890). They are those of go-sockaddr, and
-   * 240.0.0.0/4, which some Kubernetes clusters use for their pods.
+   * The ranges that are not routed on the Internet (RFC 6890). The list contains the ranges from
+   * go-sockaddr, plus 240.0.0.0/4, which some Kubernetes clusters use for their pods.
    */
   private static final List<Cidr> PRIVATE =
       Stream.of(

@@ -31,7 +31,9 @@ public record ConsulLanPool(String datacenter) {
   private static final String UUID_FORM =
       "[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}";
 
-  /** Segments, partitions and FIPS builds exist only in Consul Enterprise. */
+  /**
+   * The tags for features that exist only in Consul Enterprise, such as partitions and FIPS builds.
+   */
   private static final List<String> FOREIGN = List.of("ap", "fips");
 
   public ConsulLanPool {

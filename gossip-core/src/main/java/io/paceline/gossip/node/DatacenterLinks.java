@@ -27,10 +27,13 @@ public interface DatacenterLinks {
     return RemoteCatalogs.NONE;
   }
 
-  /** Binds the links' port. It is called once, after gossip has its ports and before it starts. */
+  /**
+   * Binds the links' port. It is called once, after the gossip ports are bound and before gossip
+   * starts.
+   */
   default void bind(String datacenter, NodeParts node) throws IOException {}
 
-  /** Returns the tags that the member announces for its links, once they are bound. */
+  /** Returns the tags that the member announces for its links, once the links are bound. */
   default Map<String, String> tags() {
     return Map.of();
   }
@@ -41,7 +44,7 @@ public interface DatacenterLinks {
   /** Rebinds the WAN port if it is bound to the address that this host has lost. */
   default void onAddressReplaced(InetAddress lost, InetAddress next) throws IOException {}
 
-  /** Returns the metrics that the node reports after its own. */
+  /** Returns the links' metrics, which the node appends to its own. */
   default CompletableFuture<List<Metric>> metrics() {
     return CompletableFuture.completedFuture(List.of());
   }

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * result, so no caller blocks. Thread-safe.
  */
 final class EstimatedRoundTrips {
-  /** Coordinates change with each ack, and a node sends one ping per second. */
+  /**
+   * How long coordinates are cached. They change with each ack, and a node sends one ping per
+   * second.
+   */
   private static final long FRESH_NANOS = 1_000_000_000;
 
   private record Coordinates(Map<String, Coordinate> byNode, long readNanos) {}
@@ -35,7 +38,7 @@ final class EstimatedRoundTrips {
     this.nanoTime = nanoTime;
   }
 
-  /** Returns the estimates from the given member to other nodes. */
+  /** Returns the estimated round trips from the given member to other nodes. */
   RoundTrips from(String member) {
     refresh(); // the caller will need the coordinates soon
     return node -> seconds(member, node);

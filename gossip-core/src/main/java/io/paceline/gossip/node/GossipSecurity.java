@@ -40,7 +40,10 @@ public record GossipSecurity(List<Bytes> keys, Encryption encryption, boolean al
     return !hasKeys || encryption != Encryption.REQUIRE;
   }
 
-  /** Rejects open gossip on an address that other hosts can reach, unless it is allowed. */
+  /**
+   * Throws if gossip would be open to other hosts that have no key, unless unencrypted gossip is
+   * explicitly allowed.
+   */
   public void requireEncryption(InetSocketAddress bind) {
     boolean hasKeys = !keys.isEmpty();
     boolean open = isOpen(hasKeys) && !allowUnencrypted;
@@ -63,7 +66,7 @@ public record GossipSecurity(List<Bytes> keys, Encryption encryption, boolean al
     }
   }
 
-  /** Describes the risk; absent if there is none. */
+  /** Returns a description of the security risk, or empty if there is no risk. */
   Optional<String> risk(boolean hasKeys) {
     if (!isOpen(hasKeys)) {
       return Optional.empty();

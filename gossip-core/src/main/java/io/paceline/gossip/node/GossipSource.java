@@ -50,7 +50,7 @@ final class GossipSource implements CatalogSource {
 
   /**
    * Returns whether the catalog is still loading and has no usable instance of the service. A
-   * critical instance does not count, because it is often the member's own, which is still
+   * critical instance does not count, because it is often the member's own instance, which is still
    * starting.
    */
   @Override

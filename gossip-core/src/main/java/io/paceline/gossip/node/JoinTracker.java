@@ -70,7 +70,10 @@ public final class JoinTracker {
     settle(seed, false, Optional.of("could not resolve its address"));
   }
 
-  /** A seed with only the local address counts as neither reached nor failed. */
+  /**
+   * Records that a seed lists only the local address. Such a seed counts as neither reached nor
+   * failed.
+   */
   void onLocal(String seed) {
     settle(seed, false, Optional.empty());
   }

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Holds the engine's latest state and dispatches its events to listeners. Everything but {@link
- * #state}, {@link #catalog}, {@link #coordinates} and the handlers of queries belongs to the
+ * #state}, {@link #catalog}, {@link #coordinates} and the query handlers is confined to the
  * engine's thread.
  */
 public final class NodeEvents implements EngineOwner {
@@ -50,8 +50,8 @@ public final class NodeEvents implements EngineOwner {
   private final List<ListenerFeed> feeds = new ArrayList<>();
 
   /**
-   * User events for listeners whose registration is still queued for the engine's thread, which
-   * reads its socket first.
+   * User events buffered for listeners that are not registered yet. The engine's thread reads its
+   * socket before it runs a queued registration, so events can arrive first.
    */
   private final Map<ListenerFeed, List<UserEvent>> earlyEvents = new ConcurrentHashMap<>();
 
@@ -203,7 +203,7 @@ public final class NodeEvents implements EngineOwner {
     return queries;
   }
 
-  /** Completes when the leave has been broadcast. */
+  /** Returns a future that completes when the leave has been broadcast. */
   public CompletableFuture<Void> left() {
     return left;
   }
@@ -235,7 +235,10 @@ public final class NodeEvents implements EngineOwner {
     return feed;
   }
 
-  /** Replays the alive and leaving members first; no later event is missed or delivered twice. */
+  /**
+   * Adds a listener's feed, after replaying the alive and leaving members to it. No later event is
+   * missed or delivered twice.
+   */
   private void add(ListenerFeed feed) {
     for (Member member : state().members()) {
       if (member.status().isUp()) {
@@ -247,7 +250,7 @@ public final class NodeEvents implements EngineOwner {
     offerNameLost(feed);
   }
 
-  /** Reports a lost name conflict to a listener that was added after it happened. Thread-safe. */
+  /** Reports a lost name conflict to a listener that was added after the conflict. Thread-safe. */
   private void offerNameLost(ListenerFeed feed) {
     nameConflictWinner().ifPresent(feed::offerNameLost);
   }

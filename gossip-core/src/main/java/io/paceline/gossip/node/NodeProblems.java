@@ -14,7 +14,10 @@ import java.util.Map;
 
 /** Describes a node's connectivity problems and any limits that it is close to reaching. */
 public final class NodeProblems {
-  /** A firewall or a wrong key usually affects all peers, so a few examples are enough. */
+  /**
+   * The maximum number of examples to report. A firewall or a wrong key usually affects all peers,
+   * so a few are enough.
+   */
   private static final int EXAMPLES_MAX = 3;
 
   /** The threshold of the PacelineLimitAlmostReached alert. */
@@ -30,8 +33,8 @@ public final class NodeProblems {
   private NodeProblems() {}
 
   /**
-   * Returns one message for each problem. A seed matters only while the catalog is not current.
-   * Call it on the engine's thread.
+   * Returns one message for each problem. Seed errors are reported only while the catalog is not
+   * current. Call this method on the engine's thread.
    */
   public static List<String> of(GossipEngine engine, SeedLog seeds, HeapBudget heap) {
     List<String> problems = new ArrayList<>();

@@ -76,7 +76,10 @@ public final class NodeQueries {
         result -> events.queries().addKeyOperation(token, result));
   }
 
-  /** Executes a command, and has its result tracked as soon as the engine has accepted it. */
+  /**
+   * Executes a command, and starts tracking its result as soon as the engine has accepted the
+   * command.
+   */
   private <T> CompletableFuture<T> run(Command command, Consumer<CompletableFuture<T>> track) {
     CompletableFuture<T> result = new CompletableFuture<>();
     return driver

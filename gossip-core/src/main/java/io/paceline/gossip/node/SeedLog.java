@@ -22,7 +22,7 @@ public final class SeedLog {
    */
   private static final Duration WARN_AFTER = Duration.ofSeconds(45);
 
-  /** The limit of distinct errors logged until a seed is reached again. */
+  /** The maximum number of distinct errors that are logged for a seed until it is reached again. */
   private static final int ERRORS_MAX = 8;
 
   private enum Outcome {

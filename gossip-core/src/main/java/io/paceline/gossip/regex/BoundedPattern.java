@@ -18,7 +18,10 @@ public final class BoundedPattern {
 
   private BoundedPattern() {}
 
-  /** Tests whether a text contains a match; empty if the expression is malformed or too costly. */
+  /**
+   * Compiles an expression into a predicate that tests whether a string contains a match. Returns
+   * empty if the expression is malformed or too costly.
+   */
   public static Optional<Predicate<String>> compile(String expression) {
     if (ExpressionCost.of(expression) > COST_MAX) {
       return Optional.empty();

@@ -7,12 +7,12 @@ import java.util.regex.Pattern;
  * Estimates how long a regular expression becomes when its counted repetitions are written out:
  * {@code (a{100}){100}} has ten thousand characters.
  *
- * <p>It does not look for the start of a group, because a parenthesis can also be quoted or in a
- * class, and every disagreement with RE2's parser would let a large expression through. A count
- * after a group is taken to repeat everything before it.
+ * <p>The estimate does not look for the start of a group, because a parenthesis can also be quoted
+ * or in a character class, and every disagreement with RE2's parser would let a large expression
+ * through. A count after a group is assumed to repeat everything before it.
  */
 final class ExpressionCost {
-  /** RE2 rejects counts above 1,000. */
+  /** Matches a repetition count. Four digits are enough, because RE2 rejects counts above 1,000. */
   private static final Pattern COUNT = Pattern.compile("\\{(?:[0-9]{1,4},)?([0-9]{1,4}),?}");
 
   private ExpressionCost() {}

@@ -18,16 +18,17 @@ import java.util.function.Consumer;
  * Waits until the peers have acknowledged the local log (rule S3). {@link AckResponder} is the
  * other side.
  *
- * <p>It asks in passes. A pass goes to each capable peer that has not acknowledged the newest
- * awaited version, so concurrent waits share their datagrams. Each tick compares the acks with the
- * present members: one that joins is waited for, one that becomes suspect, dies or leaves is not.
+ * <p>Acks are requested in passes. A pass goes to each capable peer that has not acknowledged the
+ * newest awaited version, so concurrent waits share their datagrams. Each tick compares the acks
+ * with the current member list. The collector therefore also waits for a member that joins, and
+ * stops waiting for one that becomes suspect, dies or leaves.
  */
 final class AckCollector {
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   /**
-   * Limits the requests of one tick, so that their acks fit in a default receive buffer. A pass
-   * over 5,000 peers takes 200 ms.
+   * Limits the number of requests per tick, so that their acks fit in a default receive buffer. A
+   * pass over 5,000 peers takes 200 ms.
    */
   private static final int REQUESTS_PER_TICK = 128;
 
@@ -148,7 +149,7 @@ final class AckCollector {
   /**
    * Returns whether a peer's ack is still awaited. A suspect is asked but not waited for, because
    * one crash would otherwise delay every shutdown in the cluster. The same applies to a member
-   * that has announced its restart, which no peer suspects in the meantime.
+   * that has announced its restart, because no peer suspects that member in the meantime.
    */
   private boolean isMissing(CatalogPeer peer, Wait wait) {
     return peer.suspicion() == Suspicion.NONE

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Acknowledges the logs of peers that ask for it; see {@link AckCollector}. A copy that is behind
- * is completed first. The ack is sent only when the local readers see the copy.
+ * Acknowledges a peer's log when that peer requests an ack; see {@link AckCollector}. If the local
+ * copy is behind, it is brought up to date first. The ack is sent only when the local readers see
+ * the copy.
  *
  * <p>A member that cannot store the log within its limits acknowledges it too, as soon as it has
  * {@linkplain OwnerLog#withholdOutdated hidden the instances} that must no longer receive requests.
@@ -72,9 +73,10 @@ final class AckResponder {
 
   /**
    * Fetches the missing changes, depending on how often the owner has requested an ack. The first
-   * request fetches nothing, because it has usually just overtaken the broadcast. At the second, a
-   * random peer is asked, because nearly all have the change by then. Only later requests fetch
-   * from the owner, which would otherwise have to send the change to a third of a large cluster.
+   * request fetches nothing, because it has usually just overtaken the broadcast. The second
+   * request fetches from a random peer, because nearly all peers have the change by then. Only
+   * later requests fetch from the owner, which would otherwise have to send the change to a third
+   * of a large cluster.
    */
   private void fetch(CatalogPeer owner, long requests) {
     if (requests > 1) {
@@ -92,7 +94,10 @@ final class AckResponder {
     }
   }
 
-  /** Returns whether the block has all changes that the local copy lacks, up to its own end. */
+  /**
+   * Returns whether the block has all changes that the local copy lacks, up to the block's last
+   * version.
+   */
   private boolean continuesCopy(LogBlock block) {
     OwnerLog copy = replicas.log(block.owner());
     return block.whole()

@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repairs what broadcasts missed, by comparison with one random member at a time.
+ * Repairs what broadcasts missed, by comparing logs with one random member at a time.
  *
  * <pre>{@code
  * A  --- Digest: 32 folds ------------------------->  B   equal: the end, after about 300 bytes
@@ -31,12 +31,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Records are sent only on request, since only the receiver knows whether it can accept them:
  * whether the owner is alive or suspect in its table, and whether it has room. The comparison ends
- * by itself, since a summary is answered only where one side is ahead.
+ * by itself, since a summary is answered only if one side is ahead.
  *
- * <p>Any process with the gossip key can forge any copy, and only the owner can tell (rule M16). A
- * forgery that is ahead spreads until the owner sees it. Any other difference that two copies
- * cannot resolve is reported to the owner. It responds with a new epoch, or with its state if the
- * epochs are far apart.
+ * <p>Any process with the gossip key can forge any copy, and only the owner can detect the forgery
+ * (rule M16). A forgery that is ahead spreads until the owner sees it. Any other difference that
+ * two copies cannot resolve is reported to the owner. The owner responds with a new epoch, or with
+ * its state if the epochs are far apart.
  */
 final class AntiEntropy {
   private final String localName;
@@ -106,7 +106,7 @@ final class AntiEntropy {
     transmitter.send(owner, new Summary(localName, List.of(range), List.of()));
   }
 
-  /** Sends a peer the state of the local replica of its own log. */
+  /** Sends a peer the state of this node's copy of that peer's log. */
   void remind(CatalogPeer peer) {
     OwnerLog log = replicas.log(peer.name());
     List<LogState> remembered = log == null ? List.of() : List.of(LogState.of(log));
@@ -138,12 +138,12 @@ final class AntiEntropy {
     transmitter.send(peer, new Request(localName, List.of(LogState.none(owner))));
   }
 
-  /** Asks only for the changes after a copy, even if its log was rejected. */
+  /** Requests only the changes that are newer than the given copy, even if the log was rejected. */
   void requestChanges(CatalogPeer peer, OwnerLog copy) {
     transmitter.send(peer, new Request(localName, List.of(LogState.of(copy))));
   }
 
-  /** Asks for what the local copy of an owner's log lacks. */
+  /** Requests the changes that are missing from the local copy of an owner's log. */
   void request(CatalogPeer peer, String owner) {
     transmitter.send(peer, new Request(localName, List.of(wanted(owner))));
   }
@@ -256,10 +256,10 @@ final class AntiEntropy {
   }
 
   /**
-   * Requests the logs in which the sender is ahead, and reports those in which this node is.
+   * Requests the logs in which the sender is ahead, and reports those in which this node is ahead.
    *
    * @param isComing tests whether an owner's log has already been requested
-   * @return whether anything was requested, now or already
+   * @return whether anything was requested, by this call or an earlier one
    */
   boolean onSummary(
       long nowNanos, CatalogPeer sender, Summary summary, Predicate<String> isComing) {
@@ -367,7 +367,9 @@ final class AntiEntropy {
     return transmitter.countedForStream(bodies.get(0));
   }
 
-  /** Returns the changes of the first of the requested logs, and of as many others as fit. */
+  /**
+   * Returns the changes for the first requested log, and for as many other logs as fit in one page.
+   */
   private List<LogBlock> page(long nowNanos, List<LogState> requested) {
     if (!responses.hasCredit(nowNanos)) {
       return List.of(); // prevents amplification by forged requests; the next digest retries

@@ -118,8 +118,8 @@ final class BlockReceiver {
   }
 
   /**
-   * Returns whether the block's owner may have restarted unnoticed: another process wrote its shown
-   * log, or it had no log to compare with.
+   * Returns whether the block's owner may have restarted unnoticed. That is the case if the visible
+   * copy of its log was written by a different process, or if there is no copy to compare with.
    */
   private boolean mayFollowRestart(LogBlock block) {
     OwnerLog log = replicas.log(block.owner());
@@ -180,7 +180,7 @@ final class BlockReceiver {
     }
   }
 
-  /** Asks for what is still missing. */
+  /** Requests the changes that are still missing from an owner's log. */
   private void repairGap(String owner) {
     OwnerLog log = replicas.log(owner);
     CatalogPeer sender = peers.capable(requireNonNull(senderByGap.remove(owner)));

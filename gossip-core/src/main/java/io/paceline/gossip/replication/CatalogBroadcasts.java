@@ -30,10 +30,10 @@ final class CatalogBroadcasts {
 
   private static final Duration RETRANSMIT_INTERVAL = Duration.ofMillis(100);
 
-  /** Retransmission pauses while broadcasts exceed this rate; the first round never does. */
+  /** The broadcast rate above which retransmission pauses. The first round is always sent. */
   private static final int BYTES_PER_SECOND = 64 << 10;
 
-  /** A range of a log that others may not know yet. */
+  /** A range of log versions that peers may not have received yet. */
   private static final class Broadcast {
     final String owner;
     final LogId logId;
@@ -80,7 +80,7 @@ final class CatalogBroadcasts {
    * Sends the first round.
    *
    * @param newBlocks the new blocks; their ranges are read from the current log
-   * @param except members that already have them: the owner and the sender
+   * @param except members that already have the blocks: the owner and the sender
    */
   void spread(long nowNanos, List<LogBlock> newBlocks, List<String> except) {
     List<LogBlock> blocks = new ArrayList<>();

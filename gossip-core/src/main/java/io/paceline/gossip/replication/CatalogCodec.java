@@ -21,7 +21,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes catalog messages; docs/reference/wire.md shows them.
+ * Encodes and decodes catalog messages; docs/reference/wire.md describes the format.
  *
  * <pre>{@code
  * +------+---------+------+---------------------------+
@@ -181,7 +181,7 @@ final class CatalogCodec {
   /**
    * Decodes a catalog message.
    *
-   * @return null if its version or kind is not known
+   * @return the message, or null if its version or kind is not known
    */
   static @Nullable CatalogMessage decode(Bytes body) throws WireFormatException {
     if (body.size() < HEADER_BYTES) {

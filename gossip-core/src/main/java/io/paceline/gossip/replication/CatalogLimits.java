@@ -20,15 +20,15 @@ final class CatalogLimits {
   static final long NUMBER = 1L << 62;
 
   /**
-   * How far an epoch may be from a known one before it is accepted only from the owner. An owner
-   * raises its epoch at most once a second, so forged claims need millennia to push it to {@link
-   * #NUMBER}.
+   * The maximum distance between a new epoch and a known one. A more distant epoch is accepted only
+   * from the owner. An owner raises its epoch at most once a second, so forged claims would need
+   * millennia to push the epoch to {@link #NUMBER}.
    */
   static final long EPOCH_STEP = 1L << 24;
 
   /**
-   * How many ranges of versions a replica tracks beyond a gap. Further ones are forgotten, and sent
-   * again.
+   * How many ranges of versions a replica tracks beyond a gap. Further ranges are not tracked, so
+   * peers send them again.
    */
   static final int RANGES = 64;
 
@@ -41,7 +41,7 @@ final class CatalogLimits {
   /** How many different datagrams are retransmitted in one round. */
   static final int PACKETS_PER_ROUND = 4;
 
-  /** The bytes that may be piggybacked on one packet. */
+  /** The maximum number of bytes that may be piggybacked on one packet. */
   static final int PIGGYBACK_BYTES = 512;
 
   /** How many datagrams a response may take. A larger one is sent on a stream. */
@@ -56,10 +56,16 @@ final class CatalogLimits {
    */
   static final int PAGE_BYTES = 384 << 10;
 
-  /** How many responses with the same first log must be too large before that log is rejected. */
+  /**
+   * How many times the response to a request may be too large before the first log in that request
+   * is rejected.
+   */
   static final int OVERSIZED_RESPONSES = 5;
 
-  /** The limit on response bytes per second. The next digest fetches whatever exceeds it. */
+  /**
+   * The limit on response bytes per second. Changes that exceed the limit are fetched after the
+   * next digest.
+   */
   static final int RESPONSE_BYTES = 32 << 20;
 
   /**
@@ -69,8 +75,8 @@ final class CatalogLimits {
   static final int ELEMENTS = 240_000;
 
   /**
-   * How many owners a summary lists for one part of a range. A part with more gets a digest of its
-   * own.
+   * How many owners a summary lists for one part of a range. A part with more owners gets a digest
+   * of its own.
    */
   static final int LISTED_OWNERS = 64;
 
@@ -92,7 +98,9 @@ final class CatalogLimits {
    */
   static final long FUTILE_REFUSAL_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-  /** How many owners are told with each digest that their logs were rejected. */
+  /**
+   * The maximum number of owners that are notified of a rejected log each time a digest is sent.
+   */
   static final int REFUSALS_PER_DIGEST = 16;
 
   /** How many service names are remembered for rejected changes, across all members. */

@@ -7,7 +7,7 @@ import java.util.List;
  */
 sealed interface CatalogMessage {
 
-  /** Returns the name of the member that sent it; empty if the message does not say. */
+  /** Returns the sender's name, or an empty string if the message does not include it. */
   default String sender() {
     return "";
   }
@@ -17,8 +17,8 @@ sealed interface CatalogMessage {
    * differs, the receiver responds with a {@link Summary}, or with a digest of that part if it has
    * many logs.
    *
-   * @param asks whether to respond in any case: the sender needs the state of its own log at the
-   *     peer, or is catching up
+   * @param asks whether the receiver must respond even if nothing differs. It is set if the sender
+   *     is catching up, or needs to know which state of its own log the receiver has
    */
   record Digest(String sender, HashRange range, List<Long> folds, boolean asks)
       implements CatalogMessage {}
@@ -26,9 +26,9 @@ sealed interface CatalogMessage {
   /**
    * The states of the sender's copies of some logs.
    *
-   * @param ranges where the sender has no other logs than those listed
-   * @param completeness stated only in the response to a digest that requests one; that summary
-   *     lists every log that may differ
+   * @param ranges the hash ranges in which the sender has only the listed logs
+   * @param completeness how complete the sender's catalog is. It is stated only if a digest
+   *     requested a response; that summary lists every log that may differ
    */
   record Summary(
       String sender, List<HashRange> ranges, List<LogState> logs, Completeness completeness)
@@ -80,7 +80,7 @@ sealed interface CatalogMessage {
    * The response to a {@link Request} whose blocks are too large for datagrams. As with the TC bit
    * of DNS, the receiver retries on a stream.
    *
-   * @param logs the states of the request
+   * @param logs the log states from the request
    */
   record Truncated(String sender, List<LogState> logs) implements CatalogMessage {}
 
@@ -102,7 +102,7 @@ sealed interface CatalogMessage {
       return new LogState(log.owner(), log.logId(), log.upTo(), log.floor(), log.checksum());
     }
 
-    /** Returns the state that the sender of a block must at least have. */
+    /** Returns the minimum state that the sender of a block must have. */
     static LogState of(LogBlock block) {
       return new LogState(block.owner(), block.logId(), block.to(), block.floor(), 0);
     }

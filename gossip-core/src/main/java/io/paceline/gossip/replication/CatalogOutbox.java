@@ -10,17 +10,23 @@ import java.util.function.ObjLongConsumer;
  * CatalogProtocol#FIRST_BYTE}.
  */
 public interface CatalogOutbox {
-  /** Send one datagram, best effort; the body has at most {@link CatalogLimits#PACKET_BYTES}. */
+  /**
+   * Sends one datagram on a best-effort basis. The body must not exceed {@link
+   * CatalogLimits#PACKET_BYTES}.
+   */
   void send(PeerAddress to, Bytes body);
 
-  /** Send by stream, as a reliable user message. It may still be lost; nothing is reported. */
+  /**
+   * Sends a reliable user message on a stream. The message may still be lost, and a loss is not
+   * reported.
+   */
   void sendReliable(PeerAddress to, Bytes body);
 
   /**
-   * Send on a stream, and read the response from it.
+   * Sends a message on a stream, and reads the response from the same stream.
    *
-   * @param response is called once, as a later input, with the body and the time. The body is empty
-   *     if the stream ended without one
+   * @param response a callback that is called once, as a later input, with the body and the time.
+   *     The body is empty if the stream ended without a response
    */
   void exchange(PeerAddress to, Bytes body, ObjLongConsumer<Bytes> response);
 

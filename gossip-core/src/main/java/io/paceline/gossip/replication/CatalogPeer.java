@@ -11,15 +11,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the catalog needs to know of a member that is alive or suspect.
+ * What the catalog needs to know about a member that is alive or suspect.
  *
  * @param name the member's name
- * @param address where its packets and streams go
- * @param node how the catalog shows it
- * @param protocol its catalog protocol, from its tag {@value CatalogProtocol#TAG}; 0 if it does not
- *     have one, and then it is never sent anything
- * @param suspicion whether it is suspect
- * @param crashedNanos when it became suspect, if there is evidence of a crash; otherwise null
+ * @param address the address for packets and streams to the member
+ * @param node the member's node entry in the catalog
+ * @param protocol the member's catalog protocol version, from the tag {@value CatalogProtocol#TAG};
+ *     0 if the tag is missing, in which case the member is sent no catalog messages
+ * @param suspicion whether the member is suspect
+ * @param crashedNanos when the member became suspect, if there is evidence of a crash; otherwise
+ *     null
  */
 public record CatalogPeer(
     String name,
@@ -57,7 +58,10 @@ public record CatalogPeer(
     return PROTOCOL.matcher(announced).matches() ? Integer.parseInt(announced) : 0;
   }
 
-  /** Returns the datacenter of a member with these tags; without a valid one, Consul's default. */
+  /**
+   * Returns the datacenter named in a member's tags, or Consul's default datacenter if the tag is
+   * missing or invalid.
+   */
   public static String datacenter(Map<String, String> tags) {
     String tag = tags.getOrDefault("dc", "");
     return Names.isValid(tag) ? tag : "dc1";

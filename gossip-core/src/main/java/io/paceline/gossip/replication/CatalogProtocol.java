@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated service catalog of one node. Inputs come with the time; output goes to the {@link
- * CatalogOutbox}. It learns of members from its caller, and sends only to capable ones, whose tag
- * announces this protocol. It is confined to one thread.
+ * CatalogOutbox}. The catalog learns of members from its caller, and sends only to capable ones,
+ * whose tag announces this protocol. It is confined to one thread.
  *
  * <p>Each member is the only writer of one log, which holds its services, and keeps a copy of every
  * other member's log (rule R1). Suppose that A registers a service. The record gets the next
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The parts, from the inside out:
  *
  * <ul>
- *   <li>{@link OwnerLog}: a copy of one owner's log, and the rules of its merge
+ *   <li>{@link OwnerLog}: a copy of one owner's log, and the rules for merging it
  *   <li>{@link Replicas}: all logs, which of them are shown, and their limits
  *   <li>{@link RefusedLogs}: the logs that exceed those limits
  *   <li>{@link LocalLog}: the local node's log; {@link LogPublisher}: its epoch and publication
@@ -70,13 +70,16 @@ public final class CatalogProtocol {
   /** The tag with the Paceline release that a member runs. It is only displayed. */
   public static final String RELEASE_TAG = "pl_v";
 
-  /** The tag of a member whose services outlive its process. Peers do not watch it. */
+  /**
+   * The tag of a member whose services outlive its process. Peers do not open a crash watch on such
+   * a member.
+   */
   public static final String AGENT_TAG = "pl_agent";
 
   /** The tag of a member that is restarting. Its value is the grace period in seconds. */
   public static final String RESTART_TAG = "pl_restart";
 
-  /** The version of the protocol, in the tag and in every message. */
+  /** The protocol version, which is sent in the tag and in every message. */
   public static final int VERSION = 1;
 
   /** The first byte of every catalog message. No Serf message starts with it. */
@@ -158,7 +161,7 @@ public final class CatalogProtocol {
   // Inputs.
 
   /**
-   * Starts the catalog; must be the first input.
+   * Starts the catalog. This call must be the first input.
    *
    * @param epochStored what {@link CatalogOutbox#epochChosen} last reported before the restart; 0
    *     if that is not known
@@ -200,8 +203,8 @@ public final class CatalogProtocol {
 
   /**
    * Handles a member that is dead or has left. Its log is kept for longer than its entry in the
-   * member table, so that a partition that heals later neither transfers it again nor exposes an
-   * older copy.
+   * member table, so that when a partition heals later, the log is not transferred again and no
+   * older copy is exposed.
    */
   public void onMemberDown(long nowNanos, String name) {
     if (name.equals(localName)) {
@@ -221,8 +224,8 @@ public final class CatalogProtocol {
   }
 
   /**
-   * Handles the body of a user message whose first byte is {@link #FIRST_BYTE}. One that breaks the
-   * protocol is counted and dropped.
+   * Handles the body of a user message whose first byte is {@link #FIRST_BYTE}. A message that
+   * violates the protocol is counted and dropped.
    *
    * @param from the source of the packet; null for a stream
    * @return the response to send on that stream; empty if there is none
@@ -262,7 +265,8 @@ public final class CatalogProtocol {
   /**
    * Reserves capacity for local changes until they are published or released.
    *
-   * @throws IllegalArgumentException naming the limit that they would exceed
+   * @throws IllegalArgumentException if the changes would exceed a limit; the message names the
+   *     limit
    */
   public void reserve(List<ServiceInstance> registered, List<String> deregistered) {
     try {
@@ -286,7 +290,7 @@ public final class CatalogProtocol {
     local.release();
   }
 
-  /** Removes a service of the local node. Returns false if it was not there. */
+  /** Removes a service of the local node. Returns false if the service was not registered. */
   public boolean deregister(long nowNanos, String id) {
     boolean removed = local.deregister(nowNanos, id);
     if (removed) {
@@ -314,7 +318,7 @@ public final class CatalogProtocol {
   /**
    * Sets whether the alive and suspect members count as the whole cluster. If not, this node does
    * not tell peers how complete its catalog is, and catches up only with a peer whose catalog is
-   * complete. Call it after each input, never while a member list is half merged.
+   * complete. Call this method after each input, never while a member list is half merged.
    */
   public void knowsMembers(boolean value) {
     catchUp.knowsMembers(value);
@@ -355,8 +359,8 @@ public final class CatalogProtocol {
   }
 
   /**
-   * Returns the body of a user message to piggyback on a packet to a member; may be empty. The call
-   * counts as a transmission.
+   * Returns the body of a user message to piggyback on a packet to a member, or an empty body if
+   * there is nothing to send. The call counts as a transmission.
    */
   public Bytes piggyback(long nowNanos, String member, int bytesMax) {
     if (peers.capable(member) == null) {
@@ -486,7 +490,9 @@ public final class CatalogProtocol {
     digests.onSentStandalone(nowNanos);
   }
 
-  /** Runs before each digest, so that the digest excludes expired state. */
+  /**
+   * Removes expired state. This runs before each digest, so that the digest excludes that state.
+   */
   private void expireState(long nowNanos) {
     local.forgetTombstones(nowNanos);
     replicas.expire(nowNanos);

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param version the owner's change counter at the time of writing
  * @param encoded the {@link #body}; absent if encoding the instance gives the same bytes
  * @param bodyBytes the size of the body
- * @param instance the decoded body; absent for a tombstone, before {@link #decoded}, and for a body
- *     that this version of the catalog does not understand: that one is kept and passed on, but not
- *     shown
+ * @param instance the decoded body. It is null if the record is a tombstone, if {@link #decoded}
+ *     has not been called, or if this version of the catalog does not understand the body. Such a
+ *     body is stored and forwarded, but not shown
  */
 record CatalogRecord(
     String id,

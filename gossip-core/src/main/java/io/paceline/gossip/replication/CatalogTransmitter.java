@@ -35,7 +35,7 @@ final class CatalogTransmitter {
   /**
    * Sends blocks to the given members, in a few datagrams or else on a stream.
    *
-   * @return bytes sent
+   * @return the number of bytes sent
    */
   long send(List<CatalogPeer> to, List<LogBlock> blocks, boolean broadcast) {
     int bodyBytes =

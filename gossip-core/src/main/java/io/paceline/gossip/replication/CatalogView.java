@@ -14,9 +14,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The visible catalog: every member that is alive or suspect as a node, the services of those whose
- * log is shown, and the external nodes that they register. The instances that have died with a
- * crashed member are omitted (rule S1).
+ * The visible catalog. It contains a node for every alive or suspect member, the services of the
+ * members whose log is shown, and the external nodes that those members register. The instances
+ * that have died with a crashed member are omitted (rule S1).
  */
 final class CatalogView {
   private final PeerTable peers;

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * <p>It asks a random peer for the state of its logs, and waits until the local copies have reached
  * that state; {@link AntiEntropy} transfers them. Waiting for equal digests would not work, because
  * they rarely match in a busy cluster. One peer with a complete catalog is enough. If the peers are
- * catching up too, as when they start together, all of them count, or {@link #PARTIAL_PEERS} in a
- * larger cluster. A peer that does not respond is awaited until it is declared dead, because it may
- * only be short of CPU time.
+ * catching up too, as when they start together, this node must catch up with all of them, or with
+ * {@link #PARTIAL_PEERS} of them in a larger cluster. A peer that does not respond is awaited until
+ * it is declared dead, because it may only be short of CPU time.
  */
 final class CatchUp {
   private static final int PARTIAL_PEERS = 8;
@@ -37,12 +37,15 @@ final class CatchUp {
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   /**
-   * How long to wait for an owner that only the peer considers alive. After a partition it may take
-   * a push/pull to return; one that the join policy rejects never does.
+   * How long to wait for an owner that only the peer considers alive. After a partition ends, the
+   * owner may not reappear until the next push/pull. An owner that the join policy rejects never
+   * reappears.
    */
   private static final long OWNER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(40);
 
-  /** After this long without a page, a starting member serves what it has (rule F3). */
+  /**
+   * How long a starting member waits for a page before it serves its incomplete catalog (rule F3).
+   */
   private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   private enum State {
@@ -54,7 +57,10 @@ final class CatchUp {
     FETCHING
   }
 
-  /** A peer's response, with the logs in which it is still ahead, by owner. */
+  /**
+   * The peer that this node is catching up with. The map holds the logs in which that peer is still
+   * ahead, keyed by owner.
+   */
   private record Target(String peer, Completeness completeness, Map<String, LogState> missing) {}
 
   private final String localName;
@@ -102,7 +108,7 @@ final class CatchUp {
   }
 
   /**
-   * Returns what this node tells a peer that catches up.
+   * Returns the completeness that this node reports to a peer that is catching up.
    *
    * @param awaitsOwners see {@link ReturnedOwners#isWaitingForOwners}
    */
@@ -176,7 +182,7 @@ final class CatchUp {
   /**
    * Handles a peer's summary.
    *
-   * @param requested whether logs were requested because of it
+   * @param requested whether the summary caused any logs to be requested
    */
   void onSummary(long nowNanos, Summary summary, boolean requested) {
     if (state != State.ASKING || !counts(summary)) {

@@ -7,11 +7,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules the next digest. After three quarters of the interval, it is piggybacked on the first
- * packet to a catalog-capable member. A large idle cluster thus sends a fifth fewer packets, and
- * its members wake up less often. Without such a packet, the digest is sent separately after about
- * one interval. If the previous digest was piggybacked it waits half an interval longer, because a
- * probe is due in that time.
+ * Schedules the next digest. After three quarters of the interval, the digest is piggybacked on the
+ * first packet to a catalog-capable member. A large idle cluster thus sends a fifth fewer packets,
+ * and its members wake up less often. Without such a packet, the digest is sent separately after
+ * about one interval. If the previous digest was piggybacked, the next one waits half an interval
+ * longer, because a probe is due in that time.
  */
 final class DigestSchedule {
   /**
@@ -38,7 +38,8 @@ final class DigestSchedule {
   private boolean isExpedited;
 
   /**
-   * @param sendStandalone sends a digest by itself and calls {@link #onSentStandalone}
+   * @param sendStandalone an action that sends a digest in its own packet and calls {@link
+   *     #onSentStandalone}
    */
   DigestSchedule(
       DeadlineQueue timers, RandomGenerator random, DeadlineQueue.Action sendStandalone) {
@@ -88,7 +89,7 @@ final class DigestSchedule {
     }
   }
 
-  /** Schedules a separate packet, without piggybacking before then. */
+  /** Schedules a digest in its own packet. No digest is piggybacked before that time. */
   private void scheduleStandalone(long atNanos) {
     if (standalone != null) {
       standalone.cancel();

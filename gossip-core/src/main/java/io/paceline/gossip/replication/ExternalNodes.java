@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * External nodes, which have no member, and the services that members register on them. A node is
  * visible while it has a service or a {@link NodeRecord}. If several members register the same
- * service on the same node, the first by name wins, so the result does not depend on arrival order.
- * An external node with a member's name is hidden: only a member defines its own services. Names
- * that differ only in case are the same name.
+ * service on the same node, the member whose name sorts first wins, so the result does not depend
+ * on arrival order. An external node with a member's name is hidden, because only a member may
+ * define its own services. Names that differ only in case are the same name.
  */
 final class ExternalNodes {
   private record Claim(String id, String owner) {
@@ -65,8 +65,8 @@ final class ExternalNodes {
   }
 
   /**
-   * Hides or restores the external node with this name, after such a member appeared or
-   * disappeared.
+   * Hides or restores the external node with this name, after a member with the same name has
+   * appeared or disappeared.
    */
   void onMember(String name) {
     NavigableMap<Claim, ServiceEntry> claims = byNode.get(Names.lowerCase(name));

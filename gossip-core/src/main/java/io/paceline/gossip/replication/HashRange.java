@@ -1,9 +1,6 @@
 package io.paceline.gossip.replication;
 
-/**
- * A range of the hashes of owners' names. The bounds are unsigned 64-bit numbers, and are both
- * included.
- */
+/** A range of owner name hashes. Both bounds are inclusive, unsigned 64-bit numbers. */
 record HashRange(long first, long last) {
   static final HashRange ALL = new HashRange(0, -1);
 
@@ -18,7 +15,7 @@ record HashRange(long first, long last) {
     return Long.compareUnsigned(hash, first) >= 0 && Long.compareUnsigned(hash, last) <= 0;
   }
 
-  /** Returns the index of the part that contains a hash of this range. */
+  /** Returns the index of the part that contains the given hash, which must be in this range. */
   int partOf(long hash) {
     return (int) Long.divideUnsigned(hash - first, step());
   }

@@ -21,10 +21,10 @@ import java.util.stream.Stream;
 
 /**
  * The services that may have more instances than the catalog shows, because of one member. A
- * service is unknown while a member announces that its imports are incomplete (rule F5), and stale
- * while a member has crashed but is not declared dead (rule S1), its log is hidden after its return
- * ({@link ReturnedOwners}) or its changes are rejected ({@link RefusedLogs}). The size limits of
- * tags and logs bound the services of one member.
+ * service is unknown while a member announces that its imports are incomplete (rule F5). It is
+ * stale while a member has crashed but is not declared dead (rule S1), while a returned member's
+ * log is hidden ({@link ReturnedOwners}) or while a member's changes are rejected ({@link
+ * RefusedLogs}). The size limits of tags and logs bound the number of services per member.
  */
 final class IncompleteServices {
   /** The reasons why a service may be incomplete, from worst to best. */
@@ -92,7 +92,7 @@ final class IncompleteServices {
     remove(new Key(Kind.CRASHED, member));
   }
 
-  /** Replaces the services of a member's rejected changes. */
+  /** Replaces the set of services that are affected by a member's rejected changes. */
   void onRefused(String member, Collection<String> services, Freshness freshness) {
     Key cause = new Key(Kind.REFUSED, member);
     remove(cause);

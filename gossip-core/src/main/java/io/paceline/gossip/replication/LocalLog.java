@@ -20,9 +20,10 @@ import java.util.Set;
  * The local node's own log and its current epoch.
  *
  * <p>A restarted process begins again at version 1, and must not be mistaken for a stale copy of
- * its previous run. So each run uses an epoch above all that the owner knows of, from its data
- * directory or from peers. If a peer knows a later epoch, another boot id or other records, the
- * owner refutes it as in SWIM: it raises its epoch and publishes all records again.
+ * its previous run. So each run uses an epoch higher than any that the owner knows of, from its
+ * data directory or from peers. If a peer knows a later epoch, another boot id or different
+ * records, the owner refutes that copy as in SWIM: it raises its epoch and publishes all records
+ * again.
  */
 final class LocalLog {
   /**
@@ -58,7 +59,7 @@ final class LocalLog {
   private final OwnerLog log;
   private final HeapAccount account;
 
-  /** The stored epoch, until this run has chosen one. */
+  /** The epoch that this run has chosen, or the stored epoch if it has not chosen one yet. */
   private long epochChosen;
 
   private long epochWitnessed;
@@ -153,9 +154,10 @@ final class LocalLog {
 
   /**
    * Encodes changes and reserves capacity for them, so that {@link #publishReserved} cannot fail.
-   * Removals count first, then the registrations in their order.
+   * Removals are counted first, followed by the registrations in order.
    *
-   * @throws IllegalArgumentException naming the limit that they would exceed; nothing is reserved
+   * @throws IllegalArgumentException if the changes would exceed a limit. The message names the
+   *     limit, and nothing is reserved
    */
   void reserve(List<ServiceInstance> registered, List<String> deregistered) {
     release();
@@ -173,7 +175,7 @@ final class LocalLog {
   /**
    * Applies the reserved changes.
    *
-   * @param latest the reserved services, with the results that their checks have now
+   * @param latest the reserved services, with their latest check results
    * @return whether anything changed
    */
   boolean publishReserved(long nowNanos, List<ServiceInstance> latest) {
@@ -270,7 +272,7 @@ final class LocalLog {
   }
 
   /**
-   * Returns the instance as peers see it, without what the encoding loses, such as a fraction of a
+   * Returns the instance as peers see it. The encoding loses some details, such as fractions of a
    * millisecond.
    */
   private ServiceInstance asReplicated(ServiceInstance own, Bytes body) {
@@ -281,7 +283,7 @@ final class LocalLog {
     }
   }
 
-  /** Removes a service. Returns false if it was not there. */
+  /** Removes a service. Returns false if the service was not registered. */
   boolean deregister(long nowNanos, String id) {
     if (!log.contains(id)) {
       return false;

@@ -5,11 +5,11 @@ import java.util.List;
 /**
  * A part of an owner's log in transit. It contains all records with a version above {@code from}
  * and up to {@code to}; a missing version was superseded by a later one. A whole block is the
- * complete log up to {@code to}, so a replica removes the records up to there that the block lacks.
- * It may also list later records.
+ * complete log up to {@code to}, so a replica removes any record up to that version that the block
+ * lacks. A whole block may also list later records.
  *
- * @param floor tombstones up to here were dropped: see {@link OwnerLog}
- * @param records in ascending order of version
+ * @param floor the version up to which tombstones were dropped; see {@link OwnerLog}
+ * @param records the records, in ascending order of version
  */
 record LogBlock(
     String owner,

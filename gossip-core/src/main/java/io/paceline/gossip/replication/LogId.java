@@ -3,11 +3,11 @@ package io.paceline.gossip.replication;
 /**
  * Identifies one generation of an owner's log. A higher epoch replaces a lower one with all its
  * records. The boot id distinguishes two generations that chose the same epoch because neither knew
- * of the other. Every replica must pick the same winner. Either will do, because the owner responds
- * with a higher epoch.
+ * of the other. Every replica must pick the same winner. It does not matter which one wins, because
+ * the owner responds with a higher epoch.
  *
- * @param epoch 1 or more; 0 for a log that was never published
- * @param bootId drawn at random when the owner's process started
+ * @param epoch the generation number, starting at 1, or 0 for a log that was never published
+ * @param bootId a random number chosen when the owner's process started
  */
 record LogId(long epoch, long bootId) implements Comparable<LogId> {
   @Override
@@ -21,8 +21,8 @@ record LogId(long epoch, long bootId) implements Comparable<LogId> {
   }
 
   /**
-   * Returns whether the epochs are too far apart to be ordered: one of them must be the result of a
-   * forgery.
+   * Returns whether the epochs are too far apart to be ordered, in which case one of them must be
+   * the result of a forgery.
    */
   boolean isFarFrom(LogId other) {
     return Math.abs(epoch - other.epoch) > CatalogLimits.EPOCH_STEP;

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Publishes the local log: chooses its epoch and decides when changes are sent.
  *
  * <p>A starting node holds back its log until it has a peer. It asks its first peers which epoch
- * they know for it. It chooses its epoch on the first response, or after {@link #EPOCH_HOLD}. If a
- * peer later reports a more recent state, it starts a higher epoch.
+ * they last saw for its log. It chooses its epoch on the first response, or after {@link
+ * #EPOCH_HOLD}. If a peer later reports a more recent state, the node starts a higher epoch.
  *
  * <p>A log that was never written to and has no known earlier epoch is published only with its
  * first change. In a large cluster most members own no service, and every member would have to
@@ -29,7 +29,7 @@ final class LogPublisher {
   /** The minimum time between two new epochs, so that two nodes with one name do not race. */
   private static final long RAISE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** How many members are asked for the previous epoch if none responds. */
+  /** The maximum number of members that are asked for the previous epoch. */
   private static final int EPOCH_REQUESTS = 4;
 
   private final CatalogOutbox outbox;
@@ -145,7 +145,10 @@ final class LogPublisher {
 
   // Changes.
 
-  /** Sends a change of the published log, immediately unless another was sent a moment ago. */
+  /**
+   * Sends a change to the published log. The change goes out immediately, unless another one was
+   * just sent.
+   */
   void onLocalChange(long nowNanos) {
     if (!local.isPublished() || flush != null) {
       return;

@@ -23,17 +23,17 @@ import org.jspecify.annotations.Nullable;
  * A copy of one owner's log, which holds the latest record for each service ID. Every change gets a
  * new version, and a removal is a record without a body (a tombstone).
  *
- * <p>Merging is commutative, associative and idempotent: per id the higher version wins; a later
- * generation of the log (see {@link LogId}) replaces an earlier one. Two things keep a replica from
- * showing removed services:
+ * <p>Merging is commutative, associative and idempotent: for each ID, the higher version wins; a
+ * later generation of the log (see {@link LogId}) replaces an earlier one. Two things keep a
+ * replica from showing removed services:
  *
  * <ol>
  *   <li>The <em>floor</em>. An owner forgets old tombstones and raises the floor to the last
  *       forgotten version. A record up to the floor is therefore accepted only from a whole block,
- *       and a replica that has not seen everything up to the floor needs one.
+ *       and a replica that has not seen everything up to the floor needs a whole block.
  *   <li><em>Completeness</em>. Having seen version 7 says nothing about version 6. {@link
- *       VersionRanges} keeps what was seen, and only the gapless part counts when replicas compare
- *       themselves.
+ *       VersionRanges} keeps what was seen, and only the gapless part counts when replicas are
+ *       compared.
  * </ol>
  */
 final class OwnerLog {
@@ -42,7 +42,10 @@ final class OwnerLog {
     void onChange(@Nullable ServiceInstance before, @Nullable ServiceInstance after);
   }
 
-  /** A block whose new records are decoded, and what merging it adds to {@link #heapBytes}. */
+  /**
+   * A block whose new records are decoded, and the number of bytes that merging the block adds to
+   * {@link #heapBytes}.
+   */
   record Decoded(LogBlock block, long heapGrowth) {}
 
   private static final int EMPTY_HEAP_BYTES = 600;
@@ -230,7 +233,10 @@ final class OwnerLog {
 
   // Replication.
 
-  /** Returns all changes after a version, or the whole log where that is not enough. */
+  /**
+   * Returns all changes after a version, or the whole log if those changes are not enough to update
+   * the peer.
+   */
   LogBlock blockAfter(LogId peerLogId, long theirUpTo) {
     boolean follows = peerLogId.equals(logId) && theirUpTo >= floor;
     return follows ? block(Math.min(theirUpTo, upTo()), upTo()) : wholeBlock();
@@ -259,7 +265,7 @@ final class OwnerLog {
   /**
    * Merges a block of the same generation.
    *
-   * @return whether it held anything new
+   * @return whether the block contained anything new
    */
   boolean merge(LogBlock block) {
     foldWatcher.run();
@@ -319,10 +325,10 @@ final class OwnerLog {
 
   /**
    * Decodes the records that a block of the same generation would add. A record can take 25 times
-   * its encoded size, so this stops at a limit.
+   * its encoded size, so decoding stops at a limit.
    *
-   * @param fits tests the memory of the records so far; a removal always fits
-   * @return null if they do not fit
+   * @param fits tests whether the records decoded so far fit in memory; a removal always fits
+   * @return the decoded block, or null if the records do not fit
    */
   @Nullable Decoded decode(LogBlock block, LongPredicate fits) {
     long floorAfter = Math.max(floor, block.floor());

@@ -13,11 +13,11 @@ import java.util.function.ObjLongConsumer;
 
 /**
  * The pages of logs that are being fetched from peers. The receiver opens the stream, so it knows
- * for how long a transfer runs, however slow the network is. A log is not fetched again during that
- * time, unless the sending peer seems to have failed.
+ * whether a transfer is still running, however slow the network is. A log is not fetched again
+ * during its transfer, unless the sending peer seems to have failed.
  */
 final class PageFetches {
-  /** The limit on concurrent fetches. The next digest retries a fetch that exceeds it. */
+  /** The limit on concurrent fetches. A fetch over the limit is retried after the next digest. */
   private static final int RUNNING_MAX = 16;
 
   private record Running(String peer, Set<String> owners) {}

@@ -8,12 +8,12 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The alive and suspect peers, with random selection. */
+/** Holds the alive and suspect peers, and selects among them at random. */
 final class PeerTable {
   /**
-   * The peers at one moment.
+   * A snapshot of the peers.
    *
-   * @param capable those that support the catalog protocol; only these are selected
+   * @param capable the peers that support the catalog protocol; only these are selected
    */
   record Index(
       SortedTree<String, CatalogPeer> capable,
@@ -28,8 +28,8 @@ final class PeerTable {
     }
 
     /**
-     * Returns a copy with another peer, whose name must be new. A suspect does not displace a later
-     * member at the same address.
+     * Returns a copy with the given peer added, whose name must be new. A suspect does not displace
+     * a later member at the same address.
      */
     Index with(CatalogPeer peer) {
       boolean owns = peer.suspicion() == Suspicion.NONE || byAddress.get(peer.address()) == null;

@@ -6,8 +6,8 @@ import io.paceline.catalog.footprint.SharedParts;
 
 /**
  * Reduces the memory used by replicated records. Equal parts of instances are shared, and the
- * encoded body is dropped if it can be recreated. A body with fields from a newer release cannot
- * be, so it is kept.
+ * encoded body is dropped if it can be recreated. A body with fields from a newer release cannot be
+ * recreated, so it is kept.
  */
 final class RecordPool {
   private final SharedParts parts = new SharedParts();

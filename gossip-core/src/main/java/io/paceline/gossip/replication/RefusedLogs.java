@@ -28,18 +28,18 @@ final class RefusedLogs {
   /**
    * The rejected changes of one owner.
    *
-   * @param state the latest that was rejected
-   * @param retryAtNanos the time before which it is not requested
-   * @param services those of all rejected changes; mutable
+   * @param state the latest log state that was rejected
+   * @param retryAtNanos the time before which the log is not requested again
+   * @param services the mutable set of services that the rejected changes affect
    */
   private record Refusal(
       LogState state, long retryAtNanos, Freshness freshness, Set<String> services) {}
 
   /**
-   * A failed attempt to store a whole log. Its outdated instances are already hidden, so fetching
-   * it again is pointless until more memory is available.
+   * A failed attempt to store a whole log. The log's outdated instances are already hidden, so
+   * fetching it again is pointless until more memory is available.
    *
-   * @param availableBytes the memory available at the time
+   * @param availableBytes the memory available at the time of the attempt
    */
   private record Attempt(LogState state, long availableBytes, long expiresAtNanos) {
     boolean covers(long nowNanos, LogState other) {
@@ -60,10 +60,13 @@ final class RefusedLogs {
    */
   private final Set<String> unnamed = new HashSet<>();
 
-  /** For each owner, the responses that were too large since its log was last merged. */
+  /** For each owner, the number of responses that were too large since its log was last merged. */
   private final Map<String, Integer> oversized = new HashMap<>();
 
-  /** The first log of the last request, until it is merged or its response was too large. */
+  /**
+   * The first log in the most recent request. It is cleared when the log is merged or the response
+   * turns out to be too large.
+   */
   private @Nullable LogState requested;
 
   /** The number of services in all refusals. */
@@ -107,7 +110,7 @@ final class RefusedLogs {
   /**
    * Rejects a log that cannot even be received. Only the first log of a request can make its
    * response larger than a page. A single response proves nothing, because the dropped message may
-   * have been another one, or other streams may have held the memory.
+   * have been unrelated, or other streams may have held the memory.
    */
   void onResponseTooLarge(long nowNanos, PeerTable peers) {
     LogState state = requested;

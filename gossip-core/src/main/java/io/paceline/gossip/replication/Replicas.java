@@ -20,10 +20,10 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All logs of the cluster that this node holds. Those of capable owners that are alive or suspect
- * are <em>shown</em>: they take part in digests and are visible. Those of dead or left owners are
- * kept for a while, hidden and read-only. If the owner returns, {@link ReturnedOwners} decides when
- * its log is shown again.
+ * All logs of the cluster that this node holds. The logs of capable owners that are alive or
+ * suspect are <em>shown</em>: they take part in digests and are visible. The logs of owners that
+ * are dead or have left are kept for a while, hidden and read-only. If the owner returns, {@link
+ * ReturnedOwners} decides when its log is shown again.
  */
 final class Replicas {
   /** How long a hidden log is kept, so that a healed partition needs no transfer. */
@@ -40,7 +40,7 @@ final class Replicas {
     KNOWN,
     /** The block belongs to a later generation of the log, whose beginning is missing. */
     NEEDS_WHOLE,
-    /** The block's owner is not alive or suspect here, or does not support the catalog. */
+    /** The block's owner is not known to be alive or suspect, or does not support the catalog. */
     UNKNOWN_OWNER,
     /** The block would exceed a limit. */
     REFUSED
@@ -141,7 +141,7 @@ final class Replicas {
     return logs.values().stream().mapToInt(OwnerLog::size).sum();
   }
 
-  /** Returns the logs of owners in a range that are shown, in the order of their hashes. */
+  /** Returns the shown logs in a range, in the order of their hashes. */
   List<OwnerLog> shownIn(HashRange range) {
     return shownIn(range, Integer.MAX_VALUE);
   }
@@ -158,7 +158,10 @@ final class Replicas {
     return found;
   }
 
-  /** Returns one fold for each part of a range. The sum does not depend on the order. */
+  /**
+   * Returns one fold for each part of a range. Each fold is a sum, so it does not depend on the
+   * order of the logs.
+   */
   List<Long> folds(HashRange range) {
     List<Long> kept = folds.folds(range);
     return kept == null ? sums(range) : kept;
@@ -194,7 +197,7 @@ final class Replicas {
 
   // Membership changes.
 
-  /** Returns the peer's log if it was kept while the peer was down. It stays hidden. */
+  /** Returns the peer's log if it was kept while the peer was down. The log stays hidden. */
   @Nullable OwnerLog onUp(CatalogPeer peer) {
     OwnerLog log = logs.get(peer.name());
     List<ServiceInstance> visible = visibleInstances(log);
@@ -207,7 +210,7 @@ final class Replicas {
   }
 
   /**
-   * Clears the record that a log's owner is dead or has left, and returns whether there was one.
+   * Stops tracking a log's owner as dead or left. Returns whether the owner was tracked that way.
    */
   private boolean clearDown(OwnerLog log) {
     boolean wasDown = downSince.remove(log.owner()) != null;
@@ -326,7 +329,7 @@ final class Replicas {
     return log;
   }
 
-  /** Returns the block with its new records decoded; null if it would exceed a limit. */
+  /** Returns the block with its new records decoded, or null if the block would exceed a limit. */
   private @Nullable LogBlock decodeIfRoom(@Nullable OwnerLog log, boolean begins, LogBlock block) {
     OwnerLog base = log == null || begins ? new OwnerLog(block.owner(), block.logId()) : log;
     long ownerBytes = base.bytes() + base.growth(block);

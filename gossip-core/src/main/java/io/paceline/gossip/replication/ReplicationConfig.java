@@ -5,11 +5,12 @@ import io.paceline.common.memory.HeapShare;
 /**
  * The capacity of the catalog.
  *
- * @param ownerRecordsMax services that one member may own
- * @param ownerBytesMax bytes that the records of one member may take on the wire. A whole log
- *     travels as one reliable user message, of which memberlist takes 20 MiB
- * @param replicasHeapMax memory for the logs of all other members; one gets at most half of it
- * @param localHeapMax memory for the local log
+ * @param ownerRecordsMax the maximum number of services that one member may own
+ * @param ownerBytesMax the maximum encoded size of one member's records. A whole log travels as one
+ *     reliable user message, which memberlist limits to 20 MiB
+ * @param replicasHeapMax the memory limit for the logs of all other members; a single member may
+ *     use at most half of it
+ * @param localHeapMax the memory limit for the local log
  */
 public record ReplicationConfig(
     int ownerRecordsMax, int ownerBytesMax, long replicasHeapMax, long localHeapMax) {

@@ -17,13 +17,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members that are up again after they were dead or had left, until their kept logs are known
- * to be current. Any instance in such a log may have ended meanwhile, or may still run. So the log
- * stays hidden, and its services are stale (rule F5).
+ * Tracks the members that have returned after failing or leaving, until their retained logs are
+ * known to be current. Any instance in such a log may have stopped in the meantime, or may still be
+ * running. So the log stays hidden, and its services are stale (rule F5).
  *
  * <p>A log is shown when it has reached a state that its owner has reported since the return. The
- * report of a peer with a complete catalog counts too. It confirms many logs at once after a
- * partition, and those of owners that only other members can reach.
+ * report of a peer with a complete catalog counts too. Such a report confirms many logs at once
+ * after a partition, as well as the logs of owners that only other members can reach.
  *
  * <p>The owners get a short time to respond first. Meanwhile, a peer that only repeats the kept
  * state confirms nothing, because it may have missed the same changes. Nor does this member call
@@ -33,12 +33,18 @@ import org.jspecify.annotations.Nullable;
 final class ReturnedOwners {
   private static final int OWNERS_PER_ROUND = 16;
 
-  /** An owner drops requests until it knows this member, so the first retries come soon. */
+  /**
+   * The initial retry delay. It is short because an owner drops requests only until it learns about
+   * this member.
+   */
   private static final Duration FIRST_RETRY = Duration.ofMillis(50);
 
   private static final Duration RETRY = Duration.ofSeconds(1);
 
-  /** Later returns do not extend the wait, so that a large partition heals in bulk. */
+  /**
+   * How long returned owners have to respond. Owners that return later do not extend the wait, so
+   * that logs are confirmed in bulk after a large partition.
+   */
   private static final Duration OWNER_WAIT = Duration.ofSeconds(2);
 
   private static final class Unconfirmed {
@@ -94,8 +100,8 @@ final class ReturnedOwners {
 
   /**
    * Handles a complete summary while this member catches up. A log that the peer does not show may
-   * belong to an owner whose death this member has missed. It is hidden like a kept log, so that
-   * this member never confirms a log that may be stale.
+   * belong to an owner whose death this member has missed. Such a log is hidden like the log of a
+   * returned owner, so that this member never confirms a log that may be stale.
    */
   void onCatchUp(long nowNanos, Summary complete) {
     Set<String> listed = complete.logs().stream().map(LogState::owner).collect(Collectors.toSet());
@@ -124,7 +130,7 @@ final class ReturnedOwners {
   /**
    * Handles a peer's summary.
    *
-   * @param requested whether logs were requested because of it
+   * @param requested whether the summary caused any logs to be requested
    */
   void onSummary(long nowNanos, Summary summary, boolean requested) {
     boolean complete = summary.completeness() == Completeness.COMPLETE;

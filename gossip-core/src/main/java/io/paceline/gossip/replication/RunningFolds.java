@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Maintains the checksums (folds) of the whole hash space and of each of its parts. They are sums,
- * so a change costs the same however many logs there are. Two levels suffice: digests go deeper
- * only from about 50,000 owners on.
+ * so a change costs the same however many logs there are. Two levels are enough, because digests go
+ * deeper only with about 50,000 owners or more.
  */
 final class RunningFolds {
   private final long[] sums = new long[HashRange.PARTS];
@@ -53,8 +53,8 @@ final class RunningFolds {
   }
 
   /**
-   * Returns one fold for each part of a range; null if these are not kept. For the whole space it
-   * is the same object as long as nothing changed.
+   * Returns one fold for each part of a range, or null if no folds are maintained for that range.
+   * For the whole hash space, the same instance is returned until something changes.
    */
   @Nullable List<Long> folds(HashRange range) {
     if (folds == null) {

@@ -15,14 +15,14 @@ import java.util.function.Predicate;
 
 /**
  * The nodes of the members in the visible catalog. Serf distinguishes "web" from "Web", but a
- * catalog has one node for both. It shows a Paceline member before any other, and then the first by
- * name, so the result does not depend on arrival order.
+ * catalog has one node for both. The catalog prefers a Paceline member, and then the member whose
+ * name sorts first, so the result does not depend on arrival order.
  */
 final class ShownNodes {
   private final SnapshotBuilder builder;
   private final Predicate<String> isMember;
 
-  /** The nodes whose names differ only in case, by lower-case name. */
+  /** The nodes whose names differ only in case, keyed by lower-case name. */
   private final Map<String, NavigableMap<String, NodeEntry>> spellings = new HashMap<>();
 
   ShownNodes(SnapshotBuilder builder, Predicate<String> isMember) {
@@ -54,7 +54,7 @@ final class ShownNodes {
     }
   }
 
-  /** Sets the checks of a member's node, if it is shown. */
+  /** Sets the checks of a member's node, if that node is shown. */
   void setChecks(String name, List<CheckReport> checks) {
     member(name)
         .filter(shown -> shown.name().equals(name))

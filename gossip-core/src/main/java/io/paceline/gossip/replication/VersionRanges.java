@@ -4,8 +4,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Which versions of a log a replica has seen: all up to some version, and a few ranges beyond gaps,
- * since broadcasts can arrive out of order. A range {@code (from, to]} excludes its start.
+ * Tracks which versions of a log a replica has seen: all versions up to some point, plus a few
+ * ranges beyond gaps, since broadcasts can arrive out of order. A range {@code (from, to]} excludes
+ * its start.
  */
 final class VersionRanges {
   private final TreeMap<Long, Long> beyond = new TreeMap<>();
@@ -26,7 +27,7 @@ final class VersionRanges {
     return !beyond.isEmpty();
   }
 
-  /** Adds a range. Returns false if all of it was known. */
+  /** Adds a range. Returns false if the whole range was already known. */
   boolean add(long from, long to) {
     if (from >= to || isKnown(from, to)) {
       return false;

@@ -11,9 +11,9 @@ import java.util.random.RandomGenerator;
  * Spreads a jump of the event clock or the query clock through push/pulls.
  *
  * <p>A member drops events and queries that are 512 ticks behind its clock. A forged message that
- * advances only its clock would therefore make it drop everything, until the regular push/pulls
- * have carried that clock to all peers. That takes minutes. So a member whose clocks jump passes
- * them on within seconds.
+ * advances only one member's clock would therefore make that member drop all events and queries
+ * until the regular push/pulls have carried that clock to all peers. That takes minutes. So a
+ * member whose clocks jump passes them on within seconds.
  */
 final class ClockSync {
   private static final long LEAP = EventBuffer.SLOTS / 2;

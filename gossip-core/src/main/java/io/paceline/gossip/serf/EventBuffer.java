@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * Remembers the user events of the last 512 Lamport times, to detect duplicates and to send the
  * events to peers in a push/pull. Not thread-safe.
  *
- * <p>The buffer limits both the number of events and their bytes, and evicts the oldest events at a
- * limit. Events as old as the evicted ones are rejected from then on, because duplicates could no
- * longer be detected.
+ * <p>The buffer limits both the number of events and their total size, and evicts the oldest events
+ * when either limit is reached. Events as old as the evicted ones are rejected from then on,
+ * because duplicates could no longer be detected.
  */
 final class EventBuffer {
   static final int SLOTS = 512;

@@ -17,8 +17,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Serf's join and leave intents, ordered by the member clock. Of two intents about one member the
- * later one wins, regardless of arrival order. {@link MemberStates} applies it.
+ * Serf's join and leave intents, ordered by the member clock. If two intents concern the same
+ * member, the later one wins, regardless of arrival order. {@link MemberStates} applies the winning
+ * intent.
  */
 final class Intents {
   /**
@@ -35,7 +36,10 @@ final class Intents {
   private final Counters<SerfDrop> drops;
   private final LamportClock clock;
 
-  /** Peers that became leaving and when, oldest first. They may have another status by now. */
+  /**
+   * The time at which each peer entered the leaving status, oldest first. A peer's status may have
+   * changed since.
+   */
   private final Map<String, Long> leavingSince = new LinkedHashMap<>();
 
   private boolean leaving;
@@ -75,11 +79,12 @@ final class Intents {
   }
 
   /**
-   * Merges a peer's member statuses as the intents that led to them, without rebroadcasting these.
+   * Merges a peer's member statuses by applying the intents that led to them. Those intents are not
+   * rebroadcast.
    *
-   * <p>A member that has left at the peer and is failed here becomes left; its Lamport time is
-   * raised by one for that purpose. If it is alive here, or appears later, it has rejoined. Serf
-   * agents mark it as leaving instead.
+   * <p>If the peer lists a member as left and this node lists it as failed, the member becomes
+   * left, and its Lamport time is raised by one so that the change applies. If the member is alive
+   * here, or appears later, it has rejoined. Serf agents mark it as leaving instead.
    */
   void merge(long nowNanos, SerfState state) {
     clock.witness(nowNanos, state.lTime() - 1);
@@ -109,7 +114,7 @@ final class Intents {
   /**
    * Merges the status time of a member that has not left. An unknown time for the local member may
    * come from a leave before a restart, which the peer still expects to complete. A join intent
-   * overrides it.
+   * overrides that leave.
    */
   private void mergeStatus(long nowNanos, String name, long lTime) {
     MemberEntry entry = directory.get(name);
@@ -155,9 +160,9 @@ final class Intents {
   }
 
   /**
-   * Reverts leave intents that were not followed by an actual leave. A member cannot refute a
-   * forged one that it never receives, and push/pulls do not carry the status. A suspect may have
-   * crashed while leaving.
+   * Reverts leave intents that were not followed by an actual leave. This is needed because a
+   * member cannot refute a forged intent that it never receives, and push/pulls do not carry the
+   * status. A suspect is not reverted, because it may have crashed while leaving.
    */
   void expireLeaving(long nowNanos) {
     for (String name : List.copyOf(leavingSince.keySet())) {
@@ -173,7 +178,7 @@ final class Intents {
 
   /**
    * Remembers the Lamport time of a prune. An older intent still in transit must not count as a new
-   * intent about an unknown member. It would replace this one in the broadcast queue.
+   * intent about an unknown member, because it would replace the prune in the broadcast queue.
    */
   private void rememberPruned(long nowNanos, LeaveIntent intent) {
     recent.offer(nowNanos, intent.node(), false, intent.lTime());
@@ -248,7 +253,7 @@ final class Intents {
    * Broadcasts a leave intent for a member (Serf: force-leave). A prune is broadcast even if the
    * member is unknown here, because nothing else repairs a missed prune.
    *
-   * @throws IllegalArgumentException if it is unknown; nothing is changed
+   * @throws IllegalArgumentException if the member is unknown; nothing is changed
    */
   void forceLeave(long nowNanos, String name, boolean prune) {
     MemberEntry entry = directory.get(name);

@@ -16,7 +16,7 @@ public interface KeyManager {
   void install(Bytes key);
 
   /**
-   * Makes an installed key the primary, which encrypts.
+   * Makes an installed key the primary key, which is used for encryption.
    *
    * @throws IllegalArgumentException if that is not possible; nothing is changed
    */
@@ -33,7 +33,8 @@ public interface KeyManager {
   List<Bytes> keys();
 
   /**
-   * Returns the Lamport time of the last requested change, even if an earlier run made it, or 0.
+   * Returns the Lamport time of the last requested change, even if an earlier run made it. Returns
+   * 0 if there has been none.
    */
   long changeTime();
 

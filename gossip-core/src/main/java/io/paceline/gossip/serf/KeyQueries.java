@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends and responds to the internal queries that list and change keys. Any process with a key may
- * send them: there is no further authorization in Serf's protocol.
+ * send them, because Serf's protocol has no further authorization.
  *
  * <p>A recorded query must not change the keys when it is replayed. So a change has to come from a
- * member, and must be neither older than the last change nor from before this process joined.
+ * member, and must not predate the last change or this process's join.
  */
 final class KeyQueries {
   private static final String NO_KEYS = "Keyring is empty (encryption not enabled)";
@@ -59,7 +59,7 @@ final class KeyQueries {
    *
    * @param key empty when listing keys
    * @param out called once, when all members have responded or the query times out
-   * @throws IllegalArgumentException if too many queries run; nothing is changed
+   * @throws IllegalArgumentException if too many queries are running; nothing is changed
    */
   void run(long nowNanos, KeyOperation operation, Bytes key, Consumer<KeyringReport> out) {
     QueryRequest request =
@@ -146,8 +146,8 @@ final class KeyQueries {
   // ---- responding ----
 
   /**
-   * Restores the clock of the last change. After a restart of all members, no peer's clock would
-   * show which changes are old.
+   * Restores the query clock from the Lamport time of the last key change. After a restart of all
+   * members, no peer's clock would show which changes are old.
    */
   void start(long nowNanos, LamportClock clock) {
     if (keys != null && clock.witness(nowNanos, keys.changeTime())) {
@@ -157,7 +157,7 @@ final class KeyQueries {
 
   /**
    * Rejects key changes older than the query clock of a seed or of the first peer; see {@link
-   * Queries#merge}. Later push/pulls do not count: they can overtake a new query.
+   * Queries#merge}. Later push/pulls do not count, because they can overtake a new query.
    */
   void onPeerClock(long peerTime, boolean joining) {
     if (joining || !knowsClock) {

@@ -8,7 +8,7 @@ import java.util.Map;
 
 /**
  * Decodes tags and caches recent results. In most clusters thousands of members have the same tags,
- * and then share one map. Not thread-safe.
+ * so they can share one map. Not thread-safe.
  */
 final class KnownTags {
   private static final int REMEMBERED_MAX = 64;

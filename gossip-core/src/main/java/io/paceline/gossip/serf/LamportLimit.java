@@ -7,9 +7,9 @@ import java.time.temporal.ChronoUnit;
  * The highest Lamport time that is accepted: 2^62 plus the microseconds since 1970 (rule M16).
  *
  * <p>Without a limit, one forged message could wrap a clock around. A fixed limit would leave no
- * time for later messages once it is reached. A limit relative to the local Lamport clock would be
- * different for a new member. This limit is about the same everywhere, and rises faster than a
- * cluster can count.
+ * valid Lamport time for later messages once a clock reached it. A limit relative to the local
+ * Lamport clock would be different for a new member. This limit is about the same everywhere, and
+ * rises faster than a cluster can advance its clocks.
  */
 final class LamportLimit {
   private static final long BASE = 1L << 62;

@@ -7,13 +7,13 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /**
- * The steps of a graceful leave. It broadcasts the leave intent, then SWIM's leave, and waits for
- * each broadcast to finish. It then keeps running briefly, so that the leave propagates before
+ * Runs the steps of a graceful leave. It broadcasts the leave intent, then SWIM's leave, and waits
+ * for each broadcast to finish. It then keeps running briefly, so that the leave propagates before
  * probes start to fail.
  *
  * <p>The order matters: a member whose SWIM leave overtakes its intent counts as failed. In a small
- * cluster the intent is sent so few times that a peer may miss it. It is therefore repeated in the
- * same packets as the SWIM leave.
+ * cluster the intent is sent so few times that a peer may miss it. The intent is therefore repeated
+ * in the same packets as the SWIM leave.
  *
  * <p>A node without peers first waits for a join in progress, because the other process may already
  * list it as a member. Every wait has a timeout.
@@ -26,7 +26,7 @@ final class LeaveSequence {
 
   /**
    * How long each of the two leave broadcasts may take to spread. The two timeouts and the
-   * propagate delay must together fit into the time that a closing node allows, or peers see a
+   * propagate delay must together fit into the time that a closing node allows, or else peers see a
    * crash.
    */
   private static final long BROADCAST_NANOS = Duration.ofMillis(1_500).toNanos();

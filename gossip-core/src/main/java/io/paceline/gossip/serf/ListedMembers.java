@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Chooses the members whose status a push/pull carries (rule M17). Serf lists all that it
+ * Chooses the members whose status a push/pull carries (rule M17). Serf lists every member that it
  * remembers, at 75 bytes for each former pod. Here, members that departed long ago are included
  * round-robin.
  */

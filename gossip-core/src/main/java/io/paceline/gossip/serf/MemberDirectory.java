@@ -97,8 +97,8 @@ final class MemberDirectory {
   }
 
   /**
-   * Returns how close the directory is to a limit, where 1 means full. Former members do not count,
-   * because they can be evicted.
+   * Returns how close the directory is to its nearest limit, as a fraction where 1 means full.
+   * Former members do not count, because they can be evicted.
    */
   double utilization(int membersMax) {
     double upBytes =
@@ -170,8 +170,8 @@ final class MemberDirectory {
   }
 
   /**
-   * Updates the local member's entry. The SWIM layer raises the local incarnation without an event
-   * when it refutes.
+   * Updates the local member's entry. This is needed because the SWIM layer emits no event when it
+   * raises the local incarnation to refute a claim.
    */
   @SuppressWarnings("ReferenceEquality") // every change replaces a member's object
   MemberEntry refreshLocal(SwimMember local) {

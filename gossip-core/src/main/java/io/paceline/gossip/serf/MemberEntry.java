@@ -10,9 +10,9 @@ import java.util.Map;
  * The Serf layer's state of one member. It outlives the SWIM layer's entry.
  *
  * @param view the member as users see it
- * @param statusLTime the Lamport time of the last intent that counted; older ones are ignored
+ * @param statusLTime the Lamport time of the last intent that was applied; older ones are ignored
  * @param departedAtNanos when the member failed or left
- * @param prunePending whether to remove it as soon as it has failed or left
+ * @param prunePending whether to remove the member as soon as it has failed or left
  */
 record MemberEntry(
     SwimMember swim, Member view, long statusLTime, long departedAtNanos, boolean prunePending) {

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Serf agents mark a member as failed if they missed its leave intent, even after a SWIM leave.
  * With six members, that happens about once in a hundred times. Here the SWIM leave is sufficient,
- * and push/pulls correct those agents later. Intents older than the last one that counted never get
- * here.
+ * and push/pulls correct those agents later. Intents older than the last one that was applied never
+ * reach this class.
  */
 final class MemberStates {
   private final MemberDirectory directory;
@@ -59,9 +59,9 @@ final class MemberStates {
   // ---- SWIM events ----
 
   /**
-   * An unknown, failed or left member is now alive.
+   * Handles an unknown, failed or left member that has become alive.
    *
-   * @param recent an intent that came before it, if it was unknown
+   * @param recent an intent that arrived while the member was still unknown, if any
    */
   void onJoined(SwimMember member, @Nullable Recent recent) {
     MemberEntry entry = directory.get(member.name());
@@ -81,7 +81,7 @@ final class MemberStates {
     events.accept(Joined.of(entry.view()));
   }
 
-  /** A member was updated, became suspect, or refuted a suspicion. */
+  /** Handles a member that was updated, became suspect, or refuted a suspicion. */
   void onUpdated(SwimMember before, SwimMember member) {
     MemberEntry entry = directory.get(member.name());
     if (entry == null) {
@@ -105,7 +105,7 @@ final class MemberStates {
         || (suspect && member.incarnation() != before.incarnation());
   }
 
-  /** A member was declared dead or has left. */
+  /** Handles a member that was declared dead or has left. */
   void onDown(long nowNanos, SwimMember member) {
     MemberEntry entry = directory.get(member.name());
     if (entry == null) {
@@ -125,7 +125,10 @@ final class MemberStates {
 
   // ---- intents ----
 
-  /** A member intends to leave, or a failed member is forced to leave. */
+  /**
+   * Handles a leave intent, which either announces a member's leave or forces a failed member to
+   * leave.
+   */
   void onLeaveIntent(MemberEntry before, long lTime, boolean prune) {
     MemberEntry entry = before.withIntent(lTime, prune || before.prunePending());
     directory.put(entry);
@@ -166,7 +169,8 @@ final class MemberStates {
   }
 
   /**
-   * At the limit, evicts the member that failed or left first. The SWIM layer limits alive members.
+   * Evicts the members that failed or left first, for as long as the directory is full. The SWIM
+   * layer limits alive members.
    */
   private void makeRoom() {
     while (directory.up() < directory.size()

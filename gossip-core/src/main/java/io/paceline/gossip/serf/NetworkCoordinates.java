@@ -71,12 +71,18 @@ final class NetworkCoordinates {
     return members;
   }
 
-  /** Returns the coordinates of this member and of all peers that acked its pings, by name. */
+  /**
+   * Returns the coordinates of this member and of all peers that acked its pings, keyed by member
+   * name.
+   */
   Map<String, Coordinate> all() {
     return peers.with(localName, vivaldi.coordinate());
   }
 
-  /** Coordinates, ordered by the names of their members. Persistent, so readers need no copy. */
+  /**
+   * A map of coordinates, ordered by member name. It is a persistent data structure, so readers
+   * need not copy it.
+   */
   private static final class CoordinateMap extends AbstractMap<String, Coordinate> {
     static final CoordinateMap EMPTY = new CoordinateMap(SortedTree.empty());
 

@@ -29,14 +29,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends and receives Serf queries. Every new query is rebroadcast, even by members that its filters
- * exclude. Matching members ack and respond directly to the originator. Names that start with
- * {@code _serf_} are answered here, all others by the application.
+ * exclude. Matching members ack and respond directly to the originator. Queries whose names start
+ * with {@code _serf_} are answered here; the application answers all other queries.
  */
 final class Queries {
-  /** The maximum encoded size of a query or a response. It fits into a packet with any label. */
+  /**
+   * The maximum encoded size of a query or a response. A message of this size fits into a packet
+   * with any label.
+   */
   static final int BYTES_MAX = 1_024;
 
-  /** The default timeout is this × ceil(log10(n + 1)), so that a query can reach all members. */
+  /**
+   * The default timeout, in gossip intervals, is this value × ceil(log10(n + 1)), so that a query
+   * can reach all members.
+   */
   private static final int TIMEOUT_GOSSIP_INTERVALS = 16;
 
   /** The name prefix of Serf's internal queries. */
@@ -273,7 +279,7 @@ final class Queries {
    * Sends the application's response.
    *
    * @return false if the query has timed out or already has a response
-   * @throws IllegalArgumentException if it is too large; the caller may respond again
+   * @throws IllegalArgumentException if the response is too large; the caller may respond again
    */
   boolean respond(long nowNanos, long id, Bytes payload) {
     Pending found = pending.get(id);
@@ -300,7 +306,10 @@ final class Queries {
    * Paceline itself resolves conflicts differently; see LocalNameConflict.
    */
 
-  /** Responds to a conflict query, unless the name is the local member's, which abstains. */
+  /**
+   * Responds to a name conflict query. The local member abstains if the query is about its own
+   * name.
+   */
   private void answerConflict(long nowNanos, QueryMessage query) {
     String name = query.payload().utf8();
     if (name.equals(swim.local().name())) {
@@ -442,8 +451,8 @@ final class Queries {
     }
 
     /**
-     * Records a query and returns whether it is new. One that is too old, or exceeds the limit for
-     * its Lamport time, counts as seen.
+     * Records a query and returns whether it is new. A query that is too old, or exceeds the limit
+     * for its Lamport time, counts as seen.
      *
      * @param clock the query clock after it has witnessed the query
      */

@@ -21,9 +21,9 @@ final class RecentIntents {
   }
 
   /**
-   * Stores an intent if it is newer than the stored one, and returns whether it was. A join with
-   * the same time as a leave comes from a later run, because within one run the leave follows the
-   * join.
+   * Stores an intent if it is newer than the stored one, and returns whether it was stored. A join
+   * with the same time as a leave comes from a later run, because within one run the leave follows
+   * the join.
    */
   boolean offer(long nowNanos, String name, boolean leave, long lTime) {
     Recent known = byName.remove(name);

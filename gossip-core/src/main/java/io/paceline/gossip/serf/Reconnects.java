@@ -11,12 +11,13 @@ import java.util.random.RandomGenerator;
  * Reconnects to failed members, long after the SWIM layer has removed them. The halves of a
  * partition thus merge in little more than one interval after it heals.
  *
- * <p>A failed member is first pinged by its name, and only if it acks are states exchanged. Its
- * address may belong to a member of another cluster by now, and one exchange would merge the two.
+ * <p>A failed member is first pinged by its name, and a push/pull follows only if it acks. Its
+ * address may belong to a member of another cluster by now, and a single push/pull would merge the
+ * two clusters.
  *
- * <p>All members together ping each failed one about once per interval. Each member's share is the
- * ratio of failed to alive members. Serf tries one at most, so that two halves that know many
- * crashed members may miss each other for minutes.
+ * <p>All members together ping each failed member about once per interval. Each member's share is
+ * the ratio of failed to alive members. Serf tries at most one failed member per interval, so two
+ * halves that know many crashed members may miss each other for minutes.
  */
 final class Reconnects {
   /**

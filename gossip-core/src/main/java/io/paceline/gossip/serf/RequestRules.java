@@ -11,8 +11,8 @@ import java.time.Duration;
 
 /**
  * Validates an application's events, queries and responses on the caller's thread. Each method
- * throws {@link IllegalArgumentException}. The engine checks sizes again, because the Lamport time
- * can add up to 8 bytes.
+ * throws {@link IllegalArgumentException} if its input is invalid. The engine checks sizes again,
+ * because the Lamport time can add up to 8 bytes.
  */
 public record RequestRules(String nodeName) {
   private static final long FIRST_LTIME = 1;

@@ -44,7 +44,7 @@ final class SerfBroadcasts {
 
   /**
    * Returns whether a body can be broadcast at all. A peer's message that came by stream may be too
-   * large for any packet: it is applied, but not rebroadcast.
+   * large for any packet. Such a message is applied but not rebroadcast.
    */
   boolean fits(Bytes body) {
     return sizer.bytes(new UserMessage(body)) <= intents.packetBytesMax();
@@ -56,7 +56,7 @@ final class SerfBroadcasts {
     events.fill(packet, transmitsMax);
   }
 
-  /** Returns the length of each queue, by name. */
+  /** Returns the length of each queue, keyed by queue name. */
   Map<String, Integer> sizes() {
     Map<String, Integer> sizes = new LinkedHashMap<>();
     sizes.put("intents", intents.size());

@@ -5,8 +5,9 @@ import io.paceline.gossip.cluster.QueryProgress;
 import io.paceline.gossip.cluster.UserEvent;
 
 /**
- * Receives the Serf layer's events, in order. Called on the engine's thread in the middle of a
- * transition: an implementation must record the event and return without calling back.
+ * Receives the Serf layer's events, in order. The methods are called on the engine's thread in the
+ * middle of a transition, so an implementation must record the event and return without calling
+ * back.
  */
 public interface SerfEvents {
   void membership(MembershipEvent event);
@@ -19,6 +20,6 @@ public interface SerfEvents {
   /** Reports progress of the local query with this token. */
   void queryProgress(long token, QueryProgress progress);
 
-  /** The leave broadcasts have finished or timed out. */
+  /** Called when the leave broadcasts have finished or timed out. */
   void leaveFinished();
 }

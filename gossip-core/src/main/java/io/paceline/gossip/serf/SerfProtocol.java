@@ -84,12 +84,12 @@ public final class SerfProtocol {
   private final LeaveSequence leaving;
   private final ClockSync clockSync;
 
-  /** Seeds with a requested join in progress. */
+  /** The seeds through which a requested join is in progress. */
   private final Set<PeerAddress> joining = new LinkedHashSet<>();
 
   /**
-   * The cache key of the encoded state. Not a record: its equals() is linked on first use, which
-   * would delay the first exchange with a seed by 40 ms.
+   * The cache key of the encoded state. It is not a record, because a record's equals() is linked
+   * on first use, which would delay the first exchange with a seed by 40 ms.
    */
   private List<Object> stateKey = List.of();
 
@@ -164,7 +164,10 @@ public final class SerfProtocol {
     reconnects.start(nowNanos);
   }
 
-  /** Joins through a seed. Unlike after a reconnect, earlier events are not delivered. */
+  /**
+   * Joins through a seed. Events from before the join are not delivered, whereas a reconnect does
+   * deliver earlier events.
+   */
   public void join(long nowNanos, PeerAddress seed, PushPullOutcome outcome) {
     joining.add(seed);
     swim.pushPull(
@@ -183,7 +186,7 @@ public final class SerfProtocol {
   /**
    * Sends an event to all members, this one included.
    *
-   * @throws IllegalArgumentException if it is too large; nothing is changed
+   * @throws IllegalArgumentException if the event is too large; nothing is changed
    */
   public void fireEvent(long nowNanos, String name, Bytes payload, boolean coalesce) {
     userEvents.fire(nowNanos, name, payload, coalesce);
@@ -205,7 +208,7 @@ public final class SerfProtocol {
    * Answers a query.
    *
    * @return false if the query has timed out or was already answered
-   * @throws IllegalArgumentException if it is too large; the caller may respond again
+   * @throws IllegalArgumentException if the response is too large; the caller may respond again
    */
   public boolean respond(long nowNanos, long query, Bytes payload) {
     return queries.respond(nowNanos, query, payload);
@@ -216,7 +219,7 @@ public final class SerfProtocol {
    *
    * @param key empty when listing keys
    * @param out called once with the result, like a {@link SerfEvents} method
-   * @throws IllegalArgumentException if too many queries run; nothing is changed
+   * @throws IllegalArgumentException if too many queries are running; nothing is changed
    */
   public void operateKeys(
       long nowNanos, KeyOperation operation, Bytes key, Consumer<KeyringReport> out) {
@@ -226,8 +229,8 @@ public final class SerfProtocol {
   /**
    * Marks a failed member as left.
    *
-   * @param prune whether to remove it from all member lists
-   * @throws IllegalArgumentException if it is unknown; nothing is changed
+   * @param prune whether to remove the member from all member lists
+   * @throws IllegalArgumentException if the member is unknown; nothing is changed
    */
   public void forceLeave(long nowNanos, String name, boolean prune) {
     intents.forceLeave(nowNanos, name, prune);
@@ -258,7 +261,7 @@ public final class SerfProtocol {
     return directory.up();
   }
 
-  /** Returns whether a member of that name, in any status, has that address. */
+  /** Returns whether a member with the given name and address is known, in any status. */
   public boolean isMemberAt(String name, PeerAddress address) {
     MemberEntry entry = directory.get(name);
     return entry != null && entry.swim().address().equals(address);
@@ -274,7 +277,10 @@ public final class SerfProtocol {
     return tags.of(meta);
   }
 
-  /** Returns the coordinates of this member and of all peers that acked its pings, by name. */
+  /**
+   * Returns the coordinates of this member and of all peers that acked its pings, keyed by member
+   * name.
+   */
   public Map<String, Coordinate> coordinates() {
     return coordinates.all();
   }
@@ -283,12 +289,15 @@ public final class SerfProtocol {
     return coordinates.members();
   }
 
-  /** Returns the number of queued broadcasts, by queue: intents, queries, events. */
+  /**
+   * Returns the number of broadcasts in each queue (intents, queries and events), keyed by queue
+   * name.
+   */
   public Map<String, Integer> queued() {
     return broadcasts.sizes();
   }
 
-  /** Returns the messages of peers that were dropped, by reason. */
+  /** Returns how many messages from peers were dropped for each reason. */
   public Counters<SerfDrop> drops() {
     return drops;
   }
@@ -384,7 +393,8 @@ public final class SerfProtocol {
 
   /**
    * Returns whether a peer's state equals the last local one, so that there is nothing to merge. If
-   * so, its bytes replace ours, which lets a thousand simulated engines share one copy.
+   * so, the peer's bytes replace the local copy, which lets a thousand simulated engines share one
+   * copy.
    */
   private boolean isLocalState(Bytes state) {
     if (!state.equals(encodedState)) {
@@ -472,7 +482,8 @@ public final class SerfProtocol {
   /**
    * A member that failed or left.
    *
-   * @param departedAtNanos engine time at which it was declared dead or said that it left
+   * @param departedAtNanos the engine time at which the member was declared dead or announced its
+   *     leave
    */
   public record FormerMember(String name, long departedAtNanos) {}
 }

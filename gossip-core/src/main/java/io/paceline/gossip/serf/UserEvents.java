@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class UserEvents {
 
-  /** The limit on pending names; exceeding it flushes all of them. */
+  /**
+   * The maximum number of event names with pending events. If it is exceeded, all pending events
+   * are flushed.
+   */
   static final int NAMES_MAX = 1024;
 
   /**
@@ -35,7 +38,7 @@ final class UserEvents {
   /** The maximum encoded size of an event that this node fires. */
   static final int BYTES_MAX = 512;
 
-  /** The highest limit that a Serf peer can have for its events. */
+  /** The highest event size limit that a Serf peer can be configured with. */
   private static final int RECEIVED_BYTES_MAX = 9 * 1024;
 
   private static final Duration COALESCE_PERIOD = Duration.ofSeconds(3);
@@ -70,7 +73,7 @@ final class UserEvents {
   /**
    * Sends an event to all members, this one included.
    *
-   * @throws IllegalArgumentException if it is too large; nothing is changed
+   * @throws IllegalArgumentException if the event is too large; nothing is changed
    */
   void fire(long nowNanos, String name, Bytes payload, boolean coalesce) {
     UserEventMessage event = new UserEventMessage(clock.time(), name, payload, coalesce);

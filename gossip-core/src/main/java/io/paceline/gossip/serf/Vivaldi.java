@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * The local member's network coordinate, moved a little by each round trip that was measured, until
+ * The local member's network coordinate. Each measured round trip moves it a little, until
  * distances between coordinates predict round trips. Not thread-safe.
  *
  * <p>The algorithm is Vivaldi with a height [1], stabilized by a median filter over the last
@@ -118,7 +118,10 @@ public final class Vivaldi {
         new Coordinate(coordinate.vector(), coordinate.error(), adjustment, coordinate.height());
   }
 
-  /** Keeps the whole cluster from drifting away; negligible near the origin. */
+  /**
+   * Pulls the coordinate toward the origin, so that the cluster as a whole does not drift. The pull
+   * is negligible near the origin.
+   */
   private void updateGravity() {
     double share = distanceSeconds(coordinate, ORIGIN) / GRAVITY_RHO;
     move(-share * share, ORIGIN, coordinate.error());

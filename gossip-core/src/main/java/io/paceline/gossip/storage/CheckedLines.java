@@ -20,7 +20,7 @@ record CheckedLines(List<String> lines, int damaged) {
   private static final int CHECKSUM_CHARS = 8;
   private static final int LINE_BYTES_MAX = 1 << 20;
 
-  /** Encodes lines with their checksums. They must not contain line breaks. */
+  /** Encodes lines with their checksums. The lines must not contain line breaks. */
   static byte[] format(List<String> lines) {
     StringBuilder text = new StringBuilder();
     for (String line : lines) {

@@ -99,8 +99,8 @@ final class DataDirectory implements AutoCloseable {
   /**
    * Opens a directory and creates it if necessary.
    *
-   * @throws DataDirectoryException if it cannot be used, another node uses it, or all users may
-   *     write to it
+   * @throws DataDirectoryException if the directory cannot be used, another node uses it, or all
+   *     users may write to it
    */
   static DataDirectory open(Path directory) throws IOException {
     Path file = directory;
@@ -143,11 +143,11 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Records that the directory belongs to this node. If it belonged to another one, it is probably
+   * Records that the directory belongs to this node. If it belonged to another node, it is probably
    * a copy, as in a machine image. The stored services then run on the other node's host, so they
    * are set aside and not published.
    *
-   * @throws DataDirectoryException if they could not be set aside
+   * @throws DataDirectoryException if the stored services could not be set aside
    */
   void claim(String nodeName) throws IOException {
     AtomicFile node = new AtomicFile(directory.resolve("node"));
@@ -180,7 +180,7 @@ final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** Returns the last epoch, 0 if none is known. */
+  /** Returns the last epoch, or 0 if none is known. */
   long epoch() throws IOException {
     List<Long> found = readLines(epoch, SMALL_BYTES_MAX, Long::valueOf);
     return found.isEmpty() ? 0 : found.get(found.size() - 1);
@@ -190,7 +190,10 @@ final class DataDirectory implements AutoCloseable {
     epoch.write(CheckedLines.format(List.of(Long.toString(value))));
   }
 
-  /** Returns the services that the node registered, by key, with their checks and last results. */
+  /**
+   * Returns the services that the node registered, with their checks and last results. The map is
+   * indexed by service key.
+   */
   Map<String, StoredService> registrations(String nodeName) throws IOException {
     Map<String, StoredService> services = new LinkedHashMap<>();
     readLines(
@@ -230,7 +233,7 @@ final class DataDirectory implements AutoCloseable {
     datacenters.write(CheckedLines.format(lines));
   }
 
-  /** Returns the Lamport time of the last key change, 0 if none is known. */
+  /** Returns the Lamport time of the last key change, or 0 if none is known. */
   long keyTime() throws IOException {
     return readLines(keyTime, SMALL_BYTES_MAX, Long::valueOf).stream().findFirst().orElse(0L);
   }
@@ -280,9 +283,9 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Returns whether this process runs as that user. It compares the owners of files, because in a
-   * container the user often has no name to look up. A new file is the last resort, because a full
-   * disk may have no room for it.
+   * Returns whether this process runs as the given user. It compares the owners of files, because
+   * in a container the user often has no name to look up. It creates a file for the comparison only
+   * as a last resort, because a full disk may have no room for it.
    */
   private boolean isProcessUser(UserPrincipal user) throws IOException {
     Path process = Path.of("/proc/self");
@@ -316,7 +319,8 @@ final class DataDirectory implements AutoCloseable {
    * Stores the keyring, then the hash. After a crash between the two writes, the next start uses
    * the configured keys again, never the keyring that they replace.
    *
-   * @param configuredKeysHash empty to keep the stored one
+   * @param configuredKeysHash the hash of the configured keys, or an empty string to keep the
+   *     stored hash
    */
   void writeKeyring(Keyring ring, String configuredKeysHash) throws IOException {
     keyring.write(KeyringFile.format(ring).getBytes(StandardCharsets.UTF_8));

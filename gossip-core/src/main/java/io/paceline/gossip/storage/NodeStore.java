@@ -117,7 +117,7 @@ public final class NodeStore implements AutoCloseable {
   /**
    * Returns the keys to use, or empty if encryption is disabled.
    *
-   * @param configured the primary first; may be empty
+   * @param configured the configured keys, with the primary key first; may be empty
    */
   public Optional<StoredKeys> keys(List<Bytes> configured) throws IOException {
     return StoredKeys.open(configured, directory);
@@ -135,9 +135,10 @@ public final class NodeStore implements AutoCloseable {
   }
 
   /**
-   * Writes those services of this node that outlive its process.
+   * Writes the local services that outlive this process.
    *
-   * @return completes when the write is durable; on failure, the previous content remains
+   * @return a future that completes when the write is durable; on failure, the previous content
+   *     remains
    */
   public CompletableFuture<Void> keepRegistrations(Supplier<Collection<StoredService>> current) {
     DataDirectory kept = directory;
@@ -172,7 +173,7 @@ public final class NodeStore implements AutoCloseable {
   /**
    * Returns whether a service should survive a restart. An agent's services do, because they run in
    * other processes. Services that an application registers, in Java or through an embedded Consul
-   * API, do not: its next run may have different services or ports.
+   * API, do not, because the application's next run may have different services or ports.
    */
   private boolean outlivesProcess(StoredService service) {
     return switch (service.origin().kind()) {

@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /**
  * Selects the peers to store for the next run: alive peers, failed peers, and peers of earlier runs
- * that have not been seen since. Peers that left, also by force-leave, are dropped. Not
+ * that have not been seen since. Peers that left or were forced to leave are dropped. Not
  * thread-safe.
  *
  * <p>After a total outage, a node may start first and restart again before it reaches any peer. Its
@@ -25,13 +25,13 @@ import java.util.Optional;
 final class RememberedPeers {
   static final int PEERS_MAX = 1024;
 
-  /** How long a peer is remembered after it was seen last. */
+  /** How long a peer is remembered after it was last seen. */
   static final Duration FORGET_AFTER = Duration.ofDays(7);
 
-  /** Peers of earlier runs that have not been seen in this run, by name. */
+  /** Peers of earlier runs that have not been seen in this run, keyed by name. */
   private final Map<String, RememberedPeer> unseen = new LinkedHashMap<>();
 
-  /** When members failed during this run, by name. */
+  /** The time at which each member failed during this run, keyed by member name. */
   private final Map<String, Instant> failedSince = new LinkedHashMap<>();
 
   private boolean hadPeer;
@@ -56,11 +56,11 @@ final class RememberedPeers {
   }
 
   /**
-   * Returns what to store, the most recently seen peers first.
+   * Returns the peers to store, most recently seen first.
    *
-   * @param peers the members without the local one
-   * @param current whether the node's catalog is current. Only then does it treat an unreachable
-   *     peer as failed
+   * @param peers all members except the local one
+   * @param current whether the node's catalog is current. Only then does the node treat an
+   *     unreachable peer as failed
    * @param hasLeft whether the node has left in this run
    */
   StoredPeers remember(List<Member> peers, boolean current, boolean hasLeft, Instant now) {

@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
  * <p>At startup there may be two keyrings: the configured one, for example from a key file, and the
  * stored one. The stored one includes later key rotations, so it is used unless the configured keys
  * have changed since the last start. A stored hash of the configured keys detects such a change.
- * The key file's modification time cannot: a container gets new files at every start.
+ * The key file's modification time cannot be used for this, because a container gets new files at
+ * every start.
  *
  * <p>If a damaged file makes it impossible to tell which keyring is the later one, the node does
  * not start. The earlier one may hold a key that was removed because it has leaked.
@@ -48,9 +49,9 @@ public final class StoredKeys implements KeyManager {
   /**
    * Selects the keyring to use at startup and stores it.
    *
-   * @param configured the primary first; may be empty
-   * @param directory null if nothing is stored
-   * @return absent if there are no keys, so that nothing is encrypted
+   * @param configured the configured keys, with the primary key first; may be empty
+   * @param directory the data directory, or null if nothing is stored
+   * @return the keys, or empty if there are none, in which case nothing is encrypted
    * @throws DataDirectoryException if the stored keys are needed and cannot be trusted
    */
   static Optional<StoredKeys> open(List<Bytes> configured, @Nullable DataDirectory directory)
@@ -156,7 +157,8 @@ public final class StoredKeys implements KeyManager {
 
   /**
    * Stores a change before applying it. A node that confirmed a key without storing it would be
-   * locked out by its next restart; the error stops the rotation while the old key still works.
+   * locked out by its next restart. If the write fails, the error stops the rotation while the old
+   * key still works.
    */
   private void change(Consumer<Keyring> change) {
     Keyring next = Keyring.of(ring.keys());

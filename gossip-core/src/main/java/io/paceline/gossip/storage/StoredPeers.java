@@ -7,7 +7,7 @@ import java.util.List;
  * The content of the {@code peers} file: a line for each {@link RememberedPeer}, and a line with
  * one word for each flag that is set.
  *
- * @param last whether the node has had peers, and none of them may still run
+ * @param last whether the node has had peers, and none of them can still be running
  * @param left whether the node has left the cluster of these peers
  */
 record StoredPeers(List<RememberedPeer> peers, boolean last, boolean left) {

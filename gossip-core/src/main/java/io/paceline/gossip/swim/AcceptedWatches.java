@@ -11,8 +11,8 @@ import java.util.Map;
  * The watches that peers hold on the local member; see {@link CrashWatches}. They have a budget of
  * their own, so they neither take the slots of other streams nor are refused because of them.
  *
- * <p>A watcher need not be known: it may have learned of the local member first. At the limit, the
- * oldest watch that is not from a predecessor on the ring is closed.
+ * <p>A watcher need not be a known member, because it may have learned of the local member first.
+ * At the limit, the oldest watch that is not from a predecessor on the ring is closed.
  */
 final class AcceptedWatches {
   private record Accepted(String watcher, DeadlineQueue.Timer expiry) {}

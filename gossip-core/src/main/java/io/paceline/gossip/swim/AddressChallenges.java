@@ -9,13 +9,13 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks whether a member is still at its address when its name is claimed at another one. Only the
- * process that has the name and advertises the address acks the ping.
+ * Checks whether a member is still at its address when a message claims the member's name for a
+ * different address. Only the process that has the name and advertises the address acks the ping.
  *
  * <p>memberlist accepts a new address immediately after a leave, so a forged leave and a forged
- * alive message can move a healthy member to any address. After a failure it rejects a new address
- * for a fixed time. For an alive member it always rejects one, which locks out a process that
- * restarted elsewhere. Here a new address is accepted only if the old one does not ack.
+ * alive message can move a healthy member to any address. After a failure, memberlist rejects a new
+ * address for a fixed time. For an alive member it always rejects one, which locks out a process
+ * that restarted elsewhere. Here a new address is accepted only if the old one does not ack.
  */
 final class AddressChallenges {
   private static final int CHALLENGES_MAX = 256;
@@ -32,7 +32,7 @@ final class AddressChallenges {
    *
    * @param tcp whether to ping over TCP as well, so that a lost datagram does not decide the result
    * @param waitNanos how long to wait for the ack, unless the round trip requires longer
-   * @return false if nothing was done
+   * @return false if no ping was sent
    */
   boolean begin(
       long nowNanos,

@@ -3,8 +3,8 @@ package io.paceline.gossip.swim;
 import io.paceline.gossip.message.Message.Alive;
 
 /**
- * Decides which processes may be members. Called on the engine's thread before a transition changes
- * anything: it must be quick and pure.
+ * Decides which processes may be members. The policy is called on the engine's thread before a
+ * transition changes anything, so it must be fast and free of side effects.
  */
 public interface AdmissionPolicy {
   /**

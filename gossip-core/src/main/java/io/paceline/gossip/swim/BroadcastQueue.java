@@ -33,12 +33,16 @@ public final class BroadcastQueue {
       this.sequence = sequence;
     }
 
-    /** Returns whether it has reached the retransmit limit, or was replaced or dropped. */
+    /**
+     * Returns whether the broadcast has reached the retransmit limit, or was replaced or dropped.
+     */
     public boolean isFinished() {
       return !queued;
     }
 
-    /** A search key for the first broadcast that fits and has the same transmission count. */
+    /**
+     * Returns a search key for the first broadcast that fits and has the same transmission count.
+     */
     private Broadcast firstThatFits(int bytesMax) {
       Broadcast place = new Broadcast(message, null, bytesMax, Long.MAX_VALUE);
       place.transmits = transmits;
@@ -62,7 +66,8 @@ public final class BroadcastQueue {
   private long sequence;
 
   /**
-   * @param lengthMax beyond this length, the most transmitted broadcasts are dropped
+   * @param lengthMax the maximum queue length, beyond which the most transmitted broadcasts are
+   *     dropped
    */
   public BroadcastQueue(MessageSizer sizer, int lengthMax) {
     this.sizer = sizer;
@@ -72,8 +77,9 @@ public final class BroadcastQueue {
   /**
    * Queues a message.
    *
-   * @param key replaces what is queued under the same key; null replaces nothing
-   * @throws IllegalArgumentException if it could never fit into a packet; nothing is queued
+   * @param key the message's key, or null; a queued message with the same key is replaced
+   * @throws IllegalArgumentException if the message could never fit into a packet; nothing is
+   *     queued
    */
   public Broadcast add(@Nullable String key, Message message) {
     int bytes = sizer.bytes(message);
@@ -110,9 +116,9 @@ public final class BroadcastQueue {
   }
 
   /**
-   * Adds as much as fits to a packet, counting one transmission for each.
+   * Adds as many broadcasts to a packet as fit, and counts one transmission for each.
    *
-   * @param transmitsMax how often each may be sent in all
+   * @param transmitsMax how many times each broadcast may be sent in total
    */
   public void fill(PacketBuilder packet, int transmitsMax) {
     if (queue.isEmpty()) {
@@ -129,8 +135,8 @@ public final class BroadcastQueue {
   }
 
   /**
-   * Removes the broadcasts that fit from the queue, because their position changes with their
-   * transmission count.
+   * Adds the broadcasts that fit to the packet. They are taken out of the queue, because their
+   * position depends on their transmission count.
    */
   private List<Broadcast> pick(PacketBuilder packet) {
     List<Broadcast> picked = new ArrayList<>();

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Decides that a member has crashed, within milliseconds (rule S1). That requires two pieces of
+ * Determines within milliseconds that a member has crashed (rule S1). That requires two pieces of
  * evidence:
  *
  * <ol>
@@ -26,14 +26,14 @@ import java.util.function.Supplier;
  *       both.
  * </ol>
  *
- * <p>A report has no effect, and is not forwarded, before the local check has failed. It then
- * counts as an ordinary suspicion, which is all that Serf members get. The member is declared dead
- * only when that suspicion times out.
+ * <p>A report has no effect, and is not forwarded, until the local check has failed. It then counts
+ * as an ordinary suspicion, which is all that Serf members get. The member is declared dead only
+ * when that suspicion times out.
  */
 final class CrashReports {
   /**
-   * How many peers a report is forwarded to. Each member forwards it once, so it misses one member
-   * in e^16. That member falls back to the ordinary suspicion.
+   * How many peers a report is forwarded to. Each member forwards a report once, so the report
+   * misses one member in e^16. That member falls back to the ordinary suspicion.
    */
   private static final int FANOUT = 16;
 
@@ -49,14 +49,14 @@ final class CrashReports {
   private static final int STEPS_PER_PROBE_TIMEOUT = 50;
 
   /**
-   * The steps to wait after a refused connection. A firewall can refuse TCP for a live process,
-   * whose ack over UDP takes a little longer.
+   * The number of steps to wait after a refused connection. A firewall can refuse TCP for a live
+   * process, whose ack over UDP takes a little longer.
    */
   private static final int STEPS_IF_REFUSED = 2;
 
   /**
-   * The steps to wait without any response. A container's address may vanish with its process, and
-   * then no connection is refused.
+   * The number of steps to wait if there is no response at all. A container's address may vanish
+   * with its process, and then no connection is refused.
    */
   private static final int STEPS_IF_SILENT = 5;
 
@@ -174,8 +174,8 @@ final class CrashReports {
 
     /**
      * Runs a step. Each step starts when the previous one ends, so a pause of this process uses up
-     * only one. Steps are longer while the local member is slow (Lifeguard). A distant member gets
-     * at least the two round trips that a ping over TCP needs.
+     * only one step. Steps are longer while the local member is slow (Lifeguard). A distant member
+     * gets at least the two round trips that a ping over TCP needs.
      */
     private void step(long nowNanos) {
       long localStepNanos =
@@ -242,7 +242,7 @@ final class CrashReports {
 
     /**
      * Forwards the reports. The other watchers always get them, so that two reports meet in one
-     * place. The member gets them too, so that it can refute.
+     * place. The reported member gets them too, so that it can refute.
      */
     private void send(List<String> otherWatchers, int fanout) {
       Set<String> receivers = new LinkedHashSet<>(otherWatchers);

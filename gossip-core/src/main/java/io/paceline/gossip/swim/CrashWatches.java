@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The watches that the local member holds: idle connections to its successors on the {@link
- * WatchRing}, which the kernel closes when their process dies (rule S1). A watch is a TCP ping
- * whose stream stays open after the ack. {@link CrashReports} decides what a broken one means.
+ * WatchRing}. The kernel closes such a connection when the successor's process dies (rule S1). A
+ * watch is a TCP ping whose stream stays open after the ack. {@link CrashReports} decides what a
+ * broken watch means.
  */
 final class CrashWatches {
   /**
@@ -44,7 +45,7 @@ final class CrashWatches {
 
   /**
    * Creates the watches. {@code onBroken} receives each member whose established watch has ended,
-   * and the time.
+   * along with the current time.
    */
   CrashWatches(SwimCore core, PendingPings pings, ObjLongConsumer<String> onBroken) {
     this.core = core;
@@ -57,7 +58,8 @@ final class CrashWatches {
   }
 
   /**
-   * Updates the ring. A crashed member leaves it at once, so that its successors get a new watcher.
+   * Updates the ring. A crashed member is removed from the ring immediately, so that its successors
+   * get a new watcher.
    */
   void onMember(SwimMember member) {
     boolean takesPart =
@@ -92,8 +94,8 @@ final class CrashWatches {
   }
 
   /**
-   * Reopens all watches. Connections from an address that this host has lost would never report
-   * their end.
+   * Reopens all watches, because a connection from an address that this host has lost would never
+   * be reported as closed.
    */
   void onLocalMoved(long nowNanos) {
     watches.values().forEach(watch -> watch.onRenewal(nowNanos));
@@ -132,7 +134,7 @@ final class CrashWatches {
     private final Backoff backoff =
         Backoff.withoutJitter(core.config.gossip().interval(), Duration.ofNanos(RENEWAL_NANOS));
 
-    /** The latest connection. It is being opened, is established, or waits for a retry. */
+    /** The latest connection. It may be connecting, established, or waiting to be retried. */
     private @Nullable PendingPing ping;
 
     private @Nullable PendingPing established;
@@ -190,8 +192,8 @@ final class CrashWatches {
     }
 
     /**
-     * Handles the end of a connection. One that was never acked is not evidence of a crash, because
-     * a firewall may have refused it.
+     * Handles the end of a connection. A connection that was never acked is not evidence of a
+     * crash, because a firewall may have refused it.
      */
     private void onEnded(long nowNanos, PendingPing opened) {
       boolean broken = opened.equals(established);

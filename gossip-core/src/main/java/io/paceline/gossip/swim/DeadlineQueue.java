@@ -50,7 +50,8 @@ public final class DeadlineQueue {
   private @Nullable Timer[] timers = new @Nullable Timer[CAPACITY];
 
   /**
-   * The deadline of the timer at the same index. Contiguous, because insertion reads only these.
+   * The deadline of each timer, at the timer's index. Deadlines have their own contiguous array,
+   * because insertion reads nothing else.
    */
   private long[] times = new long[CAPACITY];
 

@@ -75,8 +75,8 @@ final class Dissemination {
 
   /**
    * Fills a packet with broadcasts. SWIM's broadcasts go first, as in memberlist. But if they have
-   * left no room for the delegate's, those go first in the next packet. In a rollout they would
-   * otherwise wait for seconds.
+   * left no room for the delegate's broadcasts, the delegate goes first in the next packet. In a
+   * rollout, the delegate's broadcasts would otherwise wait for seconds.
    */
   private void fill(long nowNanos, PacketBuilder packet) {
     boolean delegateFirst = delegateStarved;
@@ -169,9 +169,9 @@ final class Dissemination {
   }
 
   /**
-   * Sends a gossip packet to a member, and returns it. A suspect or dead member receives only its
-   * own state. Its address may have been given to a member of another cluster, which would merge
-   * both if it learned of a third member.
+   * Sends a gossip packet to a member, and returns the packet. A suspect or dead member receives
+   * only its own state. Its address may have been given to a member of another cluster, which would
+   * merge the two clusters if it learned of a third member.
    */
   private PacketBuilder gossip(long nowNanos, SwimMember member) {
     PacketBuilder packet = new PacketBuilder(member, member.address(), core.sizer);

@@ -3,7 +3,7 @@ package io.paceline.gossip.swim;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts a push/pull before its interval if the local member has probably missed broadcasts, as
+ * Starts a push/pull ahead of schedule if the local member has probably missed broadcasts, as
  * happens to about one member in ten when a partition heals. There are two signs:
  *
  * <ul>
@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>several members join at once, so that their broadcasts crowd each other out (rule M8).
  * </ul>
  *
- * <p>A non-member can fake both. So the push/pull goes to a known member, and the pause between
- * consecutive ones doubles, up to the regular interval.
+ * <p>A non-member can fake both signs. So the push/pull goes to a known member, and the pause
+ * between consecutive early push/pulls doubles, up to the regular interval.
  */
 final class EarlyPushPulls {
   /** How long a join broadcast may still be in transit. */
@@ -83,8 +83,9 @@ final class EarlyPushPulls {
   /**
    * Returns whether to postpone the push/pull until the backlog of broadcasts has cleared. In a
    * large cluster, a push/pull costs as much as hundreds of broadcasts, and would have to be
-   * repeated while they are in progress. A member that has just discovered much of the cluster does
-   * not wait: it has just joined or was partitioned, so the broadcasts were not sent to it.
+   * repeated while the broadcasts are in progress. A member that has just discovered much of the
+   * cluster does not wait. Such a member has just joined or was partitioned, so the broadcasts were
+   * not sent to it.
    */
   private boolean awaitsBroadcasts() {
     return gossip.isBacklogged() && !core.isSmallCluster() && joins < core.clusterSize() / 4;

@@ -23,7 +23,7 @@ final class IncarnationChecks {
 
   private final SwimCore core;
 
-  /** The remaining attempts, by member. */
+  /** The number of remaining attempts, keyed by member name. */
   private final Map<String, Integer> attempts = new HashMap<>();
 
   IncarnationChecks(SwimCore core) {
@@ -31,9 +31,9 @@ final class IncarnationChecks {
   }
 
   /**
-   * Asks a member once per probe interval, until it has replied.
+   * Asks a member for its incarnation once per probe interval, until it has replied.
    *
-   * @return false if it was asked within the last interval already
+   * @return false if the member was already asked within the last interval
    */
   boolean begin(long nowNanos, String member) {
     boolean isFirst = attempts.put(member, ATTEMPTS_MAX) == null;

@@ -44,9 +44,10 @@ final class LocalHealth {
   }
 
   /**
-   * Returns a check for local lag. It is true if, since this call, a probe went unanswered even
-   * though other messages arrived. The local member is then probably slow to read its input, or was
-   * partitioned for part of that time. A member that is still isolated receives nothing.
+   * Returns a check for local lag. The check returns true if, since this call, a probe went
+   * unanswered even though other messages arrived. The local member is then probably slow to read
+   * its input, or was partitioned for part of that time. A member that is still isolated receives
+   * nothing.
    *
    * @param withLatestProbe whether the probe before this call counts, too
    */

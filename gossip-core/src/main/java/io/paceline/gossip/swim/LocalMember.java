@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The local member's entry in the table. Only this node raises its incarnation, to refute claims
- * about it. Once it leaves, it no longer refutes.
+ * about itself. Once the node leaves, it no longer refutes claims.
  */
 final class LocalMember {
   private final SwimCore core;
@@ -53,8 +53,8 @@ final class LocalMember {
   }
 
   /**
-   * Advertises another address from now on. Peers adopt it as soon as the local member no longer
-   * acks at the old address.
+   * Advertises a new address from now on. Peers adopt the new address as soon as the local member
+   * no longer acks at the old address.
    */
   void moveTo(long nowNanos, PeerAddress address) {
     SwimMember before = core.localMember();
@@ -65,7 +65,7 @@ final class LocalMember {
     core.delegate.onUpdated(nowNanos, before, local);
   }
 
-  /** Broadcasts that the local member leaves. */
+  /** Broadcasts that the local member is leaving. */
   void leave(long nowNanos) {
     if (isLeaving()) {
       return;
@@ -105,7 +105,9 @@ final class LocalMember {
     }
   }
 
-  /** Refutes without affecting local health. Returns false if the local member is leaving. */
+  /**
+   * Refutes a claim without affecting local health. Returns false if the local member is leaving.
+   */
   boolean raiseIncarnationAbove(long claimedIncarnation) {
     if (isLeaving()) {
       return false;

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  *   <li>A few members are asked which address they have for the name. If they all agree, the
  *       process at that address keeps the name. The question is an empty push/pull instead of
  *       Serf's query, because every kind of member responds to that, even if the sender is not a
- *       member. The losing process usually is not.
+ *       member. The losing process is usually not a member.
  *   <li>If the members disagree, or there are none, the process that started first keeps the name.
  *       An ack tells how long the other process has been running.
  * </ol>
@@ -41,10 +41,15 @@ import org.slf4j.LoggerFactory;
 final class LocalNameConflict {
   static final int MEMBERS_ASKED_MAX = 5;
 
-  /** Members that have not responded within this time count as knowing no address. */
+  /**
+   * The vote's timeout. A member that has not responded by then is treated as having no address for
+   * the name.
+   */
   private static final long VOTE_TIMEOUT_NANOS = Duration.ofSeconds(3).toNanos();
 
-  /** The pause between two rounds, so that a non-member cannot make this node open many streams. */
+  /**
+   * The pause between two rounds. It keeps a non-member from making this node open many streams.
+   */
   private static final long PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
 
   private static final long SECOND_PING_NANOS = Duration.ofSeconds(3).toNanos();

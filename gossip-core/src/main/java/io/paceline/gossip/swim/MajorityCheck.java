@@ -14,22 +14,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether peers have failed or the local member is isolated, by pinging for a majority
- * (rule F4). Both look like a series of failures, but an isolated member must not report that its
- * peers' services don't exist.
+ * Finds out whether peers have failed or the local member is isolated, by checking whether a
+ * majority of members responds to pings (rule F4). Both cases look like a series of failures, but
+ * an isolated member must not report that its peers' services don't exist.
  *
  * <p>A new suspicion starts a round of pings, which usually ends after one round trip to a small
  * sample. The member is isolated if a round fails, or if a suspect is declared dead before a round
  * has succeeded. It then retries until a round succeeds. Peers that are declared dead meanwhile
  * still count, so a minority cannot shrink the cluster until it is a majority.
  *
- * <p>Without a new suspicion, it sends nothing and has no timer.
+ * <p>Without a new suspicion, this class sends nothing and has no timer.
  */
 public final class MajorityCheck {
-  /** After this time, members that still reach each other accept that the others are gone. */
+  /**
+   * How long members that can still reach each other wait before they accept that the unreachable
+   * members are gone.
+   */
   public static final Duration HOLD = Duration.ofMinutes(5);
 
-  /** A round is over if all but one of this many random peers ack. */
+  /** The size of the random sample of peers. A round ends once all but one of them have acked. */
   private static final int SAMPLE = 12;
 
   /**
@@ -38,21 +41,26 @@ public final class MajorityCheck {
   private static final int PANEL = 128;
 
   /**
-   * The length of a round, in steps of one probe interval. An ack counts until the round ends, so
-   * it outlasts any round trip or pause that the failure detector tolerates.
+   * The length of a round, in steps of one probe interval. An ack counts until the round ends, and
+   * a round outlasts any round trip or pause that the failure detector tolerates.
    */
   private static final int STEPS = 5;
 
   private static final int PINGS_PER_STEP = 64;
 
-  /** The first TCP pings of a round. Each response allows two more, as in TCP's slow start. */
+  /**
+   * The number of TCP pings that a round starts with. Each response allows two more, as in TCP's
+   * slow start.
+   */
   private static final int FIRST_TCP_PINGS = 8;
 
   private final SwimCore core;
   private final PendingPings pings;
   private final PushPullExchange pushPulls;
 
-  /** When each peer became suspect, unless a later round has succeeded. */
+  /**
+   * The time at which each peer became suspect. An entry is removed once a later round succeeds.
+   */
   private final Map<String, Long> unchecked = new HashMap<>();
 
   /** The peers that were declared dead while the majority was in question. */
@@ -304,7 +312,10 @@ public final class MajorityCheck {
       }
     }
 
-    /** A refused connection shows that the host is reachable, and that the peer has crashed. */
+    /**
+     * Handles the end of a ping's stream. A refused connection shows that the host is reachable,
+     * and that the peer has crashed.
+     */
     private void onStreamEnded(PushPullNode peer, PendingPing ping) {
       if (ping.wasRefused()) {
         crashed++;
@@ -334,7 +345,8 @@ public final class MajorityCheck {
 
     /**
      * Returns whether a majority is reachable. The local member counts too, so half of the peers
-     * are enough. A member's only peer is treated as crashed, because a partition looks the same.
+     * are enough. If the member has only one peer and that peer does not respond, the peer is
+     * treated as crashed, because a partition looks the same.
      */
     private boolean hasMajority() {
       boolean hasOnePeer = acks + crashed + silent.size() == 1;

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a {@link MemberTable} by name and by address. Immutable, so that the engines of a
- * simulation can start from one copy (ADR 51).
+ * The members of a {@link MemberTable}, indexed by name and by address. Immutable, so that the
+ * engines of a simulation can start from one copy (ADR 51).
  */
 final class MemberIndex {
   static final MemberIndex EMPTY =
@@ -25,7 +25,7 @@ final class MemberIndex {
   final SortedTree<String, Slot> byName;
   final SortedTree<PeerAddress, Slot> byAddress;
 
-  /** The names that contain an upper-case letter, by {@link #spellingKey}. */
+  /** The names that contain an upper-case letter, keyed by {@link #spellingKey}. */
   private final SortedTree<String, String> spellings;
 
   private MemberIndex(
@@ -78,7 +78,10 @@ final class MemberIndex {
     return Names.lowerCase(name) + '\0' + name;
   }
 
-  /** Returns the addresses without this member's, unless another member has taken that over. */
+  /**
+   * Returns the address index without this member's address. The address is kept if another member
+   * has taken it over.
+   */
   private SortedTree<PeerAddress, Slot> addressesWithout(Slot slot) {
     Slot owner = byAddress.get(slot.member.address());
     boolean owns = owner != null && owner.number == slot.number;

@@ -10,8 +10,8 @@ public enum MemberKind {
   EMBEDDED;
 
   /**
-   * Returns whether the member has Paceline's additions to memberlist. It verifies members before
-   * it broadcasts them, ignores the case of names, and holds and accepts watches.
+   * Returns whether the member has Paceline's additions to memberlist. Such a member verifies
+   * members before it broadcasts them, ignores the case of names, and holds and accepts watches.
    */
   boolean isPaceline() {
     return this != MEMBERLIST;

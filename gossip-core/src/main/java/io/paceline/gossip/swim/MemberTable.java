@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  * alive, no operation visits all of them.
  */
 final class MemberTable {
-  /** One in this many probes is round-robin, regardless of the last contact. */
+  /**
+   * The frequency of round-robin probes. One in this many probes picks its target round-robin,
+   * regardless of the last contact.
+   */
   private static final int PROBES_PER_TURN = 4;
 
   /** A round-robin cursor over the ring. */
@@ -80,7 +83,7 @@ final class MemberTable {
     this.probed = random.nextInt(PROBES_PER_TURN);
   }
 
-  /** Sets the one listener of {@link #put}. It must not change the table. */
+  /** Sets the single listener for {@link #put}. The listener must not change the table. */
   void onPut(Consumer<SwimMember> value) {
     listener = value;
   }
@@ -119,8 +122,8 @@ final class MemberTable {
   }
 
   /**
-   * Returns all members as sent in a push/pull. Ordered by name, so that equal tables give equal
-   * lists.
+   * Returns all members as sent in a push/pull. They are ordered by name, so that equal tables give
+   * equal lists.
    */
   List<PushPullNode> shown() {
     return index.byName.values(slot -> slot.member().shown());
@@ -141,7 +144,7 @@ final class MemberTable {
     return size() - down.size();
   }
 
-  /** Stores a member's new state; a new one takes a random place in each order. */
+  /** Stores a member's new state. A new member gets a random position in each ordering. */
   void put(SwimMember member) {
     Slot old = index.byName.get(member.name());
     Slot slot = new Slot(old == null ? newSlot() : old.number(), member);
@@ -197,9 +200,9 @@ final class MemberTable {
   }
 
   /**
-   * Selects the next member to probe among those that pass the filter, or null if none does. The
-   * selection counts as a contact. So does being skipped, or each probe would skip all dead
-   * members.
+   * Selects the next member to probe among those that pass the filter. Returns null if none does.
+   * The selection counts as a contact. Being skipped counts as a contact too, because otherwise
+   * every probe would have to skip all dead members.
    *
    * <p>Usually this is the member that has been silent for longest. One in {@value
    * #PROBES_PER_TURN} probes is round-robin, because a member that pings often might otherwise
@@ -218,7 +221,7 @@ final class MemberTable {
     return null;
   }
 
-  /** Records a contact with the member at an address, if there is one, and returns it. */
+  /** Records a contact with the member at an address, if there is one, and returns that member. */
   @Nullable SwimMember recordContact(PeerAddress address) {
     Slot slot = index.byAddress.get(address);
     if (slot != null) {
@@ -227,7 +230,7 @@ final class MemberTable {
     return memberOf(slot);
   }
 
-  /** Removes members that have been dead or left since before the given time; returns them. */
+  /** Removes and returns the members that have been dead or left since before the given time. */
   List<SwimMember> purge(long downSinceNanos) {
     List<SwimMember> purged = new ArrayList<>();
     for (Slot slot : List.copyOf(down.values())) {
@@ -238,7 +241,10 @@ final class MemberTable {
     return purged;
   }
 
-  /** Removes the member that has been down for longest; returns it, or null if none is down. */
+  /**
+   * Removes and returns the member that has been dead or left the longest. Returns null if there is
+   * no such member.
+   */
   @Nullable SwimMember purgeLongestDown() {
     return down.isEmpty() ? null : remove(down.values().iterator().next());
   }
@@ -284,7 +290,8 @@ final class MemberTable {
    * Returns a random member that was declared dead at or after the given time, or null if there is
    * none.
    *
-   * @param sinceNanos must not decrease from call to call
+   * @param sinceNanos the earliest time of death to consider, which must not decrease from call to
+   *     call
    */
   @Nullable SwimMember randomDead(long sinceNanos) {
     while (!deaths.isEmpty()) {
@@ -305,7 +312,7 @@ final class MemberTable {
     return random(count, filter, size());
   }
 
-  /** Returns random members that pass the filter, but examines at most {@code drawsMax}. */
+  /** Returns random members that pass the filter, but examines at most {@code drawsMax} members. */
   List<SwimMember> random(int count, Predicate<SwimMember> filter, int drawsMax) {
     return index.byName.random(random, count, slot -> filter.test(slot.member()), drawsMax).stream()
         .map(Slot::member)
@@ -317,7 +324,7 @@ final class MemberTable {
     return up() > (isUp(name) ? 1 : 0);
   }
 
-  /** Returns a filter for members in a state, the local one excluded. */
+  /** Returns a filter that matches members in the given state, except the local member. */
   static Predicate<SwimMember> othersIn(SwimState state, String localName) {
     return member -> member.state() == state && !member.name().equals(localName);
   }

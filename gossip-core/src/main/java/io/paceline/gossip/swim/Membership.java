@@ -16,15 +16,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applies alive, suspect and dead messages to the member table and the suspicion timers
- * (memberlist: aliveNode, suspectNode, deadNode). {@link LocalMember} handles those about this
+ * (memberlist: aliveNode, suspectNode, deadNode). {@link LocalMember} handles messages about this
  * node. Each state change is broadcast, then reported to the layer above.
  *
  * <p>Each message is a claim about one incarnation of a member, and only that member raises its
  * incarnation. At the same incarnation, dead overrides suspect, and suspect overrides alive. An
- * alive message needs a higher one. Suppose that A's probe of B fails while B has incarnation 4. A
- * broadcasts suspect(B, 4), and each receiver starts a timer. If B is running, it receives that
- * claim too, and broadcasts alive(B, 5), which cancels the timers. A late copy of suspect(B, 4) is
- * then ignored. Otherwise a timer expires, and its member broadcasts dead(B, 4).
+ * alive message needs a higher incarnation. Suppose that A's probe of B fails while B has
+ * incarnation 4. A broadcasts suspect(B, 4), and each receiver starts a timer. If B is running, it
+ * receives that claim too, and broadcasts alive(B, 5), which cancels the timers. A late copy of
+ * suspect(B, 4) is then ignored. Otherwise a timer expires, and the member that set it broadcasts
+ * dead(B, 4).
  *
  * <p>The rules are memberlist's, except that claims that could harm a cluster permanently are
  * dropped: see {@link SwimLimits}.
@@ -80,10 +81,10 @@ final class Membership {
   // ---- alive ----
 
   /**
-   * Handles an alive message. A new member has to ack a ping even with a key, because the message
-   * may be a replay (rule M9).
+   * Handles an alive message. A new member has to ack a ping even if gossip is encrypted, because
+   * the message may be a replay (rule M9).
    *
-   * @param sender as with {@link #onSuspect}
+   * @param sender the packet's source, as in {@link #onSuspect}
    */
   void onAlive(long nowNanos, @Nullable PeerAddress sender, Alive claim) {
     onAlive(nowNanos, sender, claim, false);
@@ -156,9 +157,9 @@ final class Membership {
   }
 
   /**
-   * Returns whether a member has to ack a ping first. One that was declared dead always has to,
-   * because it may be alive and yet unreachable, for instance if it advertises a wrong address.
-   * With memberlist it then flaps between alive and dead.
+   * Returns whether a member has to ack a ping before it is accepted. A member that was declared
+   * dead always has to, because it may be alive and yet unreachable, for instance if it advertises
+   * a wrong address. With memberlist, such a member flaps between alive and dead.
    */
   private boolean needsVerification(@Nullable SwimMember known, Alive alive, boolean trusted) {
     return known == null
@@ -261,7 +262,7 @@ final class Membership {
   /**
    * Returns the claim with at least the given incarnation. A member that returns at another address
    * may not know its previous incarnation. We keep the known one, so that older messages stay
-   * invalid. The member learns of it and refutes.
+   * invalid. The member learns of that incarnation and refutes it.
    */
   private static Alive atLeast(long incarnation, Alive claim) {
     return claim.incarnation() >= incarnation
@@ -299,8 +300,9 @@ final class Membership {
 
   /**
    * Returns whether a peer's claim must be dropped because it is in the other half of the
-   * incarnation range. The member is then asked, and the sender gets the local entry, so that it
-   * asks too. A Go member does not reply, so a higher incarnation counts for it, as in memberlist.
+   * incarnation range. In that case the member is asked for its incarnation, and the sender is sent
+   * the local entry, so that the sender asks too. Go members do not reply, so for them the higher
+   * incarnation wins, as in memberlist.
    */
   private boolean isUnordered(
       long nowNanos, @Nullable PeerAddress sender, SwimMember known, long claimed) {
@@ -317,8 +319,8 @@ final class Membership {
   }
 
   /**
-   * Tells a member about two different claims with one incarnation, so that it refutes the false
-   * one. Otherwise each peer would keep its own version.
+   * Tells a member about two different claims with the same incarnation, so that it refutes the
+   * false one. Otherwise each peer would keep its own version.
    */
   private void reportIfContradictory(long nowNanos, SwimMember known, Alive alive) {
     if (contradicts(alive, known)
@@ -344,7 +346,7 @@ final class Membership {
   /**
    * Returns the live member that a claim conflicts with because their names differ only in case.
    *
-   * @param ignored a member that does not count
+   * @param ignored a member to exclude from the search
    */
   private @Nullable SwimMember caseConflictOf(Alive alive, @Nullable SwimMember ignored) {
     for (SwimMember other : core.table.caseVariants(alive.node())) {
@@ -402,7 +404,7 @@ final class Membership {
   /**
    * Handles a suspect message.
    *
-   * @param sender where the packet came from; null if it came in a push/pull
+   * @param sender where the packet came from; null if the message came in a push/pull
    */
   void onSuspect(long nowNanos, @Nullable PeerAddress sender, Suspect suspect) {
     SwimMember known = core.table.get(suspect.node());
@@ -424,8 +426,8 @@ final class Membership {
 
   /**
    * Suspects a member after a local probe has failed. This counts even if the target has no
-   * incarnation left to refute with. Otherwise a forged maximum incarnation would keep it from ever
-   * being declared dead.
+   * incarnation left to refute with. Otherwise a forged maximum incarnation would keep the target
+   * from ever being declared dead.
    */
   void onProbeFailed(long nowNanos, SwimMember target) {
     SwimMember known = core.table.get(target.name());
@@ -461,8 +463,8 @@ final class Membership {
   }
 
   /**
-   * Records a confirmation of a suspicion. The first confirmation is broadcast even if none is
-   * expected, because it is visible to users.
+   * Records a confirmation of a suspicion. The first confirmation is broadcast even if no
+   * confirmations are expected, because it is visible to users.
    */
   private void confirm(long nowNanos, SwimMember known, Suspicions.Timer running, Suspect suspect) {
     String node = suspect.node();
@@ -538,8 +540,8 @@ final class Membership {
 
   /**
    * Replies to an accuser that was declared dead, because after a partition its suspicions keep
-   * running until it learns of that. The message must name it, because its address may now belong
-   * to another cluster (rule M12).
+   * running until it learns that it was declared dead. The message must name the accuser, because
+   * its address may now belong to another cluster (rule M12).
    */
   private void replyToDeadAccuser(long nowNanos, @Nullable PeerAddress sender, Suspect suspect) {
     SwimMember peer = core.table.get(suspect.from());
@@ -561,7 +563,7 @@ final class Membership {
   /**
    * Handles a dead message.
    *
-   * @param sender as with {@link #onSuspect}
+   * @param sender the packet's source, as in {@link #onSuspect}
    */
   void onDead(long nowNanos, @Nullable PeerAddress sender, Dead dead) {
     SwimMember known = core.table.get(dead.node());
@@ -598,7 +600,7 @@ final class Membership {
   /**
    * Returns whether a dead message is deferred, so that the member can refute it. A dead message
    * without a prior suspicion starts a short suspicion (rule M6). When a partition heals, each side
-   * still broadcasts that the members of the other are dead.
+   * still broadcasts that the members of the other side are dead.
    */
   private boolean awaitsRefutation(long nowNanos, SwimMember known, Dead dead) {
     if (suspectOverrides(dead.incarnation(), known)) {
@@ -654,8 +656,9 @@ final class Membership {
   }
 
   /**
-   * A suspect message with the known incarnation or a later one makes an alive member suspect. For
-   * a suspect, a later incarnation starts a new suspicion: it must have refuted the previous one.
+   * Returns whether a suspect message overrides the known state. A message with the known
+   * incarnation or a later one makes an alive member suspect. For a suspect, a later incarnation
+   * starts a new suspicion, because the member must have refuted the previous one.
    */
   private static boolean suspectOverrides(long incarnation, SwimMember known) {
     return switch (known.state()) {
@@ -666,8 +669,8 @@ final class Membership {
   }
 
   /**
-   * Returns whether a dead message overrides the known state. It overrides alive and suspect at the
-   * same or an earlier incarnation.
+   * Returns whether a dead message overrides the known state. It does if the member is alive or
+   * suspect, and the message has the known incarnation or a later one.
    */
   private static boolean deadOverrides(long incarnation, SwimMember known) {
     return incarnation >= known.incarnation() && known.state().isUp();

@@ -10,16 +10,16 @@ import java.util.function.LongConsumer;
 
 /**
  * Detects whether UDP or TCP is blocked between the local member and a peer. A firewall that drops
- * one of them does not make the peer fail, since a probe tries both, but messages over the blocked
- * protocol would be lost. memberlist only logs that case.
+ * one of them does not make the peer count as failed, since a probe tries both, but messages over
+ * the blocked protocol would be lost. memberlist only logs that case.
  *
  * <p>No checks are sent while everything works. A peer is checked after a probe without a direct
  * ack, after a stream that failed, and when it pings over TCP, which shows that it got no ack over
- * UDP. A check is a TCP ping and up to {@value #PINGS} pings over UDP: with 40 % loss, one check in
+ * UDP. A check is a TCP ping and up to {@value #PINGS} pings over UDP. With 40 % loss, one check in
  * a hundred mistakes the loss for a firewall. TCP counts as blocked only if UDP is acked again
  * after the wait for TCP, because the peer may have stopped meanwhile. A blocked peer is checked
  * again about once per push/pull interval while messages are sent to it. A firewall usually affects
- * all peers, so each blocked peer triggers checks of others.
+ * all peers, so each blocked peer triggers checks of other peers.
  */
 final class PeerPaths {
   static final int PINGS = 5;
@@ -61,7 +61,10 @@ final class PeerPaths {
   private final TcpFallbackOutbox fallback;
   private int running;
 
-  /** How often the local address has changed. Checks and timers from before then have no effect. */
+  /**
+   * How many times the local address has changed. Checks and timers from before the latest change
+   * have no effect.
+   */
   private int moves;
 
   /**
@@ -83,7 +86,8 @@ final class PeerPaths {
   }
 
   /**
-   * Discards all checks. Acks over UDP went to the lost address, which would look like a firewall.
+   * Discards all checks after the local address has changed. Their acks over UDP went to the lost
+   * address, which would look like a firewall.
    */
   void onLocalMoved() {
     moves++;
@@ -207,8 +211,8 @@ final class PeerPaths {
   }
 
   /**
-   * Checks a blocked peer again if it has had traffic, and otherwise only at random. Most paths of
-   * a large cluster are idle, and checking them all would cost n connections (rule M14).
+   * Checks a blocked peer again if it has had traffic, or if it is selected at random. Most paths
+   * of a large cluster are idle, and checking them all would cost n connections (rule M14).
    */
   private void onCheckDue(long nowNanos, PeerAddress peer) {
     if (fallback.hasDiverted(peer) || core.drawsContact()) {

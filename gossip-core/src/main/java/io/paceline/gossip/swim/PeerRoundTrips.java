@@ -37,8 +37,8 @@ final class PeerRoundTrips {
   }
 
   /**
-   * Records a sample from a probe or a watch handshake. Those can be minutes apart, so extra pings
-   * fill a new peer's window (NTP: iburst).
+   * Records a sample from a probe or a watch handshake. Such samples can be minutes apart, so extra
+   * pings fill a new peer's window (NTP: iburst).
    */
   void record(long nowNanos, String peer, long nanos) {
     if (!core.table.isUp(peer)) {

@@ -11,9 +11,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table of all pings that await an ack (memberlist: ackHandlers). It numbers them, and hands
- * each ack and nack to the ping that it belongs to. Each user of this table limits its own number
- * of pings.
+ * The table of all pings that await an ack (memberlist: ackHandlers). It numbers the pings, and
+ * hands each ack and nack to the ping that it belongs to. Each user of this table limits its own
+ * number of pings.
  */
 final class PendingPings {
   /** Receives the acks of one ping. */
@@ -22,7 +22,7 @@ final class PendingPings {
     /**
      * Handles an ack.
      *
-     * @param from the target, or a member that forwards its ack; null if it came over TCP
+     * @param from the target, or a member that forwards its ack, or null if the ack came over TCP
      */
     void accept(long nowNanos, @Nullable PeerAddress from, Ack ack);
   }
@@ -49,8 +49,8 @@ final class PendingPings {
   }
 
   /**
-   * Adds a ping that the process acks only if it also advertises this address. It does not count as
-   * contact with the sender (rule M3).
+   * Adds a ping that the process acks only if it also advertises this address. The ping does not
+   * count as contact with the sender (rule M3).
    */
   PendingPing addForAddress(String name, PeerAddress address) {
     return put(freeSeqNo(false), name, address, address, false);
@@ -70,8 +70,8 @@ final class PendingPings {
   }
 
   /**
-   * Returns an unused, unsigned 32-bit sequence number. It is never 0, which is how an ack without
-   * a number is decoded.
+   * Returns an unused, unsigned 32-bit sequence number. It is never 0, because an ack without a
+   * sequence number is decoded as 0.
    */
   private long freeSeqNo(boolean random) {
     long seqNo;

@@ -49,10 +49,10 @@ final class PingResponder {
   }
 
   /**
-   * Acks a ping. A non-member gets an ack without broadcasts: its 50 bytes must not trigger a
-   * response of 1,400 bytes, nor use up the transmissions of broadcasts. The source that a ping
-   * names proves nothing, so the ack carries broadcasts only if the datagram came from the member's
-   * address.
+   * Acks a ping. A non-member gets an ack without broadcasts, because its 50-byte ping must not
+   * trigger a response of 1,400 bytes, nor use up the transmissions of broadcasts. The source that
+   * a ping names proves nothing, so the ack carries broadcasts only if the datagram came from the
+   * member's address.
    */
   void onPing(long nowNanos, PeerAddress from, Ping ping) {
     if (!isForUs(ping)) {
@@ -89,7 +89,8 @@ final class PingResponder {
 
   /**
    * Handles a ping from a member that is not known to be alive. The ping itself is not trusted. If
-   * the sender is considered dead or left, it gets that message, so that it can refute.
+   * the sender is considered dead or left, it is sent the corresponding dead message, so that it
+   * can refute the message.
    */
   private void onUnknownPinger(long nowNanos, PeerAddress from, Ping ping) {
     String name = ping.sourceNode();
@@ -118,7 +119,8 @@ final class PingResponder {
   }
 
   /**
-   * Returns whether the ping names the member that we know at its address; old versions name none.
+   * Returns whether the ping names the given member as its sender. Pings from old versions name no
+   * sender.
    */
   private static boolean isSentBy(SwimMember member, Ping ping) {
     return ping.sourceNode().isEmpty()

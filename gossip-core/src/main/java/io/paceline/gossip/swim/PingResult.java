@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
  * The result of a ping that was addressed to a name.
  *
  * @param ack the ack, or null if none arrived in time
- * @param refused whether the host refused the connection, so that no member runs there
+ * @param refused whether the host refused the connection, which means that no member is running
+ *     there
  */
 public record PingResult(@Nullable Ack ack, boolean refused) {
   public boolean acked() {

@@ -137,8 +137,8 @@ final class ProbeCycle {
   }
 
   /**
-   * Lifeguard's buddy system: the ping carries the suspicion, so that the suspect can refute it
-   * with its ack.
+   * Sends a ping together with the suspicion (Lifeguard's buddy system), so that the suspect can
+   * refute it with its ack.
    */
   private void sendWithSuspect(SwimMember target, Ping ping) {
     core.out.packet(
@@ -231,8 +231,8 @@ final class ProbeCycle {
   }
 
   /**
-   * Handles an ack. One over UDP ends the round. After one over TCP, the round continues, to find
-   * out whether UDP works.
+   * Handles an ack. An ack over UDP ends the round. After an ack over TCP, the round continues, to
+   * find out whether UDP works.
    */
   private void onAck(long nowNanos, Round of, @Nullable PeerAddress from, Ack ack) {
     core.health.onProbeAnswered();
@@ -277,8 +277,8 @@ final class ProbeCycle {
 
     /**
      * Returns the effect of a failed round on local health (Lifeguard). One timely nack proves that
-     * this member is responsive, so the others may be missing only because of a partition (rule
-     * M5).
+     * this member is responsive, so the other nacks may be missing only because of a partition
+     * (rule M5).
      */
     int healthDelta() {
       return ping.nacks() > 0 ? 0 : Math.max(1, nacksExpected);

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Push/pull (anti-entropy): two members exchange their full state. It is used to join and to repair
  * missed broadcasts.
  *
- * <p>memberlist rejects a whole exchange if a single listed member speaks no common version. We
- * skip that member and merge the rest: one stray node must not partition the cluster.
+ * <p>memberlist rejects a whole exchange if a single listed member has an incompatible protocol
+ * version. We skip that member and merge the rest, because one stray node must not partition the
+ * cluster.
  */
 final class PushPullExchange {
   private static final int WAIT_PROBE_INTERVALS = 2;
@@ -29,7 +30,8 @@ final class PushPullExchange {
 
   /**
    * A node that joins a cluster this many times larger than its own does not broadcast the members
-   * that it learns. With 10,000 of them, that would fill its packets for ten minutes (rule M14).
+   * that it learns about. With 10,000 members, those broadcasts would fill its packets for ten
+   * minutes (rule M14).
    */
   private static final int QUIET_JOIN_FACTOR = 100;
 
@@ -120,7 +122,10 @@ final class PushPullExchange {
     core.timers.at(nowNanos + waitNanos, now -> checkIfHanging(now, stream));
   }
 
-  /** Checks the path early, because a blocked connection takes much longer to fail. */
+  /**
+   * Checks the path to the peer without waiting for the stream to fail, because a blocked
+   * connection takes much longer to fail.
+   */
   private void checkIfHanging(long nowNanos, StreamId stream) {
     PeerAddress peer = streams.peerOfTransfer(stream);
     if (peer != null && !streams.transferringMemberLists().contains(peer)) {
@@ -173,7 +178,10 @@ final class PushPullExchange {
     return new PushPull(join, core.table.shown(), core.delegate.localState(nowNanos));
   }
 
-  /** Handles a push/pull that a peer has opened. It gets the local state from before the merge. */
+  /**
+   * Handles a push/pull that a peer has opened. The peer receives the local state from before the
+   * merge.
+   */
   void onRequest(long nowNanos, StreamId stream, PushPull state) {
     core.out.reply(stream, localState(nowNanos, state.join()));
     merge(nowNanos, state, alive -> membership.onAlive(nowNanos, null, alive));
@@ -219,8 +227,8 @@ final class PushPullExchange {
   }
 
   /**
-   * Merges one member of a peer's state. A report that it is dead only starts a suspicion, so that
-   * the member can refute.
+   * Merges one member of a peer's state. A report that the member is dead only starts a suspicion,
+   * so that the member can refute.
    */
   private void mergeNode(long nowNanos, PushPullNode node, Consumer<Alive> onAlive) {
     switch (node.state()) {

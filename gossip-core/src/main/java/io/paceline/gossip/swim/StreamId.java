@@ -5,8 +5,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Identifies a stream between two peers for as long as it is open.
  *
- * @param outgoing whether we opened it; the engine numbers those, the driver numbers incoming ones
- * @param number unique per direction within the lifetime of an engine
+ * @param outgoing whether this node opened the stream. The engine numbers outgoing streams, and the
+ *     driver numbers incoming ones
+ * @param number the stream's number, which is unique per direction within the lifetime of an engine
  */
 public record StreamId(boolean outgoing, long number) {
   // Hand-written, because a record's generated methods are linked on first use. That adds 20 ms or

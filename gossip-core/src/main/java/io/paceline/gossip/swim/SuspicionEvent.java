@@ -37,8 +37,8 @@ public record SuspicionEvent(
     /** Another member confirmed the suspicion, which shortens its timeout. */
     CONFIRMED,
     /**
-     * The member's watchers reported a crash, and it did not ack local pings, so its instances are
-     * hidden.
+     * The member's watchers reported a crash, and the member did not ack local pings, so its
+     * instances are hidden.
      */
     CRASHED,
     /** The member refuted the suspicion with a higher incarnation. */

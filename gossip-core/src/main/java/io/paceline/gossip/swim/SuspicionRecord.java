@@ -5,11 +5,11 @@ import java.time.Instant;
 /**
  * One entry in a member's suspicion history.
  *
- * @param atNanos engine time
+ * @param atNanos the engine time of the event
  * @param kind what happened
  * @param incarnation the member's incarnation that the entry refers to
- * @param by the reporting member; empty for the local node
- * @param detail human-readable: the missing acks, or the number of confirmations
+ * @param by the reporting member, or empty if the local node made the observation
+ * @param detail human-readable details, such as the missing acks or the number of confirmations
  */
 public record SuspicionRecord(
     long atNanos, SuspicionEvent.Kind kind, long incarnation, String by, String detail) {

@@ -11,28 +11,28 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The running suspicions, at most one for each member, with Lifeguard's dynamic timeout. It starts
- * at the maximum, and each independent confirmation shortens it. The member that raised the
- * suspicion does not count.
+ * The running suspicions, at most one for each member, with Lifeguard's dynamic timeout. The
+ * timeout starts at the maximum, and each independent confirmation shortens it. The member that
+ * raised the suspicion does not count.
  *
  * <p>In each of the last {@value #REMINDERS} gossip intervals before it expires, a suspicion is
  * resent to the suspect and a few random members. An alive suspect refutes it, and a peer that has
- * the refutation replies with it. This keeps lost broadcasts from causing false failures, and does
- * not delay the detection of real ones. It costs each member a few packets per failure, evenly
- * spread. Sending them all to the suspect would flood it.
+ * the refutation replies with that refutation. This keeps lost broadcasts from causing false
+ * failures, and does not delay the detection of real ones. The reminders cost each member a few
+ * packets per failure, evenly spread. Sending them all to the suspect would flood it.
  */
 final class Suspicions {
   static final int REMINDERS = 10;
 
   /**
-   * The number of reminders that a suspect always gets time for, even after a late confirmation or
-   * a peer's verdict.
+   * The minimum number of reminders before a suspicion expires, even after a late confirmation or a
+   * peer's dead message.
    */
   private static final int REMINDERS_MIN = 5;
 
   /**
-   * How many members a reminder examines to find alive ones. In a mass failure nearly all are
-   * suspect, and each of them would otherwise cause a scan of the whole table.
+   * How many members a reminder examines to find alive ones. In a mass failure nearly all members
+   * are suspect, and each suspicion would otherwise cause a scan of the whole table.
    */
   private static final int DRAWS_MAX = 64;
 
@@ -113,7 +113,7 @@ final class Suspicions {
 
     /**
      * Handles a peer's verdict that the suspect is dead. If the suspect has had no time to refute
-     * this suspicion, it gets that time, and the timer expires after it.
+     * this suspicion, it gets that time, and the timer expires when that time is up.
      *
      * @return whether the verdict has to wait
      */
@@ -151,9 +151,9 @@ final class Suspicions {
 
     /**
      * Expires the suspicion, unless it is unconfirmed and the local member has been lagging. The
-     * refutation may then be waiting in its input, or may have been lost in a partition that has
-     * just healed, so the suspicion starts over (rules M5 and M6). That ends at the latest when all
-     * peers are suspect, because then no nack is due.
+     * refutation may then be waiting in the local member's input, or may have been lost in a
+     * partition that has just healed, so the suspicion starts over (rules M5 and M6). These
+     * restarts end at the latest when all peers are suspect, because then no nack is due.
      */
     private void onTimeout(long nowNanos) {
       boolean unconfirmed = !confirmedOnce && !declaredDead;
@@ -174,8 +174,8 @@ final class Suspicions {
     }
 
     /**
-     * Resends the suspicion in the name of the first accuser. The local name would count as a
-     * confirmation.
+     * Resends the suspicion in the name of the first accuser, because a suspicion in the local
+     * member's name would count as a confirmation.
      */
     private void remind(SwimMember suspect) {
       Suspect original = new Suspect(suspect.incarnation(), suspect.name(), raised.from());

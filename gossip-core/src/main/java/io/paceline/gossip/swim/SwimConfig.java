@@ -28,7 +28,7 @@ public record SwimConfig(
    * @param timeout how long the direct ack is awaited before indirect probes start; set it to the
    *     99th percentile of the round trip
    * @param indirectChecks how many peers are asked to probe indirectly; 0 disables indirect probes
-   * @param healthMultiplierMax the interval stretches by up to this factor while local health is
+   * @param healthMultiplierMax the maximum factor by which the interval grows while local health is
    *     degraded (Lifeguard)
    */
   public record Probe(
@@ -37,27 +37,30 @@ public record SwimConfig(
   /**
    * Suspicion settings (SWIM section 4.2, with Lifeguard's dynamic timeout).
    *
-   * @param multiplier the shortest timeout is multiplier × log10(n) × probe interval
-   * @param timeoutMaxMultiplier the longest timeout, without any confirmation, is the shortest
-   *     times this
+   * @param multiplier scales the shortest timeout, which is multiplier × log10(n) × probe interval
+   * @param timeoutMaxMultiplier the ratio of the longest timeout, which applies without any
+   *     confirmation, to the shortest
    */
   public record Suspicion(int multiplier, int timeoutMaxMultiplier) {}
 
   /**
-   * SWIM section 4.1: broadcasts are piggybacked on probes and sent in gossip packets.
+   * Gossip settings (SWIM section 4.1). Broadcasts are piggybacked on probes and sent in gossip
+   * packets.
    *
    * @param interval how often gossip packets are sent
    * @param nodes the number of random members to send to in each round
    * @param toTheDead how long dead members are kept, so that they can refute
-   * @param retransmitMultiplier each broadcast is sent multiplier × ceil(log10(n + 1)) times
+   * @param retransmitMultiplier scales retransmissions; each broadcast is sent multiplier ×
+   *     ceil(log10(n + 1)) times
    */
   public record Gossip(
       Duration interval, int nodes, Duration toTheDead, int retransmitMultiplier) {}
 
   /**
-   * Anti-entropy with one random member.
+   * Settings for push/pull (anti-entropy) with one random member.
    *
-   * @param interval how often, up to 32 members; beyond that it stretches with log2(n)
+   * @param interval the time between push/pulls in a cluster of up to 32 members; in larger
+   *     clusters it grows with log2(n)
    * @param streamTimeout how long one exchange over TCP may go without progress
    */
   public record PushPull(Duration interval, Duration streamTimeout) {}

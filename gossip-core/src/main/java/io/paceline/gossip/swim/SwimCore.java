@@ -68,9 +68,10 @@ final class SwimCore {
   }
 
   /**
-   * Returns the n in every formula: the number of alive or suspect members, always including the
-   * local one. memberlist also counts dead and left members until it forgets them. With that rule,
-   * after 3,000 short-lived members a crash took three times as long to detect.
+   * Returns the cluster size that every formula uses as n. This is the number of alive or suspect
+   * members, always including the local one. memberlist also counts dead and left members until it
+   * forgets them. With that rule, after 3,000 short-lived members a crash took three times as long
+   * to detect.
    */
   int clusterSize() {
     return table.up() + (table.isDown(localName) ? 1 : 0);
@@ -83,7 +84,7 @@ final class SwimCore {
   /**
    * Decides at random whether to contact a peer that all members have a reason to contact, such as
    * a suspect. Only about {@value SwimLimits#SMALL_CLUSTER_MAX} members do so, because 10,000 would
-   * flood it.
+   * flood the peer.
    */
   boolean drawsContact() {
     return isSmallCluster() || random.nextInt(clusterSize()) < SwimLimits.SMALL_CLUSTER_MAX;

@@ -5,8 +5,9 @@ import io.paceline.catalog.Transport;
 import io.paceline.gossip.message.PeerAddress;
 
 /**
- * The layer above SWIM: Serf and the service catalog. Called on the engine's thread at the end of a
- * transition; it may send and broadcast, but must not call an {@code on…} method of the engine.
+ * The layer above SWIM: Serf and the service catalog. The delegate is called on the engine's thread
+ * at the end of a transition. It may send and broadcast, but must not call an {@code on…} method of
+ * the engine.
  */
 public interface SwimDelegate {
 
@@ -25,7 +26,7 @@ public interface SwimDelegate {
   /** Returns the payload for the ack of a direct ping. */
   Bytes ackPayload();
 
-  /** A direct ping was acked. */
+  /** Called when a direct ping is acked. */
   void onPingAcked(long nowNanos, SwimMember peer, long rttNanos, Bytes payload);
 
   /**
@@ -35,12 +36,11 @@ public interface SwimDelegate {
   void onJoined(long nowNanos, SwimMember member);
 
   /**
-   * An alive or suspect member changed: its meta, its address, its state, or the evidence of a
-   * crash.
+   * Called when an alive or suspect member's metadata, address, state or crash evidence changes.
    */
   void onUpdated(long nowNanos, SwimMember before, SwimMember member);
 
-  /** A second member independently confirmed a suspicion. Called once per suspicion. */
+  /** Called when a second member independently confirms a suspicion, at most once per suspicion. */
   default void onSuspicionConfirmed(long nowNanos, SwimMember member) {}
 
   /** Called when a member is declared dead or leaves. */
@@ -48,14 +48,15 @@ public interface SwimDelegate {
 
   /**
    * Returns whether this layer remembers a member as dead, even after SWIM has purged it. An alive
-   * message about such a member counts only once it has acked a ping.
+   * message about such a member counts only once the member has acked a ping.
    */
   default boolean isRememberedDead(String name) {
     return false;
   }
 
   /**
-   * Returns whether a peer has announced a restart that may still be in progress. It is not probed.
+   * Returns whether a peer has announced a restart that may still be in progress. Such a peer is
+   * not probed.
    */
   default boolean isRestarting(long nowNanos, SwimMember peer) {
     return false;
@@ -75,8 +76,8 @@ public interface SwimDelegate {
   void onNameLost(long nowNanos, PeerAddress winner);
 
   /**
-   * UDP or TCP is blocked between the local member and a peer. Reported again for as long as it
-   * lasts, about once per push/pull interval.
+   * Called when UDP or TCP is blocked between the local member and a peer. While the block lasts,
+   * the call is repeated about once per push/pull interval.
    */
   default void onTransportBlocked(long nowNanos, SwimMember member, Transport transport) {}
 
@@ -84,8 +85,8 @@ public interface SwimDelegate {
   void onPushPullDone(boolean merged);
 
   /**
-   * Called when a new member, or a known member's larger tags, would exceed a limit and is
-   * rejected.
+   * Called when a new member, or an update that enlarges a known member's tags, is rejected because
+   * it would exceed a limit.
    */
   default void onMemberRefused(long nowNanos, String name, PeerAddress address) {}
 }

@@ -11,7 +11,10 @@ final class SwimLimits {
   /** The size limit of a member's encoded tags, as in memberlist. */
   static final int META_BYTES_MAX = 512;
 
-  /** Queued SWIM broadcasts per allowed member; beyond that, the most transmitted are dropped. */
+  /**
+   * The maximum number of queued SWIM broadcasts, as a multiple of the member limit. If it is
+   * exceeded, the most transmitted broadcasts are dropped.
+   */
   static final int BROADCASTS_PER_MEMBER_MAX = 2;
 
   /** How many new names a node without a key verifies per second; see {@link UnverifiedMembers}. */
@@ -20,13 +23,19 @@ final class SwimLimits {
   /** The maximum number of unverified members that are pinged concurrently. */
   static final int UNVERIFIED_MEMBERS_MAX = 4_096;
 
-  /** Unverified members per second that are also pinged indirectly and over TCP. */
+  /**
+   * The maximum number of unverified members per second that are also pinged indirectly and over
+   * TCP.
+   */
   static final int UNVERIFIED_FALLBACKS_PER_SECOND = 16;
 
-  /** New names per second that an unauthenticated node accepts because a peer has verified them. */
+  /**
+   * The maximum number of new names per second that an unauthenticated node accepts because a peer
+   * has verified them.
+   */
   static final int FORWARDED_MEMBERS_PER_SECOND = 16;
 
-  /** Up to this size, all members may contact the same peer at once (rule M14). */
+  /** The largest cluster size at which all members may contact the same peer at once (rule M14). */
   static final int SMALL_CLUSTER_MAX = 128;
 
   /** The maximum number of gossip rounds per interval. On a LAN, this amounts to 340 kB/s. */
@@ -56,7 +65,7 @@ final class SwimLimits {
   /**
    * The highest incarnation at which a peer's suspicion is accepted. It is one below {@link
    * #INCARNATION_MAX}, so that a Go member can refute every accepted suspicion without wrapping
-   * around. The local incarnation never exceeds it.
+   * around. The local incarnation never exceeds this value.
    */
   static final long ACCUSED_INCARNATION_MAX = INCARNATION_MAX - 1;
 
@@ -95,7 +104,8 @@ final class SwimLimits {
   }
 
   /**
-   * Returns whether each side speaks a version that the other understands (memberlist and above).
+   * Returns whether each side speaks a version that the other understands, both for the memberlist
+   * protocol and for the layer above it.
    */
   static boolean isCompatible(Versions theirs, Versions ours) {
     return theirs.protocolMin() >= 1

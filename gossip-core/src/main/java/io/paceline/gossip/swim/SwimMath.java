@@ -9,15 +9,16 @@ public final class SwimMath {
   private SwimMath() {}
 
   /**
-   * Returns how often a broadcast is sent among {@code n} members: multiplier × ceil(log10(n + 1)).
+   * Returns how many times a broadcast is sent in a cluster of {@code n} members: multiplier ×
+   * ceil(log10(n + 1)).
    */
   public static int retransmitLimit(int multiplier, int n) {
     return multiplier * (int) Math.ceil(Math.log10(n + 1.0));
   }
 
   /**
-   * Returns the push/pull interval among {@code n} members. Beyond 32, each doubling of the cluster
-   * adds one base interval.
+   * Returns the push/pull interval for a cluster of {@code n} members. Beyond 32 members, each
+   * doubling of the cluster adds one base interval.
    */
   public static long pushPullIntervalNanos(long baseNanos, int n) {
     if (n <= PUSH_PULL_SCALE_FROM) {
@@ -36,7 +37,10 @@ public final class SwimMath {
     return multiplier * (long) (scale * 1000) * probeIntervalNanos / 1000;
   }
 
-  /** Returns how many confirmations bring the timeout down to its minimum; 0 in tiny clusters. */
+  /**
+   * Returns how many confirmations bring the timeout down to its minimum. The result is 0 in tiny
+   * clusters.
+   */
   public static int confirmationsExpected(int multiplier, int n) {
     int k = multiplier - 2;
     return n - 2 < k ? 0 : Math.max(0, k);

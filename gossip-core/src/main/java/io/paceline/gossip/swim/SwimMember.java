@@ -13,10 +13,10 @@ import io.paceline.gossip.message.Versions;
 /**
  * An immutable snapshot of a member's SWIM state.
  *
- * @param shown its entry in a push/pull; its incarnation is the highest that any accepted message
- *     carried
- * @param stateSinceNanos engine time of the last change of state
- * @param crashed whether it is suspect with evidence of a crash: see {@link CrashReports}
+ * @param shown the member's entry in a push/pull, whose incarnation is the highest that any
+ *     accepted message carried
+ * @param stateSinceNanos the engine time of the last state change
+ * @param crashed whether the member is suspect with evidence of a crash; see {@link CrashReports}
  */
 public record SwimMember(PushPullNode shown, long stateSinceNanos, boolean crashed) {
 
@@ -60,8 +60,9 @@ public record SwimMember(PushPullNode shown, long stateSinceNanos, boolean crash
   }
 
   /**
-   * Returns the message for a member that is not considered alive, so that it can refute. Apart
-   * from the sender it names no other member: another process may have the address by now.
+   * Returns the suspect or dead message to send to a member that is not considered alive, so that
+   * the member can refute it. The message names no third member, because another process may have
+   * the address by now.
    *
    * @param accuser the sender
    */

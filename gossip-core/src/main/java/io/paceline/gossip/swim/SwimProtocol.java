@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Sources: Das, Gupta, Motivala, "SWIM", DSN 2002; Dadgar, Phillips, Currey, "Lifeguard", DSN-W
- * 2018; memberlist for everything that both leave open.
+ * 2018; memberlist for everything that the two papers leave unspecified.
  */
 public final class SwimProtocol implements SwimView {
   private final SwimCore core;
@@ -127,7 +127,7 @@ public final class SwimProtocol implements SwimView {
   /**
    * Starts the engine: the local member becomes alive with incarnation 1.
    *
-   * @param meta its encoded tags
+   * @param meta the local member's encoded tags
    */
   public void start(long nowNanos, Bytes meta) {
     requireMeta(meta);
@@ -215,9 +215,9 @@ public final class SwimProtocol implements SwimView {
   }
 
   /**
-   * Counts a pause of this process. A timer that is late by as long as a probe may take means that
-   * this process did not run (garbage collection, or a suspended machine). It does not affect local
-   * health (rule M5).
+   * Counts a pause of this process. A timer that is late by at least the probe timeout means that
+   * this process did not run (garbage collection, or a suspended machine). A pause does not affect
+   * local health (rule M5).
    */
   private void countStall(long nowNanos) {
     long due = core.timers.next();
@@ -226,7 +226,9 @@ public final class SwimProtocol implements SwimView {
     }
   }
 
-  /** Returns when {@link #onDeadline} is next due, {@link DeadlineQueue#NONE} if never. */
+  /**
+   * Returns when {@link #onDeadline} is next due, or {@link DeadlineQueue#NONE} if no timer is set.
+   */
   public long nextDeadline() {
     return core.timers.next();
   }
@@ -246,8 +248,8 @@ public final class SwimProtocol implements SwimView {
   }
 
   /**
-   * Fetches the member list of a process without revealing ours: a push/pull with an empty local
-   * state, whose response is not merged.
+   * Fetches the member list of a process without revealing the local one. It sends a push/pull with
+   * an empty state, and does not merge the response.
    */
   public void inspect(
       PeerAddress address,
@@ -259,7 +261,7 @@ public final class SwimProtocol implements SwimView {
   /**
    * Replaces the local member's encoded tags and broadcasts them.
    *
-   * @throws IllegalArgumentException if they are too long; nothing is changed
+   * @throws IllegalArgumentException if the tags are too long; nothing is changed
    */
   public void updateMeta(long nowNanos, Bytes meta) {
     requireMeta(meta);
@@ -276,7 +278,7 @@ public final class SwimProtocol implements SwimView {
     watches.onPossibleRestart(nowNanos, name);
   }
 
-  /** Advertises another address of the local member from now on. */
+  /** Advertises a new address for the local member from now on. */
   public void moveTo(long nowNanos, PeerAddress address) {
     local.moveTo(nowNanos, address);
     watches.onLocalMoved(nowNanos);
@@ -331,8 +333,8 @@ public final class SwimProtocol implements SwimView {
   }
 
   /**
-   * Sends the upper layer's response on a peer's stream and closes it. An empty body closes the
-   * stream without a response.
+   * Sends the upper layer's response on a peer's stream and closes the stream. An empty body closes
+   * the stream without a response.
    */
   public void replyToUser(StreamId stream, Bytes body) {
     if (body.isEmpty()) {

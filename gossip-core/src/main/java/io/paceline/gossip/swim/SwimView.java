@@ -17,7 +17,7 @@ public interface SwimView {
    * Pings a former member by its name at its last address, over UDP and TCP. The ping names no
    * other member, and another process that has the address by now does not ack it.
    *
-   * @return false if nothing was done, because another ping of that name is in progress
+   * @return false if no ping was sent because another ping for that name is in progress
    */
   boolean pingFormer(
       long nowNanos, String name, PeerAddress address, ObjLongConsumer<PingResult> outcome);
@@ -25,14 +25,15 @@ public interface SwimView {
   /** Returns whether a push/pull awaits its response, or an unverified member has yet to ack. */
   boolean isJoinPending();
 
-  /** Broadcasts that the local member leaves. It keeps acking probes. Idempotent. */
+  /** Broadcasts that the local member is leaving. The member keeps acking probes. Idempotent. */
   void leave(long nowNanos);
 
   /** Returns whether the leave broadcast has finished, or there is no peer. */
   boolean isLeaveSpread();
 
   /**
-   * Sends one message from the upper layer as a datagram, best effort; over TCP if UDP is blocked.
+   * Sends one message from the upper layer as a datagram, best effort. If UDP is blocked, the
+   * message is sent over TCP.
    */
   void sendUser(PeerAddress to, Bytes body);
 
@@ -44,7 +45,7 @@ public interface SwimView {
   interface PushPullOutcome {
     PushPullOutcome IGNORED = (nowNanos, failure) -> {};
 
-    /** The failure is empty if the peer's state was merged. */
+    /** Receives the outcome. The failure is empty if the peer's state was merged. */
     void accept(long nowNanos, Optional<StreamFailure> failure);
   }
 }

@@ -15,11 +15,12 @@ import java.util.stream.Stream;
 
 /**
  * Falls back to TCP for peers that UDP does not reach, as detected by {@link PeerPaths}. Each
- * message takes the form that memberlist has for it on a stream, so that any peer understands it:
+ * message is sent in memberlist's stream format, so that any peer understands it:
  *
  * <ul>
- *   <li>a user message (events, queries, the catalog) goes as a user message;
- *   <li>alive, suspect and dead have no such form: the peer gets a push/pull instead;
+ *   <li>a user message (events, queries, the catalog) is sent as a user message;
+ *   <li>alive, suspect and dead messages have no stream format, so the peer gets a push/pull
+ *       instead;
  *   <li>pings and acks remain datagrams. A probe has its own TCP ping.
  * </ul>
  */
@@ -95,8 +96,9 @@ final class TcpFallbackOutbox implements SwimOutbox {
   }
 
   /**
-   * Sends a user message over a stream, or drops it at the limit. A push/pull repairs a drop,
-   * because it contains the recent events.
+   * Sends a user message over a stream, or drops it if the peer's stream limit is reached. A
+   * push/pull makes up for a dropped message, because the exchanged state contains the recent
+   * events.
    */
   private void userMessage(PeerAddress to, Message message) {
     if (streams.countTo(to) < STREAMS_PER_PEER_MAX) {

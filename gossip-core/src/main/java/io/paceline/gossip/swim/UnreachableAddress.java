@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Warns if other members cannot reach the local one at the address that it advertises. Their acks
- * still arrive, and report the source address of its packets ({@link Ack#seen}).
+ * still arrive, and report the source address of the local member's packets ({@link Ack#seen}).
  *
  * <p>A member that has just joined gets the same reports until its peers have verified it. So a
  * report counts only once it has persisted for a few seconds.
@@ -18,7 +18,10 @@ import org.slf4j.LoggerFactory;
 final class UnreachableAddress {
   private static final long PERSISTS_NANOS = Duration.ofSeconds(5).toNanos();
 
-  /** The condition ends if no peer reports it for this long. */
+  /**
+   * How long it takes for the address to count as reachable again after the last report from a
+   * peer.
+   */
   private static final long OVER_NANOS = Duration.ofSeconds(30).toNanos();
 
   private static final long REPEAT_NANOS = Duration.ofMinutes(10).toNanos();

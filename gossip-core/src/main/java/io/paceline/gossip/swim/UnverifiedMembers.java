@@ -20,15 +20,16 @@ import org.jspecify.annotations.Nullable;
  * Tracks newly announced members that have yet to ack a ping. Without a key a non-member can invent
  * thousands of members; each would be probed and gossiped to, and real failures would be noticed
  * late. So an unverified name does not enter the member table or count toward the cluster size, and
- * is neither broadcast nor shown. With its first ack it becomes a member; without one it is
- * forgotten. With a key, the ping keeps a replayed message from bringing back a former member (rule
- * M9). A member that was declared dead returns the same way (rule M9).
+ * is neither broadcast nor shown. The candidate becomes a member when it first acks, and is
+ * forgotten if it never does. With a key, the ping keeps a replayed message from bringing back a
+ * former member (rule M9). A member that was declared dead returns the same way (rule M9).
  *
- * <p>It is pinged as in a probe, several times: directly, then indirectly and over TCP. The second
- * stage is rate-limited, so that a non-member cannot cause more packets than it sends.
+ * <p>A candidate is pinged several times, in the same way as in a probe: directly, then indirectly
+ * and over TCP. The second stage is rate-limited, so that a non-member cannot cause more packets
+ * than it sends.
  *
  * <p>A member still acks for a moment after it has left. So a leave that overtakes the ack is held
- * back, and is applied after it.
+ * back, and is applied after the ack.
  */
 final class UnverifiedMembers {
   private static final int ATTEMPTS_MAX = 3;
@@ -106,7 +107,10 @@ final class UnverifiedMembers {
     return name != null;
   }
 
-  /** Pings the claimed name at its address, unless it is being verified already or too many are. */
+  /**
+   * Pings the claimed name at its address, unless that claim is already being verified or too many
+   * verifications are in progress.
+   */
   void verify(long nowNanos, Alive claim, ObjLongConsumer<Alive> onConfirmed) {
     Key key = new Key(claim.node(), claim.address());
     Candidate known = asked.get(key);
@@ -125,8 +129,8 @@ final class UnverifiedMembers {
   }
 
   /**
-   * Applies the rate limit, unless gossip has a key. Only members can then send names, so all
-   * members of a healed partition are pinged at once.
+   * Applies the rate limit, unless gossip is encrypted. With encryption, only members can send
+   * names, so all members of a healed partition are pinged at once.
    */
   private boolean isWithinRate(long nowNanos) {
     return core.admission.isAuthenticated() || names.tryTake(nowNanos);

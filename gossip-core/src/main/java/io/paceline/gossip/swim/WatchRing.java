@@ -38,12 +38,12 @@ final class WatchRing {
     return name.equals(names.get(StableHash.of(name)));
   }
 
-  /** Returns the members that this one watches. */
+  /** Returns the members that the given member watches. */
   List<String> successors(String name) {
     return neighbors(name, position(name) + (contains(name) ? 1 : 0), 1);
   }
 
-  /** Returns the members that watch this one. */
+  /** Returns the members that watch the given member. */
   List<String> predecessors(String name) {
     return neighbors(name, position(name) - 1, -1);
   }

@@ -16,9 +16,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The single entry point for engine inputs. An exception is a bug: it is counted and logged, and
- * the next input is handled. At the end of each batch the loop publishes changed state, notifies
- * the owner, flushes datagrams and sets the timer. A step that fails does not skip the others.
+ * The single entry point for engine inputs. An exception from the engine indicates a bug. It is
+ * counted and logged, and the next input is handled. At the end of each batch the loop publishes
+ * changed state, notifies the owner, flushes datagrams and sets the timer. A step that fails does
+ * not keep the remaining steps from running.
  *
  * <p>Confined to the engine's event loop, except {@link #submit} and {@link #state}. Before {@link
  * #start} and after {@link #stop} inputs are dropped.
@@ -108,9 +109,10 @@ final class EngineLoop {
   /**
    * Executes the commands as one batch, so that readers see all their changes at once.
    *
-   * @param then runs right after the engine has accepted them
-   * @throws IllegalArgumentException if the engine refused one; those after it are not executed
-   * @throws IllegalStateException if there is no engine any more
+   * @param then runs right after the engine has accepted the commands
+   * @throws IllegalArgumentException if the engine rejects a command; the remaining commands are
+   *     not executed
+   * @throws IllegalStateException if the engine is no longer running
    */
   <T> T commands(List<? extends Command> commands, Supplier<T> then) {
     GossipEngine owned = running();
@@ -136,13 +138,13 @@ final class EngineLoop {
   /**
    * Reads from the engine without changing it.
    *
-   * @throws IllegalStateException if there is no engine any more
+   * @throws IllegalStateException if the engine is no longer running
    */
   <T> T read(Function<GossipEngine, T> reader) {
     return reader.apply(running());
   }
 
-  /** Returns the last published state, or null before the start. Thread-safe. */
+  /** Returns the last published state, or null if the loop has not started. Thread-safe. */
   @Nullable NodeState state() {
     return published;
   }

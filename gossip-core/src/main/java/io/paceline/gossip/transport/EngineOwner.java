@@ -3,8 +3,8 @@ package io.paceline.gossip.transport;
 import io.paceline.gossip.engine.EngineEvent;
 
 /**
- * Receives a driver's state and events. Called on the engine's thread after an input has been
- * handled. It must hand off slow work, and must not throw.
+ * Receives a driver's state and events. The owner is called on the engine's thread after an input
+ * has been handled. It must hand off slow work, and must not throw.
  */
 public interface EngineOwner {
   /** Receives a new state, always before the events that led to it. */

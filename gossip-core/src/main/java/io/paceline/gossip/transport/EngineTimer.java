@@ -10,15 +10,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The engine's only timer, rescheduled after every batch of inputs. Confined to the event loop.
  *
- * <p>A timer that fires late means that this process was paused: garbage collection, a suspended
- * machine or a busy host. Acks may be waiting in the socket. If the engine handled the deadline
- * first, it would suspect members whose ack has already arrived. So before a late deadline is
- * reported, the sockets are drained.
+ * <p>A timer that fires late means that this process was paused, for example by garbage collection,
+ * a suspended machine or a busy host. Acks may be waiting in the socket. If the engine handled the
+ * deadline first, it would suspect members whose ack has already arrived. So before a late deadline
+ * is reported, the sockets are drained.
  *
  * <p>Netty's loop alternates between one pass over the sockets and the tasks that are due, and a
  * task that is scheduled by a task runs only after the next pass. A round of draining is such a
- * task; it is repeated until a pass reads no datagram. {@link #ROUNDS_MAX} bounds it: a flood must
- * not postpone deadlines indefinitely.
+ * task; it is repeated until a pass reads no datagram. {@link #ROUNDS_MAX} limits the number of
+ * rounds, because a flood must not postpone deadlines indefinitely.
  */
 public final class EngineTimer {
   /** A longer delay than this indicates a pause. */
@@ -43,8 +43,8 @@ public final class EngineTimer {
   }
 
   /**
-   * Sets the timer to the engine's next deadline. An earlier one is canceled, because the timeout
-   * of each acked ping would otherwise wake an idle member.
+   * Sets the timer to the engine's next deadline. A timer that is set for an earlier deadline is
+   * canceled, because the timeout of each acked ping would otherwise wake an idle member.
    */
   public void arm() {
     long deadline = nextDeadline.getAsLong();

@@ -3,7 +3,10 @@ package io.paceline.gossip.transport;
 import io.paceline.common.validation.DisplayText;
 import org.jspecify.annotations.Nullable;
 
-/** A throwable that is safe to log: the same stack trace, with possibly remote text escaped. */
+/**
+ * A throwable that is safe to log. It has the original's stack trace, but any text that may come
+ * from a peer is escaped.
+ */
 final class EscapedThrowable extends Exception {
   private static final long serialVersionUID = 1;
   private static final int CAUSES_MAX = 8;

@@ -98,8 +98,8 @@ public final class Faults {
   }
 
   /**
-   * Returns the peer from the last logged fault of this kind, if it was logged in the last two
-   * minutes.
+   * Returns the peer involved in the last logged fault of this kind, if that fault was logged in
+   * the last two minutes.
    */
   Optional<String> recentPeer(String kind, long nowNanos) {
     return Optional.ofNullable(kinds.get(kind)).flatMap(counted -> counted.recentPeer(nowNanos));
@@ -112,7 +112,7 @@ public final class Faults {
     return counted;
   }
 
-  /** Suppresses logging for a kind of fault. It is still counted. */
+  /** Suppresses logging for a kind of fault. Such faults are still counted. */
   void expect(String kind) {
     expected.add(kind);
   }

@@ -63,13 +63,13 @@ public final class NettyDriver implements AutoCloseable {
   /**
    * The settings of a driver.
    *
-   * @param nodeName names the threads
-   * @param bind where to listen; port 0 for any that is free
-   * @param wire label, encryption and compression
+   * @param nodeName the node's name, which is used in thread names
+   * @param bind the address to listen on; port 0 selects a free port
+   * @param wire the label, encryption and compression settings
    * @param streamTimeout how long connecting may take, and how long a stream may go without
    *     progress
    * @param allowed the permitted sources of packets and streams
-   * @param seedProviders are stopped with the driver
+   * @param seedProviders the seed providers, which are stopped with the driver
    */
   public record Settings(
       String nodeName,
@@ -165,21 +165,21 @@ public final class NettyDriver implements AutoCloseable {
     }
   }
 
-  /** Returns the memory that all parts of this node share. */
+  /** Returns the memory budget that all parts of this node share. */
   public HeapBudget heap() {
     return heap;
   }
 
-  /** Returns where both sockets are bound. */
+  /** Returns the address that both sockets are bound to. */
   public InetSocketAddress address() {
     return sockets.address();
   }
 
   /**
-   * Starts an engine, which gets no input from peers until {@link #receive}. The engine's first
-   * state is published when this returns.
+   * Starts an engine, which gets no input from peers until {@link #receive} is called. The engine's
+   * first state has been published by the time this method returns.
    *
-   * @param factory makes the engine, which from then on belongs to this driver
+   * @param factory creates the engine, which from then on belongs to this driver
    */
   public void start(EngineFactory factory) {
     Channel packets = sockets.packets();
@@ -223,8 +223,8 @@ public final class NettyDriver implements AutoCloseable {
 
   /**
    * Hands a command to the engine. The future fails with {@link IllegalArgumentException} if the
-   * engine rejects it, with {@link IllegalStateException} if the node is closed. It is never
-   * completed on a thread of the driver, so that no code chained to it can block one.
+   * engine rejects the command, or with {@link IllegalStateException} if the node is closed. The
+   * future is never completed on a driver thread, so chained code cannot block the driver.
    *
    * @param then runs on the engine's thread right after the command was accepted; it must not block
    */
@@ -234,9 +234,9 @@ public final class NettyDriver implements AutoCloseable {
 
   /**
    * Hands several commands to the engine, between two inputs. Readers see all their changes
-   * together. If the engine refuses one, those after it are not executed, and the future fails as
-   * that of {@link #command} does. It completes on the engine's thread, which saves a handoff:
-   * chained code must not block.
+   * together. If the engine rejects a command, the remaining commands are not executed, and the
+   * future fails as described for {@link #command}. The future completes on the engine's thread to
+   * save a handoff, so chained code must not block.
    */
   public CompletableFuture<Void> commands(List<? extends Command> commands) {
     return call(() -> engineLoop.commands(commands, () -> null), Runnable::run);
@@ -251,7 +251,7 @@ public final class NettyDriver implements AutoCloseable {
     return call(() -> engineLoop.read(reader));
   }
 
-  /** Runs a task on the engine's thread, between two inputs; it must not block. */
+  /** Runs a task on the engine's thread, between two inputs. The task must not block. */
   public CompletableFuture<Void> execute(Runnable task) {
     return call(
         () -> {
@@ -370,9 +370,9 @@ public final class NettyDriver implements AutoCloseable {
   }
 
   /**
-   * Stops the engine from its own thread. The driver must still be closed.
+   * Stops the engine, and must be called on the engine's thread. The driver must still be closed.
    *
-   * @param reason what later commands fail with
+   * @param reason the message that later commands fail with
    */
   public void stop(String reason) {
     engineLoop.stopBecause(reason);
@@ -450,9 +450,9 @@ public final class NettyDriver implements AutoCloseable {
   }
 
   /**
-   * Message sizes under this node's wire options.
+   * Computes message sizes under this node's wire options.
    *
-   * @param overheadBytes what label and encryption add to a datagram
+   * @param overheadBytes the number of bytes that the label and encryption add to a datagram
    */
   private record WireSizer(int overheadBytes) implements MessageSizer {
     /** memberlist's packet budget. As in memberlist, a checksum is added on top of it. */

@@ -9,7 +9,7 @@ import java.util.Set;
  * An immutable snapshot of an engine's state.
  *
  * @param members all members in any status, ordered by name
- * @param localMember the local one
+ * @param localMember the local member
  * @param catalog the visible services
  * @param membersWithCoordinate the members whose network coordinate is known
  */

@@ -74,7 +74,7 @@ final class PacketHandler extends ChannelInboundHandlerAdapter {
     faults.count(malformed(problem.reason()), from, text);
   }
 
-  /** Returns the kind of fault under which such a packet is counted. */
+  /** Returns the fault kind that is counted when a packet is malformed for the given reason. */
   static String malformed(WireFormatException.Reason reason) {
     return "malformed packet: " + reason;
   }

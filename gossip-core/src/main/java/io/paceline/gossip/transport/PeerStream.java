@@ -26,11 +26,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One TCP connection with a peer: the opener sends one message, the other may answer with one and
- * closes. It ends when it has made no progress for the profile's stream timeout, unless the engine
- * keeps it. Confined to the stream loop.
+ * One TCP connection with a peer. The opener sends one message, and the other side may send one
+ * response before closing. The stream ends when it has made no progress for the profile's stream
+ * timeout, unless the engine keeps it open. Confined to the stream loop.
  *
- * <p>Neither side half-closes the connection: a Go peer that has sent its message keeps its side
+ * <p>Neither side half-closes the connection. A Go peer that has sent its message keeps its side
  * open while it waits, so the end of a message is found by decoding, never by the end of the
  * stream.
  */
@@ -63,10 +63,10 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
 
   /** Receives stream events on the stream loop. */
   interface Listener {
-    /** Receives a message. {@link PeerStream#release} follows once the message is handled. */
+    /** Receives a message. {@link PeerStream#release} is called once the message is handled. */
     void onMessage(PeerStream stream, Message message);
 
-    /** The stream has transferred {@link #PROGRESS_BYTES} since the last call. */
+    /** Called when the stream has transferred {@link #PROGRESS_BYTES} since the last call. */
     void onProgress(PeerStream stream);
 
     /** Called when the stream closes, including when it was closed locally. */
@@ -89,8 +89,8 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
   private long bytesSinceProgress;
 
   /**
-   * Bytes of the shared budget that are received but not yet handled. Sent bytes are counted
-   * separately.
+   * The number of bytes reserved in the shared budget for data that has been received but not yet
+   * handled. Sent bytes are counted separately.
    */
   private long bytesHeld;
 
@@ -109,7 +109,10 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     this.decoder = shared.codec().decoder(!id.outgoing(), this::onMemberSkipped);
   }
 
-  /** An invalid member in a push/pull was skipped; the rest are merged. */
+  /**
+   * Counts an invalid member that was skipped in a push/pull. The remaining members are still
+   * merged.
+   */
   private void onMemberSkipped(WireFormatException problem) {
     String kind = "invalid member skipped in a push/pull: " + problem.reason();
     shared.faults().count(kind, peer, String.valueOf(problem.getMessage()));
@@ -123,7 +126,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
   /**
    * Creates the handler for a stream that a peer has opened.
    *
-   * @param slot the address for which {@link StreamLimits#open} has admitted it
+   * @param slot the address for which {@link StreamLimits#open} has admitted the stream
    */
   static PeerStream incoming(
       StreamId id, PeerAddress peer, InetAddress slot, Shared shared, Listener listener) {
@@ -137,8 +140,8 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Encodes before connecting, because the peer allows only a second or two for the first byte. The
-   * first encryption in a busy JVM can take longer.
+   * Encodes the first message before connecting, because the peer allows only a second or two for
+   * the first byte. The first encryption in a busy JVM can take longer.
    */
   @Override
   public void channelRegistered(ChannelHandlerContext ctx) {
@@ -240,8 +243,8 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Replies to the opener with an error, so that it can tell a rejection from a proxy that closes
-   * the connection. A peer of another cluster is not told the name of this one.
+   * Replies to the opener with an error, so that the opener can tell a rejection from a proxy that
+   * closes the connection. A peer of another cluster is not told this cluster's name.
    */
   private void onMalformed(ChannelHandlerContext ctx, WireFormatException problem) {
     complete = true;
@@ -374,7 +377,10 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     closeFor(ctx, CloseReason.IO_ERROR);
   }
 
-  /** Returns the kind under which {@link Faults} counts such a stream. */
+  /**
+   * Returns the kind under which {@link Faults} counts a stream that is malformed for the given
+   * reason.
+   */
   static String malformed(WireFormatException.Reason reason) {
     return "malformed stream: " + reason;
   }

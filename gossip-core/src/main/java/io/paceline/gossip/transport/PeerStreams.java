@@ -76,7 +76,7 @@ final class PeerStreams implements PeerStream.Listener {
     }
   }
 
-  /** A peer opened a stream. Called on the stream loop. */
+  /** Handles a stream that a peer has opened. Called on the stream loop. */
   void onAccepted(Channel channel) {
     InetSocketAddress remote = (InetSocketAddress) channel.remoteAddress();
     if (remote == null || !sources.allows("stream", remote)) { // null: already closed

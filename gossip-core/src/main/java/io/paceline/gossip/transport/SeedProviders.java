@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The seed providers of a node, by the names that its engine knows them by.
+ * The seed providers of a node, keyed by the names that the engine uses for them.
  *
- * @param defaultPort the port of the entries that have none
+ * @param defaultPort the port to use for entries that do not specify one
  */
 public record SeedProviders(Map<String, SeedProvider> byName, int defaultPort) {
   /** An empty set of providers. Every seed is then treated as a host. */
@@ -27,7 +27,7 @@ public record SeedProviders(Map<String, SeedProvider> byName, int defaultPort) {
     return new SeedProviders(OrderedMap.copyOf(byName), defaultPort);
   }
 
-  /** Returns each provider's seed kind, by name. */
+  /** Returns each provider's seed kind, keyed by provider name. */
   public Map<String, SeedKind> kinds() {
     Map<String, SeedKind> kinds = new LinkedHashMap<>();
     byName.forEach(

@@ -33,10 +33,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the provider of a seed for its entries, and looks up their addresses. It has threads of its
- * own, because providers block, and so does the JVM's resolver. A seed occupies one thread at most,
- * so a hung lookup does not delay the others. Idle threads exit. The JVM itself caches DNS results
- * for 30 seconds, unless {@code networkaddress.cache.ttl} says otherwise.
+ * Asks the provider of a seed for its entries, and looks up their addresses. The resolver has its
+ * own threads, because providers block, and so does the JVM's resolver. A seed occupies one thread
+ * at most, so a hung lookup does not delay the others. Idle threads exit. The JVM itself caches DNS
+ * results for 30 seconds, unless {@code networkaddress.cache.ttl} says otherwise.
  */
 public final class SeedResolver implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SeedResolver.class);
@@ -52,8 +52,9 @@ public final class SeedResolver implements AutoCloseable {
    * The result of resolving a seed.
    *
    * @param others addresses that lead to other processes
-   * @param local whether there is also one that leads back to this process. It need not be the
-   *     advertised one: a host has several, and a name often lists its IPv4 and IPv6 address
+   * @param local whether the seed also has an address that leads back to this process. That address
+   *     need not be the advertised one, because a host has several addresses, and a name often
+   *     lists its IPv4 and IPv6 address
    */
   public record Found(List<PeerAddress> others, boolean local) {
     static final Found NOTHING = new Found(List.of(), false);
@@ -83,7 +84,10 @@ public final class SeedResolver implements AutoCloseable {
   private final Map<String, Lookup> running = new HashMap<>();
   private final Map<String, TokenBucket> logsByProvider = new HashMap<>();
 
-  /** Creates a resolver for hosts only, none of which is this process. */
+  /**
+   * Creates a resolver that treats every seed as a host, and assumes that no seed refers to this
+   * process.
+   */
   public SeedResolver(String name, Faults faults) {
     this(
         name,
@@ -124,8 +128,8 @@ public final class SeedResolver implements AutoCloseable {
   }
 
   /**
-   * Resolves a seed, and passes the addresses to {@code then} on an arbitrary thread. There may be
-   * none.
+   * Resolves a seed, and passes the addresses to {@code then} on an arbitrary thread. The list of
+   * addresses may be empty.
    */
   public void resolve(String seed, Consumer<Found> then) {
     lookup(seed)
@@ -255,7 +259,7 @@ public final class SeedResolver implements AutoCloseable {
 
   /**
    * Reduces the addresses of a dual-stack name to the family that this process is bound to, because
-   * it cannot ping the other one.
+   * the process cannot ping addresses of the other family.
    */
   static List<InetAddress> usable(List<InetAddress> resolved, InetAddress bound) {
     List<InetAddress> sameFamily =
@@ -277,9 +281,9 @@ public final class SeedResolver implements AutoCloseable {
   }
 
   /**
-   * Returns whether an address names this host and port, although this process is bound to another
-   * interface. Debian maps the host's own name to 127.0.1.1, for example. The address makes this
-   * node a seed, and is dialed as well, because a second process may listen there.
+   * Returns whether an address refers to this host and port, although this process is bound to
+   * another interface. Debian maps the host's own name to 127.0.1.1, for example. Such an address
+   * marks this node as a seed. It is still dialed, because a second process may listen there.
    */
   private boolean isOtherAddressOfHost(PeerAddress address) throws SocketException {
     InetSocketAddress listening = bound.get();
@@ -300,8 +304,8 @@ public final class SeedResolver implements AutoCloseable {
   }
 
   /**
-   * Counts a problem. It logs at most one per minute for each provider, and one for all plain hosts
-   * together.
+   * Counts a problem. At most one problem is logged per minute for each provider, and one for all
+   * plain hosts together.
    */
   private synchronized void report(String seed, String kind, String detail) {
     faults.countOnly(kind);
@@ -315,7 +319,7 @@ public final class SeedResolver implements AutoCloseable {
 
   /**
    * Stops the lookups and the providers. A lookup inside the operating system cannot be
-   * interrupted; its thread is a daemon.
+   * interrupted, so lookups run on daemon threads.
    */
   @Override
   public void close() {

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
  *
  * @param packets the UDP socket, whose pipeline is still empty
  * @param server the TCP socket
- * @param address where both are bound
+ * @param address the address that both sockets are bound to
  */
 record Sockets(Channel packets, Channel server, InetSocketAddress address) {
   private static final int RECEIVE_SOCKET_BYTES = 2 << 20;
@@ -45,10 +45,10 @@ record Sockets(Channel packets, Channel server, InetSocketAddress address) {
   private static final int ATTEMPTS = 32;
 
   /**
-   * Binds both sockets; port 0 finds a number that is free for both.
+   * Binds both sockets. If the port is 0, a port that is free for both UDP and TCP is chosen.
    *
    * @param onStream configures each accepted stream, on the stream loop
-   * @throws BindException if a socket cannot be bound; neither stays bound then
+   * @throws BindException if a socket cannot be bound; in that case, neither socket stays bound
    */
   static Sockets bind(EventLoops loops, InetSocketAddress address, Consumer<Channel> onStream)
       throws IOException {

@@ -10,8 +10,8 @@ import java.nio.ByteBuffer;
 import java.util.function.Predicate;
 
 /**
- * Limits concurrent incoming streams and the memory of streams. Confined to the stream loop; the
- * two sums may be read by any thread.
+ * Limits concurrent incoming streams and the memory that streams use. Confined to the stream loop;
+ * the two totals may be read by any thread.
  *
  * <p>Members and this host itself are exempt from the limit per address, because many members may
  * share an address and have already joined. The last slots are reserved for them, so that
@@ -44,7 +44,7 @@ final class StreamLimits {
     this.memory = new FairBudget<>(heap);
   }
 
-  /** Acquires a slot for an incoming stream. Returns false if none is available. */
+  /** Acquires a slot for an incoming stream. Returns false if no slot is available. */
   boolean open(InetAddress address) {
     ByteBuffer key = ByteBuffer.wrap(address.getAddress());
     boolean withinNonMemberLimit =

@@ -38,12 +38,12 @@ public final class TrafficCounters {
     return packets.sum();
   }
 
-  /** Returns the bytes of all datagrams, without the UDP and IP headers. */
+  /** Returns the total size of all datagrams in bytes, excluding the UDP and IP headers. */
   public long packetBytes() {
     return packetBytes.sum();
   }
 
-  /** Returns the bytes of all streams, without the TCP and IP headers. */
+  /** Returns the number of bytes transferred on all streams, excluding the TCP and IP headers. */
   public long streamBytes() {
     return streamBytes.sum();
   }

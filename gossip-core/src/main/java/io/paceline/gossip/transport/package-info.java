@@ -1,6 +1,6 @@
 /**
- * Sockets for the gossip engine, on Netty: one event loop that owns the engine and listens, and a
- * second one that carries and decodes the streams.
+ * Netty-based sockets for the gossip engine. One event loop owns the engine and the listening
+ * sockets, and a second one handles stream I/O and decoding.
  */
 @NullMarked
 package io.paceline.gossip.transport;

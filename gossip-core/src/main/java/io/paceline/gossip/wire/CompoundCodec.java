@@ -25,7 +25,7 @@ final class CompoundCodec {
   /**
    * Writes the parts, each as one message.
    *
-   * @throws IllegalArgumentException if there are too many, or one is too large
+   * @throws IllegalArgumentException if there are too many parts, or a part is too large
    */
   static void write(MsgpackWriter out, List<Message> parts) {
     if (parts.size() > WireLimits.COMPOUND_PARTS) {
@@ -53,7 +53,7 @@ final class CompoundCodec {
   /**
    * Passes each complete part to the reader, in order.
    *
-   * @param in positioned after the type byte
+   * @param in the input, positioned after the type byte
    * @throws WireFormatException if the length table or a part is truncated. Complete parts before a
    *     truncated one are still delivered
    */

@@ -17,7 +17,7 @@ final class Compression {
   private final Lzw.Decoder decoder = new Lzw.Decoder();
   private final Lzw.Encoder encoder = new Lzw.Encoder();
 
-  /** Writes type byte and envelope. */
+  /** Compresses a message, and writes the type byte followed by the envelope. */
   void compress(byte[] plain, int offset, int length, MsgpackWriter out) {
     byte[] compressed = encoder.encode(plain, offset, length);
     out.rawByte(TYPE).mapHeader(2);
@@ -26,8 +26,8 @@ final class Compression {
   }
 
   /**
-   * Returns the bytes that the last decompression produced, even if it failed, because the cost is
-   * the same.
+   * Returns the number of bytes that the last decompression produced. Bytes from a failed
+   * decompression count too, because they cost just as much.
    */
   int produced() {
     return decoder.produced();

@@ -13,7 +13,7 @@ public final class KeyFingerprint {
 
   private KeyFingerprint() {}
 
-  /** Returns the first 12 digits of the SHA-256 of the key's base64 text. */
+  /** Hashes the key's base64 text with SHA-256, and returns the first 12 digits. */
   public static String of(Bytes key) {
     return ofBase64(Base64.getEncoder().encodeToString(key.toByteArray()));
   }

@@ -21,7 +21,8 @@ public final class Keyring {
   /**
    * Creates a keyring with the first key as primary. Duplicates are ignored.
    *
-   * @throws IllegalArgumentException if there is none, there are too many or one has a bad length
+   * @throws IllegalArgumentException if the list is empty, has too many keys, or contains a key of
+   *     invalid length
    */
   public static Keyring of(List<Bytes> keys) {
     if (keys.isEmpty()) {
@@ -42,7 +43,8 @@ public final class Keyring {
   /**
    * Adds a key at the end; nothing happens if it is there already.
    *
-   * @throws IllegalArgumentException if its length is bad or the ring is full; nothing has changed
+   * @throws IllegalArgumentException if the key's length is invalid or the keyring is full; nothing
+   *     has changed
    */
   public synchronized void add(Bytes key) {
     keys = ring(Stream.concat(keys().stream(), Stream.of(key)));
@@ -51,7 +53,7 @@ public final class Keyring {
   /**
    * Makes an installed key the primary key.
    *
-   * @throws IllegalArgumentException if the ring does not have it; nothing has changed
+   * @throws IllegalArgumentException if the key is not in the keyring; nothing has changed
    */
   public synchronized void use(Bytes key) {
     if (!keys().contains(key)) {
@@ -63,7 +65,7 @@ public final class Keyring {
   /**
    * Removes a key; nothing happens if it is not there.
    *
-   * @throws IllegalArgumentException if it is the primary; nothing has changed
+   * @throws IllegalArgumentException if the key is the primary key; nothing has changed
    */
   public synchronized void remove(Bytes key) {
     if (key.equals(primary())) {
@@ -72,7 +74,7 @@ public final class Keyring {
     keys = ring(keys().stream().filter(other -> !other.equals(key)));
   }
 
-  /** Returns the keys as they are now, the primary first. */
+  /** Returns a snapshot of the keys, with the primary key first. */
   List<GossipKey> snapshot() {
     return keys;
   }
@@ -86,7 +88,7 @@ public final class Keyring {
     return ring;
   }
 
-  /** Returns a text that shows the number of keys, but never the keys themselves. */
+  /** Returns a string that shows the number of keys, but never the keys themselves. */
   @Override
   public String toString() {
     return "Keyring[" + keys.size() + " keys]";

@@ -42,7 +42,7 @@ final class Label {
     return text.length == 0 ? 0 : HEADER_BYTES + text.length;
   }
 
-  /** Writes the header to the start of an array, if there is one to write. */
+  /** Writes the header to the start of an array. Does nothing if the label is empty. */
   void put(byte[] out) {
     if (text.length > 0) {
       out[0] = (byte) TYPE;
@@ -52,10 +52,10 @@ final class Label {
   }
 
   /**
-   * Skips the header of received bytes.
+   * Skips the label header in the received bytes.
    *
-   * @return where the rest starts, or -1 if the header is not complete yet
-   * @throws WireFormatException if the label is not ours
+   * @return the offset of the first byte after the header, or -1 if the header is not complete yet
+   * @throws WireFormatException if the label does not match this node's label
    */
   int skip(byte[] in, int offset, int length) throws WireFormatException {
     if (length == 0) {

@@ -7,7 +7,8 @@ import java.util.Arrays;
  * The variant of LZW that memberlist uses (Go's {@code compress/lzw} with the least significant
  * bits first and literals of 8 bits). Codes 0 to 255 are literals, two are commands, and strings
  * are numbered from 258 on. A counter starts at 257 and rises with every code that stands for data;
- * codes grow from 9 to 12 bits when it reaches the next power of two, not one earlier as in TIFF.
+ * codes grow from 9 to 12 bits when the counter reaches the next power of two, not one code earlier
+ * as in TIFF.
  */
 final class Lzw {
   /** The code that clears the dictionary and resets the code width to 9 bits. */
@@ -26,7 +27,7 @@ final class Lzw {
   static final class Encoder {
     private static final int CODE_MASK = CODES - 1;
 
-    /** The counter at which the table is cleared. */
+    /** The counter value at which the table is cleared. */
     private static final int COUNTER_MAX = CODES - 1;
 
     /**
@@ -167,7 +168,7 @@ final class Lzw {
 
     private final int[] lengths = new int[CODES];
 
-    /** The lowest code without a string. */
+    /** The lowest code that has not been assigned a string yet. */
     private int undefined;
 
     private int counter;

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes and decodes a single datagram message: its type byte and a msgpack map, or for a user
- * message the bare bytes from the upper layer. Trailing bytes are ignored, as the Go peers do. They
- * also accept an array of the values in declaration order instead of the map. No peer sends one,
- * and it is rejected here. Keys are written in order. Stateless.
+ * message the bare bytes from the upper layer. Trailing bytes are ignored, as the Go peers do. The
+ * Go peers also accept an array of the values in declaration order instead of the map. No peer
+ * sends that form, and it is rejected here. Keys are written in order. Stateless.
  */
 public final class MessageCodec {
   private static final List<MessageType> TYPES = List.of(MessageType.values());
@@ -130,7 +130,10 @@ public final class MessageCodec {
     out.string("SeqNo").uint64(nack.seqNo());
   }
 
-  /** The decoded fields of a ping, an indirect ping, an ack or a nack, which share their names. */
+  /**
+   * The decoded fields of a ping, an indirect ping, an ack or a nack, which all use the same field
+   * names.
+   */
   static final class ProbeFields {
     private long seqNo;
     private String node = "";

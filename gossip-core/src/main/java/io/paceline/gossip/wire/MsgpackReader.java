@@ -12,16 +12,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A cursor over received msgpack, supporting both the old and the new specification. It accepts any
- * width of integer where the value fits, and nil for the zero value of any type, as the Go peers
- * do. It reads the given array in place and copies what it returns. A length is trusted only if
- * that many bytes remain, so that callers may size collections by the counts they get. Every read
- * passes through {@link #require}. Not thread-safe.
+ * A cursor over received msgpack, supporting both the old and the new specification. It accepts an
+ * integer of any width as long as the value fits, and treats nil as the zero value of any type, as
+ * the Go peers do. It reads the given array in place and copies what it returns. A length is
+ * trusted only if that many bytes remain, so that callers may size collections by the counts they
+ * get. Every read passes through {@link #require}. Not thread-safe.
  */
 public final class MsgpackReader {
   private static final long UINT32_MAX = 0xffff_ffffL;
 
-  /** No protocol has a longer field name, so a longer one is not worth decoding. */
+  /** The maximum length of a field name. No protocol uses longer names, so they are not decoded. */
   private static final int FIELD_NAME_BYTES_MAX = 32;
 
   /** Reads one element of an array. */
@@ -50,7 +50,7 @@ public final class MsgpackReader {
     return end - at;
   }
 
-  /** Returns the index in the array of the next byte. */
+  /** Returns the array index of the next byte to read. */
   int position() {
     return at;
   }
@@ -181,7 +181,7 @@ public final class MsgpackReader {
     return new String(in, require(length), length, StandardCharsets.UTF_8);
   }
 
-  /** Reads a raw, string or binary value; nil is the same as an empty one. */
+  /** Reads a raw, string or binary value. Nil is read as an empty value. */
   public Bytes bytes() throws WireFormatException {
     return rawBytes(rawLength());
   }
@@ -236,7 +236,7 @@ public final class MsgpackReader {
   /**
    * Reads the header of an array with positional fields.
    *
-   * @return how many more fields than the known ones it has; pass this to {@link #skipFields}
+   * @return the number of fields beyond the known ones; pass this to {@link #skipFields}
    */
   public int tupleHeader(int known) throws WireFormatException {
     int fields = arrayHeader();

@@ -4,8 +4,8 @@ import io.paceline.gossip.wire.WireFormatException.Reason;
 
 /**
  * Finds the end of msgpack values incrementally, as bytes arrive. It tracks the number of
- * outstanding values, so each byte is scanned once however the input is split. Types and nesting
- * depth are validated later, by the reader.
+ * outstanding values, so each byte is scanned once no matter how the input is split. Types and
+ * nesting depth are validated later, by the reader.
  */
 final class MsgpackScanner {
   private long awaited;

@@ -11,7 +11,7 @@ import java.util.Map;
 /**
  * Writes msgpack in the form of the old specification, which is what every Go peer understands:
  * text and bytes share the "raw" family, never str8 or bin, and an integer takes the smallest
- * unsigned form that holds it. It grows as needed. Not thread-safe.
+ * unsigned form that holds it. The buffer grows as needed. Not thread-safe.
  */
 public final class MsgpackWriter {
   private static final int FIXRAW_LENGTH_MAX = 31;
@@ -89,7 +89,9 @@ public final class MsgpackWriter {
     return rawByte(UINT8 + widthLog2).bigEndian(value, 1 << widthLog2);
   }
 
-  /** Writes a signed number; one that is not negative has the same form as an unsigned one. */
+  /**
+   * Writes a signed number. A non-negative number is encoded in the same way as an unsigned one.
+   */
   public MsgpackWriter int64(long value) {
     if (value >= 0) {
       return uint64(value);
@@ -130,7 +132,7 @@ public final class MsgpackWriter {
     return rawHeader(value.size()).rawBytes(value);
   }
 
-  /** Writes a raw value, or nil for an empty one. */
+  /** Writes a raw value, or nil if the value is empty. */
   MsgpackWriter bytesOrNil(Bytes value) {
     return value.isEmpty() ? nil() : bytes(value);
   }
@@ -189,7 +191,10 @@ public final class MsgpackWriter {
     }
   }
 
-  /** Appends room for bytes, which may replace the array, and returns their offset. */
+  /**
+   * Reserves space at the end of the output, and returns its offset. This may replace the backing
+   * array.
+   */
   int reserve(int bytes) {
     int start = size;
     size = Math.addExact(size, bytes);

@@ -3,14 +3,17 @@ package io.paceline.gossip.wire;
 import java.security.SecureRandom;
 
 /**
- * Supplies AES-GCM nonces. A nonce must never be reused under one key: that would reveal the key's
- * authentication secret. Tests inject fixed ones.
+ * Supplies AES-GCM nonces. A nonce must never be reused with the same key, because that would
+ * reveal the key's authentication secret. Tests inject fixed nonces.
  */
 @FunctionalInterface
 public interface NonceSource {
   void fill(byte[] nonce);
 
-  /** Random nonces, which are safe for up to 2^32 blocks under one key (NIST SP 800-38D, 8.3). */
+  /**
+   * Returns a source of random nonces, which are safe for up to 2^32 blocks under one key (NIST SP
+   * 800-38D, 8.3).
+   */
   static NonceSource secure() {
     return new SecureRandom()::nextBytes;
   }

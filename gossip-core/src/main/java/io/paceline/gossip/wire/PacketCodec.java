@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes datagrams. From the inside out: messages, compound, compression, checksum,
- * encryption, label. Not thread-safe, because it reuses scratch buffers.
+ * Encodes and decodes datagrams. From the inside out, the layers are messages, compound,
+ * compression, checksum, encryption and label. Not thread-safe, because it reuses scratch buffers.
  *
  * <pre>[label] [sealed block of] [0c crc] [09 compressed] [07 compound of] messages</pre>
  */
@@ -46,12 +46,12 @@ public final class PacketCodec {
   }
 
   /**
-   * Encodes one datagram of these messages, in order.
+   * Encodes the messages into one datagram, in order.
    *
-   * @param parts one or more; several go as a compound
+   * @param parts one or more messages; multiple messages are sent as a compound message
    * @param checksum whether to add a CRC, which only some receivers understand
-   * @throws IllegalArgumentException if there are no parts or more than a compound holds, if one is
-   *     too long for it, or if one may only go by stream
+   * @throws IllegalArgumentException if there are no parts or more than a compound holds, if a part
+   *     is too long for a compound, or if a part can only be sent on a stream
    */
   public byte[] encode(List<Message> parts, boolean checksum) {
     plain.reset();
@@ -63,7 +63,10 @@ public final class PacketCodec {
     return seal(checksum(compress(plain), checksum));
   }
 
-  /** Returns the compressed form where it is allowed and smaller. */
+  /**
+   * Returns the compressed message if compression is enabled and makes it smaller, and otherwise
+   * the original.
+   */
   private MsgpackWriter compress(MsgpackWriter message) {
     if (!options.compress()) {
       return message;
@@ -182,7 +185,10 @@ public final class PacketCodec {
       this.problems = problems;
     }
 
-    /** Returns all messages of the datagram; throws if errors leave none. */
+    /**
+     * Returns all messages of the datagram. Throws if an error occurs before any message has been
+     * read.
+     */
     List<Message> read(byte[] in, int offset, int length) throws WireFormatException {
       try {
         read(in, offset, length, 0);
@@ -223,8 +229,8 @@ public final class PacketCodec {
     }
 
     /**
-     * The partial output of a failed part counts against the limit too, because the cost is the
-     * same.
+     * Decompresses a part. If decompression fails, the partial output still counts against the
+     * limit, because it cost just as much to produce.
      */
     private byte[] decompress(MsgpackReader reader) throws WireFormatException {
       try {

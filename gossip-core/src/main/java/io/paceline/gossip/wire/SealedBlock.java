@@ -10,14 +10,14 @@ import javax.crypto.spec.GCMParameterSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encrypts (seals) and decrypts (opens) blocks with AES-GCM. All peers send version 1; version 0,
- * which pads the plain text to full AES blocks first (PKCS #7), is only read, unless a test asks
- * for it. The cipher is reused; not thread-safe.
+ * Encrypts (seals) and decrypts (opens) blocks with AES-GCM. All peers send version 1. Version 0,
+ * which pads the plain text to full AES blocks first (PKCS #7), is accepted but never written,
+ * unless a test asks for it. The cipher is reused, so this class is not thread-safe.
  *
  * <pre>version 1 | nonce 12 | cipher text | tag 16</pre>
  */
 final class SealedBlock {
-  /** Version 1: no padding. */
+  /** The number of version 1, which uses no padding. */
   static final int VERSION = 1;
 
   static final int VERSION_PADDED = 0;
@@ -33,14 +33,17 @@ final class SealedBlock {
   private final NonceSource nonces;
   private final int version;
 
-  /** Created lazily, because JCE starts slowly and an unencrypted cluster does not need it. */
+  /**
+   * The cipher. It is created lazily, because JCE starts slowly and an unencrypted cluster does not
+   * need it.
+   */
   private @Nullable Cipher cipher;
 
   SealedBlock(NonceSource nonces) {
     this(nonces, VERSION);
   }
 
-  /** For tests of the padded version. */
+  /** Creates an instance that writes the given version, so that tests can produce padded blocks. */
   SealedBlock(NonceSource nonces, int version) {
     this.nonces = nonces;
     this.version = version;
@@ -83,7 +86,7 @@ final class SealedBlock {
     }
   }
 
-  /** Returns the plain text of a block; the first key that authenticates it is used. */
+  /** Decrypts a block with the first key that authenticates it, and returns the plain text. */
   byte[] open(byte[] in, int offset, int length, List<GossipKey> keys, byte[] associated)
       throws WireFormatException {
     if (length < OVERHEAD_BYTES) {
@@ -115,7 +118,10 @@ final class SealedBlock {
     throw undecryptable("none of " + keys.size() + " keys decrypts the message");
   }
 
-  /** Validates and removes the padding. Each byte of the padding is its length, 1 to 16. */
+  /**
+   * Validates and removes the padding. Each byte of the padding holds the padding's length, from 1
+   * to 16.
+   */
   private static byte[] withoutPadding(byte[] plain) throws WireFormatException {
     int padding = plain.length == 0 ? 0 : plain[plain.length - 1];
     boolean valid = plain.length % PADDING_BLOCK == 0 && padding >= 1 && padding <= PADDING_BLOCK;

@@ -414,8 +414,8 @@ public final class SerfCodec {
   }
 
   /**
-   * Reads a name, or null if it is invalid. A Go peer may know such a member, and the rest of its
-   * state is still useful.
+   * Reads a name, or returns null if the name is invalid. A Go peer may know such a member, and the
+   * rest of that peer's state is still useful.
    */
   private static @Nullable String readName(MsgpackReader in) throws WireFormatException {
     try {
@@ -586,7 +586,10 @@ public final class SerfCodec {
    * 06 | {Addr, DelegateCur, … Tags}      06 | nil
    */
 
-  /** Encodes an answer to the conflict query; empty if the member in question is not known. */
+  /**
+   * Encodes a response to a conflict query. The argument is empty if the member in question is
+   * unknown.
+   */
   public static Bytes encodeConflictResponse(Optional<ConflictResponse> response) {
     MsgpackWriter out = new MsgpackWriter();
     out.rawByte(CONFLICT_RESPONSE);
@@ -619,7 +622,7 @@ public final class SerfCodec {
    * ff | {text: text}
    */
 
-  /** Encodes a member's tags as its meta. */
+  /** Encodes a member's tags as member metadata. */
   public static Bytes encodeTags(Map<String, String> tags) {
     return new MsgpackWriter().rawByte(TAGS).stringMap(tags).toBytes();
   }

@@ -36,7 +36,7 @@ final class SharedFields {
     }
   }
 
-  /** Returns a required address. */
+  /** Returns the address, or throws if the IP address is missing. */
   static PeerAddress address(@Nullable InetAddress ip, int port) throws WireFormatException {
     if (ip == null) {
       throw invalid("no address");
@@ -44,7 +44,7 @@ final class SharedFields {
     return new PeerAddress(ip, port);
   }
 
-  /** Returns a reply address; null unless both IP address and port are present. */
+  /** Returns the reply address, or null if the IP address or the port is missing. */
   static @Nullable PeerAddress source(@Nullable InetAddress ip, int port) {
     return ip == null || port == 0 ? null : new PeerAddress(ip, port);
   }

@@ -43,9 +43,9 @@ public final class StreamCodec {
   /**
    * Encodes all bytes that one side sends.
    *
-   * @param opener whether it is the side that opened the stream
-   * @throws IllegalArgumentException if the message only goes by packet, or is larger than any
-   *     receiver accepts
+   * @param opener whether this side opened the stream
+   * @throws IllegalArgumentException if the message can only be sent in a packet, or is larger than
+   *     any receiver accepts
    */
   public byte[] encode(Message message, boolean opener) {
     MsgpackWriter body = new MsgpackWriter();
@@ -100,7 +100,7 @@ public final class StreamCodec {
     return associated;
   }
 
-  /** Creates a decoder for one stream that silently skips invalid push/pull entries. */
+  /** Creates a decoder for one stream. The decoder silently skips invalid push/pull entries. */
   public StreamDecoder decoder(boolean fromOpener) {
     return decoder(fromOpener, problem -> {});
   }
@@ -108,7 +108,7 @@ public final class StreamCodec {
   /**
    * Creates a decoder for one stream.
    *
-   * @param fromOpener whether the peer opened it, and so puts its label in front
+   * @param fromOpener whether the peer opened the stream, and therefore sends its label first
    * @param problems receives the error of each skipped push/pull entry
    */
   public StreamDecoder decoder(boolean fromOpener, Consumer<WireFormatException> problems) {

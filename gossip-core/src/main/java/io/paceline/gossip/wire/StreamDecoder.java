@@ -34,7 +34,7 @@ public final class StreamDecoder {
   /** The offset of the first byte after the label, or -1 while the label is incomplete. */
   private int start = -1;
 
-  /** Set once it is known that the stream is not encrypted. */
+  /** Finds the end of the message. It is null until the stream is known to be unencrypted. */
   private @Nullable BodyScanner scanner;
 
   private boolean sealed;
@@ -56,8 +56,10 @@ public final class StreamDecoder {
    * Appends a copy of the received bytes.
    *
    * @param memory the memory budget for decompression, if lower than the fixed limit
-   * @return the message once it is complete, else null; null for all that follows it
-   * @throws WireFormatException if this cannot become a message; the stream is then unusable
+   * @return the message if these bytes complete it; null if it is incomplete or has already been
+   *     returned
+   * @throws WireFormatException if the bytes cannot form a valid message; the stream is then
+   *     unusable
    */
   public @Nullable Message feed(byte[] bytes, long memory) throws WireFormatException {
     if (done) {
@@ -181,10 +183,10 @@ public final class StreamDecoder {
   }
 
   /**
-   * Finds the end of a message on a stream that is not encrypted. It has no length prefix, and the
-   * opener keeps its side open while it waits for the answer, so only the structure marks the end.
-   * It starts with one map. In a push/pull, the announced number of maps follows. A push/pull or
-   * user message then has the announced number of bytes.
+   * Finds the end of a message on a stream that is not encrypted. Such a message has no length
+   * prefix, and the opener keeps its side open while it waits for the answer, so only the structure
+   * marks the end. The message starts with one map. In a push/pull, the announced number of maps
+   * follows. A push/pull or user message then has the announced number of bytes.
    */
   private static final class BodyScanner {
     private final int type;

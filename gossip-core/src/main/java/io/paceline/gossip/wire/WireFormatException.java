@@ -25,15 +25,18 @@ public final class WireFormatException extends Exception {
     TRUNCATED,
     /** A datagram, compound part or envelope is empty. */
     EMPTY,
-    /** Not msgpack, not the expected type, or a number that does not fit its field. */
+    /**
+     * The input is not msgpack, has an unexpected type, or contains a number that does not fit its
+     * field.
+     */
     MALFORMED,
     /** The message is well-formed, but has an invalid name, address, metadata or version vector. */
     INVALID_VALUE,
-    /** A type byte that is unknown, or not valid in this position. */
+    /** A type byte is unknown, or is not valid in this position. */
     UNKNOWN_TYPE,
-    /** Wrappers or msgpack values nested too deeply. */
+    /** Wrappers or msgpack values are nested too deeply. */
     TOO_DEEP,
-    /** More bytes, parts or entries than {@link WireLimits} allows. */
+    /** The input has more bytes, parts or entries than {@link WireLimits} allows. */
     TOO_LARGE,
     /** The CRC does not match. */
     BAD_CHECKSUM,

@@ -23,7 +23,7 @@ public final class WireLimits {
 
   /**
    * The maximum number of parts in a datagram, including nested compounds. Real senders never nest
-   * them.
+   * compounds.
    */
   public static final int DATAGRAM_PARTS = 1_024;
 

@@ -3,15 +3,16 @@ package io.paceline.gossip.wire;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's label, encryption and compression settings. A plain cluster becomes an encrypted one in
- * three steps, each on all nodes before the next: keyring with both checks off, then {@code
- * verifyOutgoing} on, then {@code verifyIncoming} on.
+ * A node's label, encryption and compression settings. To encrypt an unencrypted cluster, complete
+ * each of these steps on all nodes before the next: add a keyring with both checks off, then turn
+ * {@code verifyOutgoing} on, then turn {@code verifyIncoming} on.
  *
- * @param label the cluster's label, empty for none; other labels are rejected
+ * @param label the cluster's label, or empty if it has none; messages with other labels are
+ *     rejected
  * @param keyring the keys, or null to send and accept plain bytes only
  * @param compress whether to compress what is sent; compressed bytes are always accepted
- * @param verifyIncoming with a keyring: whether to reject unencrypted messages
- * @param verifyOutgoing with a keyring: whether to encrypt what is sent
+ * @param verifyIncoming whether to reject unencrypted messages; ignored without a keyring
+ * @param verifyOutgoing whether to encrypt outgoing messages; ignored without a keyring
  */
 public record WireOptions(
     String label,

@@ -62,15 +62,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A {@link Paceline} with an HTTP server and services from files, which SIGHUP reloads. It joins
- * the cluster only after all ports are bound, so peers never see an agent that cannot start.
- * Thread-safe.
+ * A {@link Paceline} that also runs an HTTP server and registers the services defined in files.
+ * SIGHUP reloads those files. The agent joins the cluster only after all ports are bound, so peers
+ * never see an agent that cannot start. Thread-safe.
  */
 public final class Agent implements AutoCloseable {
   /** The longest wait for the leave broadcast, which normally takes one or two seconds. */
   private static final Duration LEAVE_MAX = Duration.ofSeconds(8);
 
-  /** A thread that runs no task for this long is stuck. Most JVM pauses are shorter. */
+  /** A thread that runs no task for this long is considered stuck. Most JVM pauses are shorter. */
   private static final Duration STUCK_AFTER = Duration.ofSeconds(5);
 
   /** The longest wait at startup for the service files, and for their checks in Consul. */
@@ -173,8 +173,9 @@ public final class Agent implements AutoCloseable {
   /**
    * Binds all ports and starts the agent.
    *
-   * @throws java.net.BindException naming the address that could not be bound
-   * @throws IllegalArgumentException naming the invalid value and the rule
+   * @throws java.net.BindException if an address cannot be bound; the message names the address
+   * @throws IllegalArgumentException if a value is invalid; the message names the value and the
+   *     rule that it violates
    */
   public static Agent start(AgentOptions options) throws IOException {
     ProcessSignal.HUP.handle(() -> log.info("ignored SIGHUP: the agent is still starting"));
@@ -425,7 +426,7 @@ public final class Agent implements AutoCloseable {
     return http.address();
   }
 
-  /** Returns the address of {@code --metrics}, if it is given. */
+  /** Returns the address of the metrics listener, or empty if {@code --metrics} is not set. */
   public Optional<InetSocketAddress> metricsAddress() {
     return metricsServer.map(HttpServer::address);
   }
@@ -492,15 +493,15 @@ public final class Agent implements AutoCloseable {
    * Lets other agents take over the pods of this Kubernetes node, if the agent registers pods. It
    * blocks for a few seconds at most.
    *
-   * @return false if the node itself is shutting down, so that the agent should leave
+   * @return false if the node itself is shutting down, in which case the agent should leave
    */
   public boolean handOverPods() {
     return pods.handOver();
   }
 
   /**
-   * Lets the applications that are not members move to other agents. Then asks the peers to wait
-   * for this agent's return, if it has {@code --restart-grace}. The future never fails.
+   * Lets non-member applications move to other agents. Then, if {@code --restart-grace} is set,
+   * asks the peers to wait for this agent to return. The future never fails.
    */
   public CompletableFuture<Void> announceRestart() {
     return api.handOverLeases()

@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files that the agent reads while it runs: the configuration, the service files, and the
- * tokens, keys and certificates. It reloads them on request, and knows which of them are invalid.
- * It also notices a full disk under the data directory. Thread-safe.
+ * Manages the files that the agent reads at run time: the configuration, service files, tokens,
+ * keys and certificates. This class reloads the files on request and tracks which ones are invalid.
+ * It also detects when the disk that holds the data directory is full. Thread-safe.
  */
 final class AgentFiles implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AgentFiles.class);
@@ -80,7 +80,7 @@ final class AgentFiles implements AutoCloseable {
     return services.map(DefinedServices::hasStarted).orElse(true);
   }
 
-  /** Returns one message for each error in the files, as they were last read. */
+  /** Returns one message for each error found when the files were last read. */
   List<String> problems() {
     List<String> ofServices = services.map(DefinedServices::problems).orElse(List.of());
     return Stream.of(configErrors, ofServices, secretErrors).flatMap(List::stream).toList();

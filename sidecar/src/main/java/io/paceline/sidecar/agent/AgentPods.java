@@ -12,18 +12,21 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Connects the agent to {@link KubernetesPods}, if it has {@code --kubernetes-node}. */
+/** Connects the agent to {@link KubernetesPods} if {@code --kubernetes-node} is set. */
 final class AgentPods implements AutoCloseable {
   private final @Nullable KubernetesPods pods;
 
-  /** Blocks as {@link KubernetesPods#connect} does. */
+  /**
+   * Connects to Kubernetes if a configuration is given. Blocks while {@link KubernetesPods#connect}
+   * runs.
+   */
   AgentPods(Optional<PodsConfig> config) throws IOException {
     pods = config.isEmpty() ? null : KubernetesPods.connect(config.get());
   }
 
   /**
-   * Starts registering the pods. Without {@code --kubernetes-node}, it removes those of an earlier
-   * run instead, because nothing would keep them current.
+   * Starts registering the pods. If {@code --kubernetes-node} is not set, deregisters the pods left
+   * over from an earlier run instead, because nothing would keep them up to date.
    */
   void registerIn(PacelineRuntime paceline) {
     if (pods != null) {
@@ -39,7 +42,7 @@ final class AgentPods implements AutoCloseable {
     return pods != null && !pods.hasServed();
   }
 
-  /** Blocks as {@link KubernetesPods#handOver} does, and returns its result. */
+  /** Calls {@link KubernetesPods#handOver}, which blocks, and returns its result. */
   boolean handOver() {
     return pods == null || pods.handOver();
   }

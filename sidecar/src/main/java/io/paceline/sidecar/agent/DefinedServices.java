@@ -133,7 +133,8 @@ final class DefinedServices implements AutoCloseable {
 
   /**
    * Makes the registry match the definitions. A service that was restored from the data directory
-   * may belong to a file that has been invalid since startup, so it stays until all are valid.
+   * may belong to a file that has been invalid since startup, so the service stays registered until
+   * all files are valid.
    */
   private void apply(Definitions all, boolean allFilesValid) {
     Map<String, Registration> defined = all.services();

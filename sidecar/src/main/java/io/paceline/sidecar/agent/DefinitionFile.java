@@ -42,9 +42,9 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
 /**
- * Reads the services and checks in a file of Consul's format. Their fields are those of an HTTP
- * registration, with the differences that Consul makes for files: a service may have a token, a
- * check may have a script, and a list of one element may stand for that element.
+ * Reads the service and check definitions from a file in Consul's format. The fields are the same
+ * as in an HTTP registration, except that, as in Consul, a service may have a token, a check may
+ * have a script, and a single-element list may be used in place of its element.
  */
 final class DefinitionFile {
   private static final Logger log = LoggerFactory.getLogger(DefinitionFile.class);
@@ -75,7 +75,8 @@ final class DefinitionFile {
   /**
    * Returns the file's definitions.
    *
-   * @throws IllegalArgumentException naming the file, line and column of an error
+   * @throws IllegalArgumentException if the file is invalid; the message gives the file, line and
+   *     column
    */
   Content read() {
     Node root = file.read("definition file");
@@ -184,7 +185,7 @@ final class DefinitionFile {
     return decode(node, omitted, CheckTypeJson.class, json -> factory.apply(json, script));
   }
 
-  /** Binds a block to a record, without the fields that match a regular expression. */
+  /** Binds a block to a record, skipping the fields that match a regular expression. */
   private <J extends Record, T> T decode(
       MappingNode node, String omitted, Class<J> type, Function<J, T> convert) {
     JsonObject fields = object("", node);

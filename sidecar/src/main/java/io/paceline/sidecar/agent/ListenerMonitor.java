@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rebinds a server that is configured with an interface or a CIDR block when the host's address
- * there changes. The gossip node rebinds the gossip and WAN ports itself. Thread-safe.
+ * Rebinds a server when the host's address changes on the interface or CIDR block that the server
+ * is configured to use. The gossip node rebinds the gossip and WAN ports itself. Thread-safe.
  */
 final class ListenerMonitor implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ListenerMonitor.class);
@@ -33,8 +33,8 @@ final class ListenerMonitor implements AutoCloseable {
   private final LoggingScheduler executor = new LoggingScheduler(thread);
 
   /**
-   * Monitors one server, if its option names an interface or a block. A server on loopback stays
-   * there, because it may be unprotected.
+   * Monitors one server, if its option names an interface or a CIDR block. A server on loopback is
+   * never moved to another address, because it may be unprotected.
    *
    * @param bind the option's value
    */

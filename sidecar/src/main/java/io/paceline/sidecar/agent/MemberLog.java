@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs one line per member event, using Serf's event names. A failure is a warning with its cause.
+ * Logs one line per member event, using Serf's event names. A member failure is logged as a warning
+ * that includes the cause.
  */
 final class MemberLog implements MembershipListener {
   private static final Logger log = LoggerFactory.getLogger(MemberLog.class);

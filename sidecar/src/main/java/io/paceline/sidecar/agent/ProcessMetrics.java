@@ -70,7 +70,7 @@ final class ProcessMetrics {
     return metrics;
   }
 
-  /** Available on Linux only. */
+  /** Adds the resident memory metric, which is available only on Linux. */
   private static void residentBytes(List<Metric> metrics) {
     try {
       for (String line : Files.readAllLines(STATUS)) {

@@ -8,22 +8,26 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A signal that the agent handles instead of letting it terminate the JVM. The JDK has no public
- * API for signals. {@code sun.misc.Signal} is used by reflection, because javac warns of it and
- * warnings are errors. Where it is missing, the default behavior applies.
+ * API for signals. {@code sun.misc.Signal} is used by reflection, because javac warns about direct
+ * use and the build treats warnings as errors. If that class is missing, the default behavior
+ * applies.
  */
 public enum ProcessSignal {
   HUP(1),
   INT(2),
   TERM(15);
 
-  /** The numbers are the same on every Unix. */
+  /** The signal number, which is the same on every Unix. */
   private final int number;
 
   ProcessSignal(int number) {
     this.number = number;
   }
 
-  /** Runs the action on a new thread for each such signal. It replaces an earlier action. */
+  /**
+   * Runs the action on a new thread each time this signal arrives. The action replaces any that was
+   * set earlier.
+   */
   public void handle(Runnable action) {
     try {
       Class<?> signal = Class.forName("sun.misc.Signal");
@@ -52,8 +56,8 @@ public enum ProcessSignal {
 
   /**
    * Restores the default disposition of an ignored signal. A shell script that starts a program
-   * with an ampersand makes it ignore SIGINT, and nohup does the same for SIGHUP. The JVM then
-   * installs no handler, unlike Go.
+   * with an ampersand makes it ignore SIGINT, and nohup does the same for SIGHUP. Unlike Go, the
+   * JVM does not install a handler for an ignored signal.
    */
   private void stopIgnoring() {
     try {

@@ -14,8 +14,9 @@ import java.util.concurrent.Callable;
  * warning, and any other is critical. The registry interrupts the call at the check's timeout,
  * which kills the program and its descendants.
  *
- * <p>Only {@link DefinitionFile} creates one. To the registry it is a callback, which has no stored
- * or transmitted form, so neither the network nor the data directory can supply a command.
+ * <p>Only {@link DefinitionFile} creates script checks. The registry sees each one as a callback,
+ * which has no stored or transmitted form, so neither the network nor the data directory can supply
+ * a command.
  */
 record ScriptCheck(List<String> command) implements Callable<CheckResult>, CheckSource.Script {
   private static final int OUTPUT_BYTES_MAX = 4096;

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tests the guess that the hosts of {@code retry_join} serve Consul's HTTP API. A Consul client
- * never calls that API, so it often listens only on loopback.
+ * Verifies the assumption that the hosts listed in {@code retry_join} serve Consul's HTTP API.
+ * Consul client agents never call that API, so servers often expose it only on loopback.
  */
 final class ServerGuess {
   private static final Logger log = LoggerFactory.getLogger(ServerGuess.class);
@@ -25,8 +25,8 @@ final class ServerGuess {
   private ServerGuess() {}
 
   /**
-   * Blocks for at most two requests. If the seeds are down as well, it only logs the error, because
-   * a client may start before its servers.
+   * Checks that the servers' HTTP API responds, blocking for at most two requests. If the seeds are
+   * also down, the error is only logged, because a client may start before its servers.
    *
    * @throws BindException if a seed is up but no HTTP API responds
    */

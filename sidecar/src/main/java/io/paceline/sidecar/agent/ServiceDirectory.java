@@ -32,14 +32,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads the definitions in {@code --consul-config-dir} and {@code --service-dir}, each in name
- * order and without subdirectories. It remembers each file's last valid definitions, so an invalid
- * file keeps its services. Not thread-safe.
+ * order and without subdirectories. It remembers each file's last valid definitions, so a file's
+ * services stay registered if the file becomes invalid. Not thread-safe.
  */
 final class ServiceDirectory {
   private static final Logger log = LoggerFactory.getLogger(ServiceDirectory.class);
   private static final Pattern OWN_FILES = Pattern.compile("[^.].*\\.(json|hcl|ya?ml)");
 
-  /** The services by ID, each with all of its checks, and the checks of the node. */
+  /**
+   * The node checks and the services. The services are keyed by ID, and each includes all of its
+   * checks.
+   */
   record Definitions(Map<String, Registration> services, List<HealthCheck> nodeChecks) {}
 
   private final Optional<Path> ofConsul;
@@ -66,7 +69,8 @@ final class ServiceDirectory {
   /**
    * Reads all definitions.
    *
-   * @throws IllegalArgumentException naming the file, line and column of an error
+   * @throws IllegalArgumentException if a file is invalid; the message gives the file, line and
+   *     column
    */
   Definitions read() {
     List<String> mistakes = new ArrayList<>();
@@ -78,7 +82,7 @@ final class ServiceDirectory {
   }
 
   /**
-   * Returns the current definitions. An invalid file keeps its previous ones.
+   * Returns the current definitions. If a file is invalid, its previous definitions are used.
    *
    * @param mistakes receives each error
    */
@@ -138,7 +142,7 @@ final class ServiceDirectory {
 
   /**
    * Attaches each check to its service or to the node. As in Consul, standalone checks come last,
-   * and the last check with an ID wins.
+   * and if several checks share an ID, the last one wins.
    */
   private Definitions withChecks(Map<String, Registration> services, List<String> mistakes) {
     List<RegisteredCheck> all = new ArrayList<>();

@@ -65,7 +65,8 @@ public final class AgentProcessApi {
   }
 
   /**
-   * As in Consul, the response to a successful reload is empty, unless the client asks for more.
+   * Builds the response to a reload. As in Consul, the response is empty on success, unless the
+   * client requests a report.
    */
   private static HttpReply reloaded(HttpCall call, ReloadReport report) {
     if (call.has("report")) {

@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** {@code /v1/paceline/datacenters}: the linked datacenters and this agent's links. */
+/**
+ * Serves {@code /v1/paceline/datacenters}, which lists the linked datacenters and this agent's
+ * links.
+ */
 public final class DatacentersApi {
   private final Wan wan;
   private final ServiceCatalog catalog;

@@ -27,8 +27,9 @@ import jdk.jfr.Configuration;
 import jdk.jfr.Recording;
 
 /**
- * {@code /debug/}: JVM diagnostics for images without the JDK's tools. Disabled by default, because
- * a histogram pauses the process. Thread-safe.
+ * Serves JVM diagnostics under {@code /debug/}, for container images that lack the JDK tools. The
+ * endpoints are disabled by default, because taking a heap histogram pauses the process.
+ * Thread-safe.
  */
 public final class DiagnosticsApi {
   private static final int RECORDING_SECONDS_MAX = 300;
@@ -60,7 +61,7 @@ public final class DiagnosticsApi {
     }
   }
 
-  /** Runs Flight Recorder for {@code ?seconds=}, 10 by default. */
+  /** Runs Flight Recorder for the time given in {@code ?seconds=}, or for 10 seconds by default. */
   private CompletionStage<HttpReply> record(HttpCall call) {
     String text = call.parameter("seconds").orElse("10");
     int seconds = text.matches("\\d{1,3}") ? Integer.parseInt(text) : 0;

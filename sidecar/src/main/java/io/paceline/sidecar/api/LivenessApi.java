@@ -13,9 +13,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * {@code /healthz}: whether the threads that own the agent's state still run their tasks. It does
- * not depend on peers, Consul, the disk or the log, because a restart would not repair those.
- * Thread-safe.
+ * Serves {@code /healthz}, which reports whether the threads that own the agent's state are still
+ * running tasks. The result does not depend on peers, Consul, the disk or the log, because a
+ * restart would not fix problems with them. Thread-safe.
  */
 public final class LivenessApi {
   private final Map<String, Supplier<CompletableFuture<?>>> threads;
@@ -29,8 +29,8 @@ public final class LivenessApi {
   /**
    * Creates the endpoint.
    *
-   * @param threads for each thread's name, a function that gives the thread a task, and returns a
-   *     future that completes when the task has run
+   * @param threads maps each thread name to a function that submits a task to that thread and
+   *     returns a future that completes when the task has run
    * @param timeout how long a task may wait before its thread counts as stuck
    */
   public LivenessApi(Map<String, Supplier<CompletableFuture<?>>> threads, Duration timeout) {
@@ -54,8 +54,8 @@ public final class LivenessApi {
   }
 
   /**
-   * Names the threads whose tasks are still waiting. A failed task does not count: its thread has
-   * responded, or the agent is stopping.
+   * Names the threads whose tasks are still waiting. A failed task does not count, because either
+   * its thread has responded, or the agent is stopping.
    */
   private HttpReply reply(Map<String, CompletableFuture<?>> tasks) {
     String stuck =

@@ -12,7 +12,7 @@ public final class MemberDiagnosis {
    * Returns what last happened to the member and the likely cause, as a sentence without a final
    * period.
    *
-   * @param history oldest first
+   * @param history the member's suspicion events, oldest first
    */
   public static String conclusion(String member, List<SuspicionEvent> history) {
     if (history.isEmpty()) {

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 public final class MetricsApi {
   /**
    * Matches the media types that select the Prometheus format, in any version: Prometheus asks for
-   * 0.0.4 or 1.0.0, and Consul expects 0.4.0. A bare {@code text/plain} gets JSON, as from Consul:
-   * some JSON clients accept that type by default.
+   * 0.0.4 or 1.0.0, and Consul expects 0.4.0. A bare {@code text/plain} gets JSON, as it does from
+   * Consul, because some JSON clients accept that type by default.
    */
   private static final Pattern PROMETHEUS_TYPES =
       Pattern.compile("(?i)application/openmetrics-text|text/plain *; *version=");
@@ -62,7 +62,7 @@ public final class MetricsApi {
         .get("/readyz", Permission.NONE, call -> done(readiness()));
   }
 
-  /** Adds the endpoints for the address of {@code --metrics}, where they need no token. */
+  /** Adds the endpoints for the {@code --metrics} listener, which requires no token. */
   public void addWithoutTokenTo(Router.Builder routes) {
     routes
         .get("/metrics", Permission.NONE, call -> all().thenApply(this::text))

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
  */
 public final class OverviewApi {
   /**
-   * The maximum number of failures to explain. Each costs a task on the gossip thread, and the page
-   * asks after every change.
+   * The maximum number of failures to explain. Each explanation runs a task on the gossip thread,
+   * and the status page requests the overview after every change.
    */
   private static final int CAUSES_MAX = 32;
 

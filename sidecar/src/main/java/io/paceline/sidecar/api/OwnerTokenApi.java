@@ -32,7 +32,8 @@ public final class OwnerTokenApi {
   }
 
   /**
-   * Locates the token file. Concurrent requests share one task, because they are unauthenticated.
+   * Locates the token file. Concurrent requests share one task, to limit the work that
+   * unauthenticated clients can cause.
    */
   private synchronized CompletableFuture<Location> locate() {
     if (last == null || last.isDone()) {

@@ -34,8 +34,9 @@ public final class PageApi {
           "svg", "image/svg+xml");
 
   /**
-   * Restricts resources and connections to this origin, and forbids framing and the parsing of text
-   * as markup. This also holds if the page has a bug.
+   * The content security policy, which restricts resources and connections to this origin, and
+   * forbids framing and parsing text as markup. The browser enforces these rules even if the page
+   * has a bug.
    */
   private static final String POLICY =
       "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self';"

@@ -36,7 +36,10 @@ public final class ServiceHistory {
   private static final int LOST_MAX = 4_096;
   private static final int EVENTS_MAX = 256;
 
-  /** A service, the node of its last instance, and when this agent saw that instance vanish. */
+  /**
+   * A service that has no instances left. Records the node that ran the last instance, and when
+   * this agent saw that instance disappear.
+   */
   record Down(String service, String node, Instant since) {}
 
   /**
@@ -94,8 +97,8 @@ public final class ServiceHistory {
   }
 
   /**
-   * Returns the services whose last instance vanished with its member, including by a graceful
-   * leave.
+   * Returns the services whose last instance vanished with its member, even if the member left
+   * gracefully.
    */
   synchronized List<Down> down() {
     update();
@@ -109,7 +112,7 @@ public final class ServiceHistory {
     return List.copyOf(lost);
   }
 
-  /** Returns when each instance that is not passing got its status. */
+  /** Returns the latest status change of each instance that is not passing. */
   synchronized List<Change> unhealthy() {
     update();
     return List.copyOf(unhealthy.values());

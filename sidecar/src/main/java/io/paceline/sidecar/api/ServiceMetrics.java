@@ -30,9 +30,9 @@ import java.util.stream.Collectors;
  *
  * <p>If each agent reported every service, the number of series would be the product of agents and
  * services. If each reported only its own instances, a service would vanish from the metrics with
- * its last host, and an embedded member's would never appear. So a service is reported by the
- * agents that run it, and by {@value #REPORTERS} more that rendezvous hashing chooses among the
- * alive ones. Each of them counts the instances of the whole cluster.
+ * its last host, and an embedded member's services would never appear. So a service is reported by
+ * the agents that run it, and by {@value #REPORTERS} more live agents, chosen by rendezvous
+ * hashing. Each reporting agent counts the instances in the whole cluster.
  */
 public final class ServiceMetrics {
   private static final int REPORTERS = 3;
@@ -101,8 +101,8 @@ public final class ServiceMetrics {
   }
 
   /**
-   * Falls back to Consul's instances if gossip has no healthy one. The service is loaded in time
-   * for the next scrape.
+   * Falls back to Consul's instances if the gossip catalog has no healthy instance. The service is
+   * loaded in time for the next scrape.
    */
   private static List<ServiceEntry> orElsewhere(
       String service, List<ServiceEntry> inGossip, CatalogFront catalog) {

@@ -47,8 +47,8 @@ import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 
 /**
  * A CA that issues X.509 certificates (RFC 5280) with P-256 keys, as {@code consul tls} does.
- * Bouncy Castle encodes them and the JDK signs them, so the jar needs only Bouncy Castle's ASN.1
- * classes. Immutable.
+ * Bouncy Castle encodes the certificates and the JDK signs them, so the jar needs only Bouncy
+ * Castle's ASN.1 classes. Immutable.
  */
 public final class CertificateAuthority {
   private static final Duration LIFETIME = Duration.ofDays(3_650);
@@ -65,7 +65,10 @@ public final class CertificateAuthority {
     this.own = own;
   }
 
-  /** Creates a new CA. Its name is unique, so that a file can hold the old and the new one. */
+  /**
+   * Creates a new CA. Its name is unique, so that one file can hold both the old and the new CA
+   * certificate.
+   */
   public static CertificateAuthority create(Instant now)
       throws IOException, GeneralSecurityException {
     KeyPair keys = newKeys();
@@ -105,8 +108,8 @@ public final class CertificateAuthority {
   }
 
   /**
-   * Issues a key and a server and client certificate for a DNS name. The certificate does not
-   * outlive the CA.
+   * Issues a key and a certificate for a DNS name. The certificate is valid for both server and
+   * client authentication, and does not outlive the CA.
    */
   public PrivateKeyEntry issue(String dnsName, Instant now, Duration lifetime)
       throws IOException, GeneralSecurityException {

@@ -1,4 +1,4 @@
-/** Issues gateway certificates for {@code paceline tls}. An agent never loads it. */
+/** Issues gateway certificates for {@code paceline tls}. An agent never loads this package. */
 @NullMarked
 package io.paceline.sidecar.ca;
 

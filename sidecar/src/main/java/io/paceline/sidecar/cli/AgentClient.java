@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The CLI's HTTP client. It uses {@code HttpURLConnection}, which loads much faster than {@code
- * java.net.http}; a command makes only a few requests.
+ * java.net.http}. Load time matters most, because a command makes only a few requests.
  */
 final class AgentClient {
   private static final Duration CONNECT_MAX = Duration.ofSeconds(5);
@@ -43,8 +43,8 @@ final class AgentClient {
   /**
    * Creates a client for one agent.
    *
-   * @param token its HTTP token; empty for none
-   * @param trusted verifies its certificate; if absent, the JVM's trust store is used
+   * @param token the HTTP token to send, or an empty string to send none
+   * @param trusted verifies the agent's certificate; if absent, the JVM's trust store is used
    */
   AgentClient(ConsulAddress agent, String token, Optional<AgentTrust> trusted) {
     this.agent = agent;
@@ -57,8 +57,8 @@ final class AgentClient {
   }
 
   /**
-   * Returns a client with the agent's {@link OwnerToken} if this user can read it, or else this
-   * client.
+   * Returns a client that uses the agent's {@link OwnerToken}. Returns this client if the current
+   * user cannot read that token.
    */
   AgentClient asOwner() {
     Response response = exchange("GET", OwnerTokenApi.PATH, "", ANSWER_MAX);
@@ -130,10 +130,11 @@ final class AgentClient {
   }
 
   /**
-   * Reads a streaming response line by line until the agent ends it, or standard output has lost
-   * its reader. The JVM ignores SIGPIPE, which ends other programs in a pipeline.
+   * Reads a streaming response line by line, until the agent ends the stream or the process reading
+   * standard output closes it. The second case must be detected explicitly because, unlike other
+   * programs in a pipeline, the JVM ignores SIGPIPE.
    *
-   * @param silenceMax the read timeout; zero for none
+   * @param silenceMax the read timeout, or zero to wait indefinitely
    */
   void follow(String path, Duration silenceMax, Consumer<String> line) {
     try {

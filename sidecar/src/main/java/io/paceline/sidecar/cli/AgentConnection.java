@@ -56,7 +56,7 @@ final class AgentConnection {
     return client(System.getenv());
   }
 
-  /** Returns a client for the agent that the options or these variables point to. */
+  /** Returns a client for the agent specified by the options or the given environment variables. */
   AgentClient client(Map<String, String> environment) {
     Optional<HostAgent> local = address == null ? HostAgent.find(environment) : Optional.empty();
     if (local.isPresent()) {
@@ -158,12 +158,15 @@ final class AgentConnection {
     return json;
   }
 
-  /** Confirms a change: as an object with one field with {@code --json}, otherwise as text. */
+  /**
+   * Prints a confirmation of a change. The output is a single-field JSON object if {@code --json}
+   * is set, and plain text otherwise.
+   */
   void confirm(String field, Object value, String text) {
     System.out.println(json ? AgentJson.write(Map.of(field, value)) : text);
   }
 
-  /** Prints a response: unchanged with {@code --json}, otherwise as text. */
+  /** Prints a response unchanged if {@code --json} is set, and formats it as text otherwise. */
   void print(String answer, Function<String, String> asText) {
     String text = json ? DisplayText.json(answer) : asText.apply(answer);
     System.out.print(text.endsWith("\n") ? text : text + "\n");

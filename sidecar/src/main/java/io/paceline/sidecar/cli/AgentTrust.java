@@ -18,16 +18,16 @@ import org.jspecify.annotations.Nullable;
 /** How a command verifies the certificate of an agent that speaks HTTPS. */
 record AgentTrust(SSLSocketFactory sockets, HostnameVerifier names) {
   /**
-   * Trusts certificates for the agent's address that this CA has issued. Without a file, it uses
-   * the JVM trust store.
+   * Trusts any certificate that the given CA has issued for the agent's address. If the file is
+   * null, the JVM trust store is used.
    */
   static AgentTrust ofAuthority(@Nullable Path file) throws IOException {
     return new AgentTrust(sockets(file), HttpsURLConnection.getDefaultHostnameVerifier());
   }
 
   /**
-   * Trusts the agent's own certificate, which is the first in this file. It need not name the
-   * loopback address at which the command connects.
+   * Trusts the agent's own certificate, which is the first in this file. The certificate does not
+   * have to include the loopback address that the command connects to.
    */
   static AgentTrust ofCertificate(Path file) throws IOException {
     SSLSocketFactory sockets = sockets(file);

@@ -56,7 +56,8 @@ final class KeygenCommand implements Runnable {
   }
 
   /**
-   * Creates the key file. It never overwrites one, which may be the only copy of the cluster's key.
+   * Creates the key file. An existing file is never overwritten, because it may hold the only copy
+   * of the cluster's key.
    */
   private static void write(Path file, String keyring) {
     try {

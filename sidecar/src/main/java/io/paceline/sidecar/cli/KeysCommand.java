@@ -101,7 +101,10 @@ final class KeysCommand implements Runnable {
     }
   }
 
-  /** Install takes all keys of the file, use takes the first, and remove requires exactly one. */
+  /**
+   * Returns the keys to operate on. The {@code install} action takes all keys in the file, {@code
+   * use} takes the first key, and {@code remove} requires exactly one key.
+   */
   private List<Bytes> keys() {
     List<Bytes> keys = read();
     if (action.equals("remove") && keys.size() > 1) {

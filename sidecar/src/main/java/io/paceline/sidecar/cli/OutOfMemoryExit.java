@@ -80,8 +80,8 @@ final class OutOfMemoryExit extends AppenderBase<ILoggingEvent> {
   }
 
   /**
-   * Tests whether the heap is full by allocating. A cleared soft reference is no proof, because the
-   * JVM also clears old ones.
+   * Tests whether the heap is full by trying to allocate memory. A cleared soft reference does not
+   * prove that it is, because the JVM also clears old soft references.
    */
   private static void probe() {
     Runtime runtime = Runtime.getRuntime();

@@ -27,7 +27,10 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** The {@code paceline} command and its subcommands. An error is one line on standard error. */
+/**
+ * The {@code paceline} command and its subcommands. Each error is reported as a single line on
+ * standard error.
+ */
 @Command(
     name = "paceline",
     description = "Peer-to-peer service discovery.",
@@ -39,7 +42,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class PacelineCommand implements Runnable {
   private record Group(String heading, List<Class<?>> commands) {}
 
-  /** The subcommands, in the order of the help. */
+  /** The subcommands, in the order in which the help lists them. */
   private static final List<Group> GROUPS =
       List.of(
           new Group(

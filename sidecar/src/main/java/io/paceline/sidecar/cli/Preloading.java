@@ -13,8 +13,8 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
 
 /**
- * Initializes the libraries that an agent needs for its first answer on a second thread, while the
- * main thread parses the command line.
+ * Initializes libraries on a background thread while the main thread parses the command line. The
+ * agent needs these libraries to serve its first response.
  */
 final class Preloading {
   private static volatile CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
@@ -27,7 +27,10 @@ final class Preloading {
     done.thenRunAsync(Preloading::loadRecordTypes, thread);
   }
 
-  /** Waits for the thread. A library that failed to load fails again where it is used. */
+  /**
+   * Waits for preloading to finish. Failures are ignored, because a library that failed to load
+   * will fail again when it is used.
+   */
   static void await() {
     done.exceptionally(failure -> null).join();
   }

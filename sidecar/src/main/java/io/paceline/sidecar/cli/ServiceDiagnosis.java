@@ -19,7 +19,8 @@ record ServiceDiagnosis(List<Instance> instances, String conclusion) {
    * One instance.
    *
    * @param status {@code passing}, {@code warning}, {@code critical} or {@code lost}
-   * @param since when the agent saw it get that status; empty if it is passing or that is unknown
+   * @param since when the agent saw the instance enter that status, or empty if the instance is
+   *     passing or the time is unknown
    */
   record Instance(
       @SerializedName("ID") String id, String node, String status, String since, String reason) {
@@ -29,10 +30,10 @@ record ServiceDiagnosis(List<Instance> instances, String conclusion) {
   }
 
   /**
-   * Explains a service.
+   * Diagnoses a service.
    *
-   * @param health fetches its instances, in the format of Consul's health endpoint
-   * @throws CommandFailure if the agent knows nothing about it
+   * @param health fetches the service's instances, in the format of Consul's health endpoint
+   * @throws CommandFailure if the agent knows nothing about the service
    */
   static ServiceDiagnosis of(String service, JsonObject overview, Supplier<String> health) {
     List<JsonObject> lost = entriesOf(service, overview, "Lost");

@@ -106,7 +106,9 @@ final class ServicesCommand implements Runnable {
         .toString();
   }
 
-  /** Formats attributes as in a TXT record, where one without a value has no equals sign. */
+  /**
+   * Formats attributes as in a TXT record, where an attribute without a value has no equals sign.
+   */
   private static String attributes(JsonObject attributes) {
     List<String> texts = new ArrayList<>();
     for (Map.Entry<String, JsonElement> attribute : attributes.entrySet()) {

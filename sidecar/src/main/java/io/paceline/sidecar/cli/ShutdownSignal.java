@@ -36,7 +36,7 @@ final class ShutdownSignal {
     Runtime.getRuntime().exit(ExitCode.OK.status());
   }
 
-  /** Reports that startup has finished. The agent is null if it failed. */
+  /** Reports that startup has finished. The agent is null if startup failed. */
   void onStarted(@Nullable Agent agent) {
     started.complete(Optional.ofNullable(agent));
   }

@@ -46,8 +46,9 @@ final class Systemd {
   }
 
   /**
-   * Uses Netty's Unix datagram sockets, because the JDK has none. It is a separate class, so that
-   * only an agent under systemd loads them.
+   * Sends the notification through Netty, because the JDK has no Unix datagram sockets. This is a
+   * separate class so that Netty's Unix socket classes are loaded only when the agent runs under
+   * systemd.
    */
   private static final class Sender {
     static void send(String socket, String state) throws IOException, InterruptedException {

@@ -24,7 +24,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Consul's {@code tls ca create} and {@code tls cert create} in one step. */
+/**
+ * Does the work of Consul's {@code tls ca create} and {@code tls cert create} commands in one step.
+ */
 @Command(
     name = "tls",
     description = {

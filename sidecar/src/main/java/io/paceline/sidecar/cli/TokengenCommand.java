@@ -15,7 +15,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Generates a token. Its secret goes to standard output, and its hash into the agent's file. */
+/**
+ * Generates a token, prints its secret to standard output, and writes the secret's hash to the
+ * agent's token file.
+ */
 @Command(
     name = "tokengen",
     description = {
@@ -63,7 +66,10 @@ final class TokengenCommand implements Runnable {
     spec.commandLine().getOut().flush();
   }
 
-  /** Appending keeps the file's owner and mode, so that the agent's user can still read it. */
+  /**
+   * Appends a line to the token file. Appending preserves the file's owner and mode, so the agent
+   * can still read the file.
+   */
   private void append(String line) throws IOException {
     String old = Files.exists(file) ? SecretFile.readText(file) : "";
     String added = old.isEmpty() || old.endsWith("\n") ? line : "\n" + line;

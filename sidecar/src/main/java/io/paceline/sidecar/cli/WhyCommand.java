@@ -54,8 +54,8 @@ final class WhyCommand implements Runnable {
   }
 
   /**
-   * Lists the agent's own problems. A firewall or a wrong key may be the cause, although no history
-   * shows it.
+   * Lists the agent's own problems. A firewall or a wrong key can cause a failure without showing
+   * up in any history.
    */
   private static String ofAgent(JsonObject overview) {
     String lines =

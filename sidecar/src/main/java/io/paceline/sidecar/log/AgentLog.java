@@ -29,13 +29,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Configures Logback: one line per event on standard error, and further appenders with levels of
- * their own. Logback finds this class as a service, and then loads no XML parser. Thread-safe.
+ * Configures Logback to write one line per event to standard error, and manages additional
+ * appenders that have their own log levels. Logback discovers this class through the service
+ * loader, and therefore does not load an XML parser. Thread-safe.
  */
 public final class AgentLog extends ContextAwareBase implements Configurator {
   private static final String OURS = "io.paceline";
 
-  /** About 2,500 lines, which is more than the burst of one logger. */
+  /**
+   * The size of the output buffer. It holds about 2,500 lines, which is more than one logger may
+   * write in a burst.
+   */
   private static final int BUFFER_BYTES = 256 << 10;
 
   private static final long FLUSH_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
@@ -74,8 +78,8 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
   }
 
   /**
-   * Writes directly to standard error, because the appender ignores an event that is logged while
-   * it handles another.
+   * Reports how many lines were dropped. The report goes directly to standard error, because the
+   * appender ignores events that are logged while it is handling another event.
    */
   private static void reportDropped(
       Encoder<ILoggingEvent> encoder, LoggerContext context, String logger, long lines) {
@@ -121,7 +125,9 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
     return output == null ? 0 : output.dropped();
   }
 
-  /** Returns whether a program reads the log, and expects every line in the format of the log. */
+  /**
+   * Returns whether the log is read by a program that expects every line to be in the log format.
+   */
   public static boolean isStructured() {
     return stderrFormat == LogFormat.JSON || Journal.isStderr();
   }
@@ -143,7 +149,8 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
   /**
    * Adds an appender, which is called on the logging thread and must not block.
    *
-   * @param level the lowest level that it receives, independent of that of standard error
+   * @param level the lowest level that the appender receives, regardless of the level set for
+   *     standard error
    */
   public static synchronized void follow(Appender<ILoggingEvent> appender, Level level) {
     ThresholdFilter threshold = new ThresholdFilter();

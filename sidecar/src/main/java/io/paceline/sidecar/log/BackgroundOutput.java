@@ -32,7 +32,7 @@ final class BackgroundOutput extends OutputStream {
   /**
    * Starts the thread that writes to the target.
    *
-   * @param onRecovered gets the number of dropped writes when the reader has caught up
+   * @param onRecovered called with the number of dropped writes when the reader has caught up
    */
   static BackgroundOutput start(OutputStream target, int capacity, LongConsumer onRecovered) {
     BackgroundOutput output = new BackgroundOutput(target, capacity, onRecovered);
@@ -85,7 +85,10 @@ final class BackgroundOutput extends OutputStream {
     }
   }
 
-  /** Returns the number of dropped writes that are to be reported now. */
+  /**
+   * Copies buffered bytes to the target, and returns the number of dropped writes that should now
+   * be reported.
+   */
   private long copyWaitingBytes() throws InterruptedException {
     int from;
     int length;

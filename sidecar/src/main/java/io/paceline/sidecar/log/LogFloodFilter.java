@@ -17,7 +17,10 @@ import java.util.function.ObjLongConsumer;
  * changes are not limited. Thread-safe.
  */
 final class LogFloodFilter extends Filter<ILoggingEvent> {
-  /** Enough for the joins of a large cluster. */
+  /**
+   * The number of lines that a logger may write in a burst, which is enough to log the joins in a
+   * large cluster.
+   */
   static final int BURST = 2_000;
 
   private static final int PER_SECOND = 5;

@@ -13,19 +13,22 @@ import java.util.Locale;
 
 /**
  * The log line formats. A message may contain text from a peer, so control characters are replaced.
- * Logback's patterns do not do that, and their dates would load the JDK's locale support, which
- * costs a sixth of the time from process start to the first response.
+ * Logback's patterns do not do that, and their date formatting would load the JDK's locale support,
+ * which costs a sixth of the time from process start to the first response.
  */
 public enum LogFormat {
   /**
-   * {@code 2026-01-31T12:00:00.000Z [INFO] Class message}. Stack trace lines begin with a tab, so
-   * that an exception message cannot forge a log line.
+   * Plain text, such as {@code 2026-01-31T12:00:00.000Z [INFO] Class message}. Stack trace lines
+   * begin with a tab, so that an exception message cannot forge a log line.
    */
   TEXT,
   /** One JSON object per line, with the same fields as Consul's log. */
   JSON;
 
-  /** Unlike {@link Instant#toString}, it prints the milliseconds even if they are zero. */
+  /**
+   * Formats timestamps. Unlike {@link Instant#toString}, this formatter prints the milliseconds
+   * even if they are zero.
+   */
   private static final DateTimeFormatter TIME =
       new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 

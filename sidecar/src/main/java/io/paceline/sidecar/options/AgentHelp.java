@@ -10,7 +10,10 @@ import picocli.CommandLine.Help.Column.Overflow;
 import picocli.CommandLine.Help.TextTable;
 import picocli.CommandLine.ParseResult;
 
-/** Prints the agent's options by section: the common ones, or all with their details. */
+/**
+ * Prints the agent's options, grouped by section. The short help lists the common options, and the
+ * full help describes all options in detail.
+ */
 final class AgentHelp {
   static final String HELP_ALL = "--help-all";
 

@@ -52,10 +52,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * The options of {@code agent} and {@code validate}. Its methods read files and resolve addresses.
- * They throw {@link IllegalArgumentException} for a wrong value, {@link BindException} for an
- * address that is missing at the moment, and {@link KeyFileException} for an unusable secret. Not
- * thread-safe.
+ * The options of {@code agent} and {@code validate}. The methods of this class read files and
+ * resolve addresses. They throw {@link IllegalArgumentException} if a value is invalid, {@link
+ * BindException} if an address is currently unavailable, and {@link KeyFileException} if a secret
+ * is unusable. Not thread-safe.
  */
 @Command(
     abbreviateSynopsis = true,
@@ -70,7 +70,10 @@ public final class AgentOptions {
   private static final String API_PORT = "KUBERNETES_SERVICE_PORT";
   private static final String POD_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 
-  /** Keeps the HTTP ports, from 8500, below the DNS ports, from 8600. */
+  /**
+   * The maximum number of agents per host. It keeps the HTTP ports, which start at 8500, below the
+   * DNS ports, which start at 8600.
+   */
   private static final int AGENTS_PER_HOST_MAX = Settings.DNS_PORT - AgentSettings.HTTP_PORT;
 
   /** The settings that a reload applies. */
@@ -112,7 +115,10 @@ public final class AgentOptions {
         .put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, AgentHelp::render);
   }
 
-  /** Reads the options from the parsed flags, the environment and the file. Call it first. */
+  /**
+   * Reads the options from the parsed flags, the environment and the configuration file. Call this
+   * method before any other.
+   */
   public OptionSources read(Map<String, String> variables) {
     environment = variables;
 
@@ -136,7 +142,10 @@ public final class AgentOptions {
     return sources;
   }
 
-  /** Returns a thread-safe token from the Consul configuration that picks up reloads. */
+  /**
+   * Returns a token from the Consul configuration. The token is thread-safe, and changes when the
+   * configuration is reloaded.
+   */
   private ConsulToken reloaded(Setting<ConsulToken> setting) {
     ConsulToken otherwise =
         get(setting).filter(token -> !inEffect.containsKey(setting)).orElse(ConsulToken.NONE);
@@ -148,7 +157,7 @@ public final class AgentOptions {
                 .orElse(otherwise));
   }
 
-  /** Returns the token for file-defined services that do not have their own. */
+  /** Returns the token for file-defined services that do not have a token of their own. */
   public ConsulToken serviceToken() {
     return reloaded(AgentSettings.SERVICE_TOKEN);
   }
@@ -166,7 +175,7 @@ public final class AgentOptions {
   }
 
   /**
-   * Returns whether all seeds are on loopback, so that several agents compete for the default
+   * Returns whether all seeds are on loopback, in which case several agents compete for the default
    * ports. Any other agent fails if a default port is in use, because its clients would talk to the
    * wrong process.
    */
@@ -184,7 +193,7 @@ public final class AgentOptions {
     return values.portCount(AgentSettings.HTTP);
   }
 
-  /** The names of the options that the configuration file has changed since startup. */
+  /** The names of the options that have changed in the configuration file since startup. */
   public record Changes(List<String> applied, List<String> needRestart) {}
 
   /** Reads the configuration file again, and returns the options that a restart would use. */
@@ -259,7 +268,10 @@ public final class AgentOptions {
     return Resolver.resolve(values, custom);
   }
 
-  /** Like any customization of gossip, this turns gossip on even if only Consul is configured. */
+  /**
+   * Applies the agent's gossip settings. Like any gossip customization, this enables gossip even if
+   * only Consul is configured.
+   */
   private GossipConfig.Builder asAgent(GossipConfig.Builder gossip) {
     return gossip.agent(true).checkTargets(checkTargets()::admits);
   }
@@ -366,7 +378,7 @@ public final class AgentOptions {
     return listeners;
   }
 
-  /** Returns the address of {@code --metrics}, if it is given. */
+  /** Returns the address of the metrics listener, or empty if {@code --metrics} is not set. */
   public Optional<InetSocketAddress> metricsAddress() throws IOException {
     Setting<String> metrics = AgentSettings.METRICS;
     return values.has(metrics)
@@ -376,7 +388,7 @@ public final class AgentOptions {
 
   /**
    * Returns the tokens and the certificate of the HTTP server on this address. If the token file is
-   * unusable at startup, no token is valid until it is fixed.
+   * unusable at startup, no token is valid until the file is fixed.
    */
   public HttpSecurity httpSecurity(InetAddress ip) throws IOException {
     Optional<PemTls> tls = httpCertificate(required(AgentSettings.HTTP));
@@ -419,7 +431,10 @@ public final class AgentOptions {
     return warnings;
   }
 
-  /** Returns a warning if DNS may show more than the Consul agent that this one replaces. */
+  /**
+   * Returns a warning if this agent may expose more over DNS than the Consul agent that it
+   * replaces.
+   */
   public Optional<String> dnsTokenWarning(ConsulToken agentToken, ConsulToken defaultToken) {
     ConsulToken inConsul = get(AgentSettings.DNS_TOKEN).orElse(defaultToken);
     if (!values.has(AgentSettings.CONSUL_CONFIG_DIR)
@@ -484,7 +499,7 @@ public final class AgentOptions {
             + " or give --http-anonymous read, or a loopback address");
   }
 
-  /** Returns the pod registration settings, or empty without {@code --kubernetes-node}. */
+  /** Returns the pod registration settings, or empty if {@code --kubernetes-node} is not set. */
   public Optional<PodsConfig> pods() {
     Optional<String> node = get(AgentSettings.KUBERNETES_NODE);
     if (node.isEmpty()) {
@@ -525,7 +540,8 @@ public final class AgentOptions {
   }
 
   /**
-   * Rejects a certificate that is not valid now, and warns of one that expires soon. Call it last.
+   * Rejects certificates that are not currently valid, and warns about those that expire soon. Call
+   * this method last, after all certificates have been loaded.
    */
   public void checkCertificateDates() throws KeyFileException {
     Instant now = Instant.now();

@@ -27,13 +27,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/** The settings that only the agent has, and its own defaults for those of {@link Settings}. */
+/** The agent-only settings, and the agent's own defaults for the shared {@link Settings}. */
 public final class AgentSettings {
   public static final int HTTP_PORT = 8500;
   static final int METRICS_PORT = 9946;
   public static final String HTTP_ADDRESS = "127.0.0.1:" + HTTP_PORT;
 
-  /** The sections of the help, in their order. */
+  /** The help sections, in display order. */
   public static final List<String> SECTIONS =
       List.of(
           "Cluster",
@@ -255,14 +255,16 @@ public final class AgentSettings {
 
   private AgentSettings() {}
 
-  /** Returns every option of the agent, in the order of the help. */
+  /** Returns all agent options, in the order in which the help lists them. */
   public static List<Setting<?>> all() {
     return ALL.stream()
         .sorted(Comparator.comparingInt(setting -> SECTIONS.indexOf(setting.section())))
         .toList();
   }
 
-  /** Returns the default that the agent's help states; empty if it states none. */
+  /**
+   * Returns the default value shown in the agent's help, or an empty string if the help shows none.
+   */
   public static String defaultText(Setting<?> setting) {
     return setting.equals(Settings.NODE)
         ? "the host name"

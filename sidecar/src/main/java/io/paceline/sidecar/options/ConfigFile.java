@@ -36,10 +36,11 @@ final class ConfigFile {
   }
 
   /**
-   * Returns the values in the file by setting. A key without a value is left out.
+   * Returns the values in the file, keyed by setting. A key without a value is left out.
    *
    * @param consul receives the Consul keys that are not simple aliases of a setting
-   * @throws IllegalArgumentException naming the file, line and column of an error
+   * @throws IllegalArgumentException if the file is invalid; the message gives the file, line and
+   *     column
    */
   static Map<Setting<?>, List<String>> read(Path file, ConsulValues consul) {
     return new ConfigFile(file, key -> true, consul).options();

@@ -37,9 +37,10 @@ public final class ConsulKeys {
   /**
    * Keys that are treated alike.
    *
-   * @param keys a dot separates a section from a key inside it
+   * @param keys the key names, in which a dot separates a section from a key inside it
    * @param setting the option that the keys set, or that replaces a refused key
-   * @param harmless a regular expression for the values of an unsupported key that change nothing
+   * @param harmless a regular expression that matches the values for which an unsupported key has
+   *     no effect
    */
   record Row(
       Use use, List<String> keys, @Nullable Setting<?> setting, String note, String harmless) {
@@ -289,7 +290,10 @@ public final class ConsulKeys {
 
   private ConsulKeys() {}
 
-  /** Returns the row of a key, or that of the map or the unused section that contains it. */
+  /**
+   * Returns the row for a key. If the key has no row of its own, returns the row for the enclosing
+   * map or unused section.
+   */
   static Optional<Row> find(String key) {
     int dot = key.lastIndexOf('.');
     return BY_KEY.containsKey(key) || dot < 0

@@ -29,12 +29,15 @@ import java.util.stream.Stream;
 
 /**
  * Derives the agent's settings from the values of Consul's keys. With {@code --consul-config-dir},
- * it also supplies the defaults of a Consul client. A setting that is given in Paceline's own
- * spelling is never derived, so a flag can override an unusable value.
+ * it also supplies the defaults of a Consul client. A setting that is configured under its Paceline
+ * name is never derived, so a flag can override an unusable value.
  */
 final class ConsulSettings {
 
-  /** Replaces a disabled listener, because the agent always has one of each kind. */
+  /**
+   * The address used in place of a disabled listener, because the agent always runs one listener of
+   * each kind.
+   */
   private static final String UNUSED_PORT = "127.0.0.1:0";
 
   private final ConsulValues consul;
@@ -291,8 +294,8 @@ final class ConsulSettings {
   }
 
   /**
-   * Returns the HTTP API URLs of the seed hosts. HTTPS has no default port in Consul, so a client
-   * that sets one probably shares it with the servers.
+   * Returns the HTTP API URLs of the seed hosts. HTTPS has no default port in Consul, so if a
+   * client configures an HTTPS port, the servers probably use the same port.
    */
   private List<String> servers() {
     int https = port("https", -1) > 0 ? port("https", -1) : ConsulAddress.HTTPS_PORT;
@@ -479,7 +482,8 @@ final class ConsulSettings {
   // Results.
 
   /**
-   * Computes a setting unless it is given. Errors are deferred until all keys have been reported.
+   * Computes a setting unless it is set explicitly. Errors are deferred until all keys have been
+   * reported.
    */
   private void derive(Setting<?> setting, SettingValues.Step<List<String>> step) {
     if (given.containsKey(setting)) {

@@ -19,20 +19,21 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /**
- * The values of Consul's keys, merged from several files as Consul merges them: lists are
- * concatenated, and otherwise the last file wins, key by key. Not thread-safe.
+ * The values of Consul's configuration keys, merged from several files as in Consul. Lists are
+ * concatenated. For any other key, the last file that sets it wins. Not thread-safe.
  */
 final class ConsulValues {
   /** Describes how a configured key is handled. It omits the value, which may be a secret. */
   record Finding(String key, Use use, String note) {}
 
-  /** The values by dotted key. Each map entry has its own key. */
+  /** The values, keyed by dotted path. Each entry of a map is stored under its own path. */
   private final Map<String, List<String>> values = new TreeMap<>();
 
   /**
    * Reads a Consul configuration directory.
    *
-   * @throws IllegalArgumentException naming the file, line and column of an error
+   * @throws IllegalArgumentException if a file is invalid; the message gives the file, line and
+   *     column
    */
   static ConsulValues read(Path directory) {
     ConsulValues all = new ConsulValues();
@@ -105,7 +106,7 @@ final class ConsulValues {
         .findFirst();
   }
 
-  /** Like {@link #text}, for a boolean. */
+  /** Like {@link #text}, but parses the value as a boolean. */
   boolean flag(boolean byDefault, String... keys) {
     String text = text(keys).orElse(Boolean.toString(byDefault));
     if (!text.matches("true|false")) {

@@ -19,8 +19,8 @@ import org.yaml.snakeyaml.nodes.Tag;
 
 /**
  * Parses HCL 1, the language of Consul's files, in its native syntax or as JSON (ADR 140). HCL 1
- * has no expressions, so nothing is evaluated. The result is the tree that a YAML file would give.
- * Errors never quote the text, which may contain secrets.
+ * has no expressions, so nothing is evaluated. The result is the same node tree that an equivalent
+ * YAML file would produce. Errors never quote the text, which may contain secrets.
  */
 final class HclParser {
   private static final Pattern SPACE =

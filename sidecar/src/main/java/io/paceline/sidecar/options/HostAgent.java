@@ -22,7 +22,7 @@ import picocli.CommandLine.Model.CommandSpec;
  * systemd reload command working when an operator moves the HTTP port or enables HTTPS.
  *
  * @param address the agent's HTTP address; loopback if it listens on all addresses
- * @param certificate the file of the certificate that the agent presents, if it speaks HTTPS
+ * @param certificate the agent's certificate file, if the agent serves HTTPS
  */
 public record HostAgent(InetSocketAddress address, Optional<Path> certificate) {
   private static final String CONFIG = "/etc/paceline/paceline.yaml";
@@ -30,7 +30,7 @@ public record HostAgent(InetSocketAddress address, Optional<Path> certificate) {
   /**
    * Reads the file named by {@code $PACELINE_CONFIG}, or else the one that the systemd unit uses.
    *
-   * @return absent if that file is missing, unreadable or invalid
+   * @return the local agent's endpoint, or empty if that file is missing, unreadable or invalid
    */
   public static Optional<HostAgent> find(Map<String, String> environment) {
     Path config = Path.of(environment.getOrDefault(AgentSettings.CONFIG.variable(), CONFIG));
@@ -57,7 +57,10 @@ public record HostAgent(InetSocketAddress address, Optional<Path> certificate) {
     }
   }
 
-  /** Adds the address and the certificate that follow from Consul's keys, if they are readable. */
+  /**
+   * Adds the address and certificate derived from the Consul configuration, if that configuration
+   * can be read.
+   */
   private static void addConsulsAddress(Path config, Map<Setting<?>, List<String>> file) {
     try {
       file.putAll(

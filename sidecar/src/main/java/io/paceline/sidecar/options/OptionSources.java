@@ -41,9 +41,10 @@ public final class OptionSources {
   private final List<String> warnings = new ArrayList<>();
 
   /**
-   * Finds the options of a command that has parsed its flags.
+   * Collects the options for a command whose flags have been parsed.
    *
-   * @throws IllegalArgumentException naming the location of an error in the file
+   * @throws IllegalArgumentException if the file is invalid; the message gives the location of the
+   *     error
    */
   OptionSources(CommandSpec command, Map<String, String> environment) {
     ConsulValues keys = new ConsulValues();
@@ -111,7 +112,7 @@ public final class OptionSources {
     return consul;
   }
 
-  /** Returns a YAML comment for each of Consul's keys that says what happens to it. */
+  /** Returns one YAML comment per Consul key, describing how the agent handles that key. */
   public String consulReport() {
     return consul.findings().stream()
         .map(one -> "# " + one.key() + ": " + one.use().label + ": " + one.note() + "\n")
@@ -119,7 +120,8 @@ public final class OptionSources {
   }
 
   /**
-   * Returns the flag of a setting. It only collects strings, so that all sources are parsed alike.
+   * Builds the command-line flag for a setting. The flag only collects strings, so that values from
+   * all sources are parsed the same way.
    */
   static OptionSpec flag(Setting<?> setting) {
     OptionSpec.Builder flag = OptionSpec.builder(setting.flag());
@@ -158,7 +160,10 @@ public final class OptionSources {
     return given.values().stream().collect(Collectors.toMap(Given::setting, Given::texts));
   }
 
-  /** Parses the defaults and the given options. An error names the flag, whatever its source. */
+  /**
+   * Parses the defaults and the given options. Error messages refer to an option by its flag name,
+   * regardless of where the value came from.
+   */
   void parseInto(SettingValues values) {
     AgentSettings.DEFAULTS.forEach(
         (setting, text) -> values.parse(setting, List.of(text), setting.flag()));

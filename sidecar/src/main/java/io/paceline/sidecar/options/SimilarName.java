@@ -13,8 +13,9 @@ public final class SimilarName {
   private SimilarName() {}
 
   /**
-   * Returns the shortest name that has all the typed words, as {@code wan-join} has those of
-   * Consul's {@code join_wan}, or else the shortest that is one typo away.
+   * Returns the shortest name that contains all the typed words. For example, Consul's {@code
+   * join_wan} matches {@code wan-join}. If there is no such name, returns the shortest name that is
+   * one typo away.
    */
   public static Optional<String> find(String typed, Collection<String> names) {
     List<String> words = words(typed);
@@ -26,7 +27,7 @@ public final class SimilarName {
         .findFirst();
   }
 
-  /** Returns the error message for an unknown key of a file, with a suggestion if there is one. */
+  /** Returns the error message for an unknown key in a file, with a suggestion if there is one. */
   public static String unknownKey(String key, Collection<String> keys) {
     String hint = find(key, keys).map(name -> "; did you mean \"" + name + "\"?").orElse("");
     return "unknown key \"" + key + '"' + hint;

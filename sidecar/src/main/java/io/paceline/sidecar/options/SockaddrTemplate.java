@@ -53,7 +53,10 @@ record SockaddrTemplate(List<Address> all) {
       return Stream.of(blocks.split("\\|")).anyMatch(this::isInBlock);
     }
 
-    /** Like go-sockaddr, this accepts a block such as 10.0.0.1/8, which has host bits set. */
+    /**
+     * Returns whether this address is in the CIDR block. As in go-sockaddr, the block may have host
+     * bits set, such as 10.0.0.1/8.
+     */
     private boolean isInBlock(String block) {
       String[] parts = block.split("/", 2);
       Cidr host = Cidr.parse(parts[0]);

@@ -43,7 +43,7 @@ public final class SourceFile {
   /**
    * Returns the root node, or null if a YAML file is empty.
    *
-   * @param kind what an error calls the file, such as "configuration file"
+   * @param kind the term for the file in error messages, such as "configuration file"
    * @throws IllegalArgumentException if the file cannot be read or parsed
    */
   public @Nullable Node read(String kind) {
@@ -75,7 +75,7 @@ public final class SourceFile {
    * Returns the files with matching names in a directory, sorted by name. Like Consul, it also
    * accepts a single file.
    *
-   * @param kind what an error calls the directory
+   * @param kind the term for the directory in error messages
    */
   public static List<Path> list(String kind, Path directory, Pattern names) {
     Predicate<Path> matches =
@@ -92,7 +92,7 @@ public final class SourceFile {
     }
   }
 
-  /** Returns the elements of a list, or else the node itself. Nulls are left out. */
+  /** Returns the elements of a list, or the node itself if it is not a list. Nulls are left out. */
   public static List<Node> elements(Node node) {
     List<Node> all = node instanceof SequenceNode list ? list.getValue() : List.of(node);
     return all.stream().filter(element -> !element.getTag().equals(Tag.NULL)).toList();

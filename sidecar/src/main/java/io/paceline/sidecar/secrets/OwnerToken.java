@@ -30,7 +30,7 @@ public final class OwnerToken implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OwnerToken.class);
   private static final String FILE_NAME = "owner-token";
 
-  /** The file's JSON: the token, and where its agent listens. */
+  /** The JSON content of the token file: the token, and the address that the agent listens on. */
   private record Content(@Nullable String token, @Nullable String address, int port) {}
 
   private final Optional<Path> dataDirectory;
@@ -41,7 +41,10 @@ public final class OwnerToken implements AutoCloseable {
   private @Nullable Path directory;
   private boolean closed;
 
-  /** Creates the token. Without a data directory, its file is written to a temporary directory. */
+  /**
+   * Creates the token. Without a data directory, the token file is written to a temporary
+   * directory.
+   */
   public OwnerToken(Optional<Path> dataDirectory) {
     this.dataDirectory = dataDirectory;
   }
@@ -66,7 +69,10 @@ public final class OwnerToken implements AutoCloseable {
     }
   }
 
-  /** Writes the file unless it is up to date, and returns its absolute path. It blocks. */
+  /**
+   * Writes the token file unless it is already up to date, and returns its absolute path. This
+   * method blocks.
+   */
   public synchronized Path publish(InetSocketAddress http) throws IOException {
     if (closed) {
       throw new IOException("the agent is stopping");
@@ -93,8 +99,9 @@ public final class OwnerToken implements AutoCloseable {
   }
 
   /**
-   * Reads the token from the file that a server has named. Returns empty if this user cannot read
-   * it, or if it belongs to another agent, because a malicious server could name any file.
+   * Reads the token from the file that a server has named. Returns empty if the current user cannot
+   * read the file, or if the token belongs to another agent. The second check is needed because a
+   * malicious server could name any file.
    */
   public static Optional<String> read(Path file, InetSocketAddress server) {
     if (!file.endsWith(FILE_NAME) || !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {

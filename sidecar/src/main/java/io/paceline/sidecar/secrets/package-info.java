@@ -1,4 +1,4 @@
-/** The token that proves to the agent that a command runs as its owner. */
+/** The token that proves to the agent that a command runs as the agent's owner. */
 @NullMarked
 package io.paceline.sidecar.secrets;
 

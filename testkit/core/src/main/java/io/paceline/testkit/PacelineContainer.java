@@ -12,8 +12,9 @@ import org.testcontainers.utility.DockerImageName;
  *
  * <p>{@code start()} blocks until the agent is ready, for at most a minute. The agent uses the
  * {@code local} timing profile. <b>It has no gossip key and requires no token</b>, so any client
- * that can reach the mapped ports can modify it. Every option can be set or overridden with an
- * environment variable, such as {@code withEnv("PACELINE_DC", "paris")}. Not thread-safe.
+ * that can reach the mapped ports can modify the agent's state. Every option can be set or
+ * overridden with an environment variable, such as {@code withEnv("PACELINE_DC", "paris")}. Not
+ * thread-safe.
  */
 public final class PacelineContainer extends GenericContainer<PacelineContainer> {
   private static final int HTTP_PORT = 8500;
@@ -40,7 +41,7 @@ public final class PacelineContainer extends GenericContainer<PacelineContainer>
    * Joins other agents in the container's network. The agent is not ready until one of them has
    * responded, so start those first.
    *
-   * @param seeds their network aliases, or anything else that {@code --join} accepts
+   * @param seeds the other agents' network aliases, or anything else that {@code --join} accepts
    */
   public PacelineContainer withSeeds(String... seeds) {
     return withEnv("PACELINE_JOIN", String.join(",", seeds));

@@ -17,7 +17,7 @@ import java.util.concurrent.RejectedExecutionException;
 
 /**
  * Forwards TCP connections from one node to one peer. During a partition, it holds back new
- * connections, data and closes, which is how TCP behaves under total packet loss. Thread-safe.
+ * connections, data and disconnects, which is how TCP behaves under total packet loss. Thread-safe.
  */
 final class StreamRelay implements AutoCloseable {
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
@@ -88,7 +88,9 @@ final class StreamRelay implements AutoCloseable {
     }
   }
 
-  /** Copies data in one direction. Gossip never half-closes a stream, so EOF closes both. */
+  /**
+   * Copies data in one direction. Gossip never half-closes a stream, so EOF closes both directions.
+   */
   private void forward(Socket from, Socket to) {
     byte[] buffer = new byte[BUFFER_BYTES];
     try (to) {

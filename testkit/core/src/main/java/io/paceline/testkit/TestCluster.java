@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>With JUnit, {@link TestClusterExtension} creates and closes it. Starting a node waits until
- * the cluster has converged. Injecting a fault does not wait, so that a test can send requests
- * before the fault is detected.
+ * <p>With JUnit, {@link TestClusterExtension} creates and closes the cluster. Starting a node waits
+ * until the cluster has converged. Injecting a fault does not wait, so that a test can send
+ * requests before the fault is detected.
  *
  * <p>The cluster and its {@link TestNode}s must be used by one thread at a time. Their {@link
  * Paceline}s are thread-safe, and tests with different clusters may run in parallel.
@@ -73,9 +73,10 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Configures a node that a framework starts, for {@link #around}. The node becomes a one-member
-   * cluster on a free loopback port, with fast timers and a random label. Call this method last,
-   * because it replaces the builder's seeds, keys, bind address, label and timers. Thread-safe.
+   * Configures a node that a framework starts, so that the node can be passed to {@link #around}.
+   * The node becomes a one-member cluster on a free loopback port, with fast timers and a random
+   * label. Call this method last, because it replaces the builder's seeds, keys, bind address,
+   * label and timers. Thread-safe.
    */
   public static void isolate(Paceline.Builder builder) {
     String label = newLabel();
@@ -87,8 +88,8 @@ public final class TestCluster implements AutoCloseable {
    * join another cluster afterwards. This is intended for frameworks that keep an application
    * running between tests. Thread-safe.
    *
-   * @throws IllegalArgumentException if its builder was not passed to {@link #isolate}, if it is
-   *     closed, or if it has peers
+   * @throws IllegalArgumentException if the node's builder was not passed to {@link #isolate}, or
+   *     if the node is closed or has peers
    */
   public static TestCluster around(Paceline application) {
     String label = TestNode.driverOf(application).shared().settings().wire().label();
@@ -135,7 +136,8 @@ public final class TestCluster implements AutoCloseable {
    *
    * @param settings adds to the cluster's settings, for example {@code builder -> builder.dns(0)}.
    *     It runs on the calling thread
-   * @throws IllegalArgumentException if a running node has the name, or a setting is invalid
+   * @throws IllegalArgumentException if a running node already has this name, or a setting is
+   *     invalid
    * @throws IllegalStateException if the cluster is closed
    * @throws UncheckedIOException if a configured port or file is unusable
    * @throws AssertionError if the cluster does not converge
@@ -157,11 +159,11 @@ public final class TestCluster implements AutoCloseable {
 
   /**
    * Starts a stub service: an HTTP/1.1 server on a free port, and a node that registers it. The
-   * nodes of the "orders" service are named "orders-1", "orders-2" and so on. It blocks and fails
-   * as {@link #start(String, UnaryOperator)} does.
+   * nodes of the "orders" service are named "orders-1", "orders-2" and so on. This method blocks
+   * and throws exceptions as {@link #start(String, UnaryOperator)} does.
    *
    * @param handler handles requests for all paths, on several threads. The exchange is closed when
-   *     it returns
+   *     the handler returns
    */
   public TestNode startStub(String service, HttpHandler handler) {
     return startStub(nextName(service), service, requireNonNull(handler, "handler"));
@@ -227,7 +229,10 @@ public final class TestCluster implements AutoCloseable {
     return node;
   }
 
-  /** Returns all running nodes, so that a node started during a fault can find the others later. */
+  /**
+   * Returns the addresses of all running nodes, so that a node started during a fault can find the
+   * others later.
+   */
   private List<String> seeds() {
     return nodes.stream()
         .filter(TestNode::isRunning)
@@ -252,12 +257,12 @@ public final class TestCluster implements AutoCloseable {
   /**
    * Blocks gossip traffic between the given nodes and all others, in both directions. The given
    * nodes can still reach each other. Datagrams are lost, and connections hang without being
-   * closed, so a crash on the other side is not noticed sooner. Each call creates another side of
-   * the partition. This method does not block.
+   * closed, so a crash on the other side does not speed up failure detection. Each call creates
+   * another side of the partition. This method does not block.
    *
    * <p><b>Stub services keep answering</b>, because requests come from the test and not from a
    * node. Health checks, DNS and links to other datacenters are not affected either. Use {@link
-   * TestNode#pause} for a service that does not answer.
+   * TestNode#pause} to simulate a service that does not answer.
    *
    * @throws IllegalArgumentException if no node is given, or one belongs to another cluster
    * @throws IllegalStateException if the cluster is closed
@@ -273,8 +278,8 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Heals all partitions and resumes all paused nodes. It does not block: the nodes reconnect on
-   * their own. Crashed nodes stay down.
+   * Heals all partitions and resumes all paused nodes. This method does not block. The nodes
+   * reconnect on their own. Crashed nodes stay down.
    */
   public void heal() {
     network.heal();
@@ -337,10 +342,10 @@ public final class TestCluster implements AutoCloseable {
    * Stops all nodes and stubs without a graceful leave, and blocks until their ports are free and
    * their threads have exited. Idempotent.
    *
-   * <p>The {@link #application} keeps running. This method then takes about a second, until that
-   * node has declared the others dead and has forgotten them.
+   * <p>The {@link #application} keeps running. If there is one, this method takes about a second,
+   * until that node has declared the others dead and has forgotten them.
    *
-   * @throws AssertionError if it does not do so within 30 seconds
+   * @throws AssertionError if the application's node does not forget the others within 30 seconds
    */
   @Override
   public void close() {

@@ -20,8 +20,8 @@ public final class TestNode {
   private final @Nullable StubServer stub;
 
   /**
-   * The end of the current pause, or null. It completes with true if the node resumes, and with
-   * false if it crashes.
+   * A future for the end of the current pause, or null if the node is not paused. It completes with
+   * true if the node resumes, and with false if it crashes.
    */
   private @Nullable CompletableFuture<Boolean> pause;
 
@@ -55,8 +55,8 @@ public final class TestNode {
 
   /**
    * Stops the node as {@code kill -9} would, even if it is paused. Gossip and stub connections are
-   * closed, requests in progress get no response, and new connections are refused. It blocks until
-   * the ports are free, but not until peers have noticed. Idempotent.
+   * closed, requests in progress get no response, and new connections are refused. This method
+   * blocks until the ports are free, but not until peers have noticed. Idempotent.
    */
   public void crash() {
     closeStub();
@@ -65,9 +65,9 @@ public final class TestNode {
   }
 
   /**
-   * Stops the node as SIGTERM would: it drains its services and leaves, and then the stub stops. It
-   * blocks as {@link Paceline#close} does, for about a second. A paused node is resumed first.
-   * Idempotent.
+   * Stops the node as SIGTERM would: it drains its services and leaves, and then the stub stops.
+   * This method blocks as {@link Paceline#close} does, for about a second. A paused node is resumed
+   * first. Idempotent.
    */
   public void leave() {
     resume();
@@ -78,8 +78,8 @@ public final class TestNode {
   /**
    * Freezes the node as SIGSTOP or a long garbage collection would. Its gossip threads and timers
    * stop, while the kernel keeps its connections open and buffers incoming data. The stub accepts
-   * requests, but begins to handle them only after {@link #resume}, so callers need a timeout. It
-   * blocks until the threads have stopped. Idempotent.
+   * requests, but begins to handle them only after {@link #resume}, so callers need a timeout. This
+   * method blocks until the threads have stopped. Idempotent.
    *
    * <p>Lookups and DNS on a paused node answer from its last catalog. Its other operations, such as
    * a registration or {@link Paceline#close}, wait until it resumes.

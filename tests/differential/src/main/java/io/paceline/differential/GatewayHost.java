@@ -17,7 +17,7 @@ public final class GatewayHost implements Host {
   private static final String GATEWAY = "spring.cloud.gateway.server.webflux.";
 
   static final class Beans {
-    /** Spring Boot would prefer the servlet gateway's Tomcat. */
+    /** Selects Netty, because Spring Boot would otherwise prefer the servlet gateway's Tomcat. */
     @Bean
     NettyReactiveWebServerFactory server() {
       return new NettyReactiveWebServerFactory();

@@ -44,8 +44,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * A gRPC channel, against its {@code round_robin} policy. The pool limit bounds the streams of a
- * connection.
+ * A gRPC channel, with gRPC's {@code round_robin} policy as the baseline. The pool limit caps the
+ * number of streams per connection.
  */
 public final class GrpcHost implements Host {
   private static final MethodDescriptor<Order, String> GET = method("GET");

@@ -61,7 +61,7 @@ public final class OkHttpHost implements Host {
     };
   }
 
-  /** The new request has lost the tags of the old one. */
+  /** Rebuilds the request, dropping the tags of the original. */
   private static Response rebuild(Interceptor.Chain chain) throws IOException {
     Request old = chain.request();
     return chain.proceed(

@@ -74,7 +74,8 @@ public final class SpringApplications {
   }
 
   /**
-   * Starts an application, whose beans may inject the deployment. It closes with the deployment.
+   * Starts an application, whose beans may inject the deployment. The application is closed with
+   * the deployment.
    */
   static ConfigurableApplicationContext start(
       Side side, Deployment deployment, Class<?> beans, String... properties) {

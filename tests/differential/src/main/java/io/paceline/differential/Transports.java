@@ -37,7 +37,10 @@ final class Transports {
     return factory;
   }
 
-  /** Apache's own retries are off, because they retry even a POST a second after a 503. */
+  /**
+   * Creates an Apache client with its built-in retries disabled, because it would retry even a POST
+   * one second after a 503.
+   */
   static CloseableHttpClient apache(Deployment deployment) {
     ClientSettings settings = deployment.settings();
     var timeouts =

@@ -55,7 +55,7 @@ enum Fault {
   /** Kills an embedded member in an otherwise healthy cluster, so that the crash bound applies. */
   CRASH(THE_EMBEDDED, at -> at.machine().stopped("KILL", at.hold(4, 8)), WHOLE_POOL),
 
-  /** A graceful leave, and a later start. */
+  /** A member leaves gracefully and starts again later. */
   LEAVE(ANY_MORTAL, at -> at.machine().stopped("TERM", at.hold(0, 10)), PROCESS),
 
   /** An agent restarts without leaving, as for an upgrade. Non-seed agents announce the restart. */
@@ -110,7 +110,7 @@ enum Fault {
       DISK,
       APPLICATIONS),
 
-  /** Fills an agent with services up to its memory limit, which exceeds that of its peers. */
+  /** Fills an agent with services up to its memory limit, which is higher than its peers' limit. */
   FULL_CATALOG(BERLINS_AGENT, at -> at.member().withFullCatalog(at.hold(10, 20)), PROCESS, DISK),
 
   /** Applications crash while many other checks hang. */
@@ -190,7 +190,10 @@ enum Fault {
     void run(Scene at) throws IOException;
   }
 
-  /** Enough names that leaking 24 kB for each one exceeds the allowed heap growth. */
+  /**
+   * The number of unique names. It is large enough that leaking 24 kB per name exceeds the allowed
+   * heap growth.
+   */
   private static final int NAMES = 200;
 
   final Target target;
@@ -280,7 +283,10 @@ enum Fault {
     at.pool().rotateKey();
   }
 
-  /** The gateways leave last, as docs/how-to/link-datacenters.md prescribes. */
+  /**
+   * Shuts a datacenter down. The gateways leave last, as docs/how-to/link-datacenters.md
+   * prescribes.
+   */
   private static void datacenterShutDown(Scene at) throws IOException {
     List<Machine> members = new ArrayList<>();
     at.pool().members().stream().map(MemberHost::machine).forEach(members::add);
@@ -296,7 +302,10 @@ enum Fault {
     wan.during(Outage.Kind.UNLINKING, () -> at.pool().agents().get(0).withOption(option, atSecond));
   }
 
-  /** A name belongs to the first pool that links with it, so the real one must be linked first. */
+  /**
+   * Runs the twin cluster once the real pool is linked, because a datacenter name belongs to the
+   * first pool that links under that name.
+   */
   private static void twin(Scene at) throws IOException {
     List<Machine> gateways = at.machines();
     at.testbed().awaitLink();
@@ -306,7 +315,10 @@ enum Fault {
             () -> gateways.get(0).firewalled(() -> gateways.get(1).firewalled(at.hold(15, 25))));
   }
 
-  /** The wait keeps other faults away from the importer until the goodbye has reached it. */
+  /**
+   * Replaces the printer's instance and waits. The wait keeps other faults away from the importer
+   * until the goodbye has reached it.
+   */
   private static void newPrinter(Scene at) throws IOException {
     at.testbed().applicationsOf(at.testbed().printer()).redeploy();
     at.hold(3, 3).run();
@@ -319,7 +331,10 @@ enum Fault {
         .disturb(servers -> Machine.allStopped(servers.subList(0, count), "KILL", at.hold(0, 25)));
   }
 
-  /** No member registers the external service again, so its owner replaces it. */
+  /**
+   * Restarts the Consul servers without their data. No member re-registers the external service, so
+   * its owner has to redeploy it.
+   */
   private static void consulDataLost(Scene at) throws IOException {
     Testbed testbed = at.testbed();
     testbed

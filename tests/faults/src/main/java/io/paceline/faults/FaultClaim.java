@@ -6,7 +6,8 @@ import java.util.stream.Stream;
 
 /**
  * A testbed resource that a fault needs exclusively. Faults can overlap unless they claim the same
- * resource: a member can be killed while it is partitioned, but not while it is paused.
+ * resource. For example, a member can be killed while it is partitioned, but not while it is
+ * paused.
  */
 enum FaultClaim {
   PROCESS,

@@ -45,7 +45,10 @@ public final class FaultInjection implements Callable<Integer> {
   /** CPU starvation is recorded a few seconds late, so the newest answers cannot be checked yet. */
   private static final Duration JUDGING_DELAY = Duration.ofSeconds(5);
 
-  /** Long enough for every client to ask twice after the last bound of the sixth guarantee. */
+  /**
+   * The minimum run time after the last fault. It lets every client query twice after the last
+   * deadline of guarantee 6.
+   */
   private static final long AFTER_HEAL_MILLIS_MIN = Bounds.RECOVERY_MILLIS + 5_000;
 
   /** The startup timeout. It is generous because six JVMs start at once on a possibly busy host. */

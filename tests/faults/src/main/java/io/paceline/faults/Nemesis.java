@@ -12,13 +12,14 @@ import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Injects the faults of a {@link Plan}, each on a thread of its own. So the faults of a round may
- * end in any order, and one that waits for its partner's victim cannot block that partner.
+ * Injects the faults of a {@link Plan}, each on a thread of its own. The faults of a round may
+ * therefore end in any order, and a fault that waits for another fault's target cannot block that
+ * other fault.
  *
  * @param run ends all waits early when it is cancelled
  */
 record Nemesis(Testbed testbed, Recorder recorder, Coverage coverage, Background run) {
-  /** Returns when all faults of the round have ended. */
+  /** Injects the faults of a round, and returns when all of them have ended. */
   void play(Round round) {
     if (run.sleep(round.rest())) {
       CompletableFuture.allOf(

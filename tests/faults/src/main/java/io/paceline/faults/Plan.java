@@ -34,9 +34,9 @@ final class Plan {
   /**
    * One fault of a round.
    *
-   * @param delay from the start of the round
-   * @param extension how much longer than usual it lasts
-   * @param seed decides its own random choices
+   * @param delay the time from the start of the round to the fault
+   * @param extension how much longer than usual the fault lasts
+   * @param seed the seed for the fault's random choices
    */
   record Strike(
       Fault fault,
@@ -67,9 +67,9 @@ final class Plan {
   private int rounds;
 
   /**
-   * Creates the plan of a seed.
+   * Creates the plan for a seed.
    *
-   * @param selected the faults to use, or none for all that the modes allow
+   * @param selected the faults to use, or an empty set to use all faults that the modes allow
    * @throws IllegalArgumentException if the modes do not allow a selected fault
    */
   Plan(long seed, Set<Fault> selected, Set<Mode> modes) {

@@ -69,8 +69,8 @@ final class Scene {
   }
 
   /**
-   * Returns a step that waits for a random time, or until the run ends. The first of these waits
-   * also lasts for the extension that the plan has given the fault.
+   * Returns a step that waits for a random time, or until the run ends. The first of these waits is
+   * lengthened by the extension that the plan has given the fault.
    */
   Machine.Step hold(int secondsMin, int secondsMax) {
     Duration time = Duration.ofMillis(between(secondsMin * 1000, secondsMax * 1000));

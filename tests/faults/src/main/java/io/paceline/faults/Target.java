@@ -32,7 +32,7 @@ enum Target {
   BERLINS_AGENT,
   BERLINS_GATEWAYS;
 
-  /** Returns the groups of members that the fault can target, which may be none. */
+  /** Returns the groups of members that the fault can target. The list may be empty. */
   List<List<Role>> choices(String datacenter, Set<Mode> modes) {
     boolean isBerlin = datacenter.equals(Testbed.BERLIN);
     boolean isSeedMortal = isBerlin && !modes.contains(Mode.ONE_DATACENTER);

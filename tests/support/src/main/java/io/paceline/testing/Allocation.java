@@ -16,8 +16,8 @@ public final class Allocation {
   /**
    * Runs code that must not allocate more than this many bytes.
    *
-   * @throws AssertionError if every attempt exceeds the limit; it is repeated because class loading
-   *     and fuzzer instrumentation also allocate
+   * @throws AssertionError if every attempt exceeds the limit. The code is retried because class
+   *     loading and fuzzer instrumentation also allocate
    */
   public static <T extends @Nullable Object> T within(long bytesMax, Callable<T> code)
       throws Exception {

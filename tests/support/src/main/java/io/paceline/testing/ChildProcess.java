@@ -61,8 +61,8 @@ public final class ChildProcess {
   }
 
   /**
-   * Starts a program that appends to the log by itself. The log gets its standard error, and also
-   * its standard output unless the command redirects that.
+   * Starts a program whose output is appended directly to the log. The log receives standard error,
+   * and also standard output unless the command redirects it.
    */
   public static ChildProcess start(ProcessBuilder command, Path log) throws IOException {
     Redirect toLog = Redirect.appendTo(log.toFile());
@@ -73,17 +73,21 @@ public final class ChildProcess {
   }
 
   /**
-   * Starts a program whose output is read as it arrives, for measurements. The log gets a timestamp
-   * on each line, and notes of the starts and the signals.
+   * Starts a program whose output is read as it arrives, for measurements. Each log line is
+   * timestamped, and starts and signals are also logged.
    *
-   * @param reader gets each line on another thread, and returns true to keep it out of the log
+   * @param reader gets each line on another thread, and returns true to keep the line out of the
+   *     log
    */
   public static ChildProcess start(ProcessBuilder command, Path log, Predicate<String> reader)
       throws IOException {
     return new ChildProcess(command.redirectErrorStream(true), log, reader);
   }
 
-  /** Returns the command of a JVM that uses little CPU time, as a list that may be extended. */
+  /**
+   * Returns the command line for a JVM tuned to use little CPU time. The caller may append to the
+   * list.
+   */
   public static List<String> java(String... arguments) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -164,13 +168,16 @@ public final class ChildProcess {
     return run.process.isAlive();
   }
 
-  /** Waits until the process has printed a text since its latest start, and returns this object. */
+  /**
+   * Waits until the process has printed the given text since its latest start, and returns this
+   * object.
+   */
   public ChildProcess awaitOutput(String text) {
     await('"' + text + '"', () -> output().indexOf(text, run.logOffset) >= 0);
     return this;
   }
 
-  /** Waits until a condition holds. It fails at once if the process ends before that. */
+  /** Waits until a condition holds. Fails immediately if the process exits first. */
   public void await(String what, Condition condition) {
     long deadline = System.nanoTime() + WAIT_MAX.toNanos();
     // The last output of a process may be what the condition waits for.

@@ -7,14 +7,14 @@ interface ConsulHost {
   /** Returns the host and port of the HTTP API. */
   String http();
 
-  /** The address at which other agents join its LAN pool. */
+  /** Returns the address that other agents use to join this agent's LAN pool. */
   String gossip();
 
   boolean isRunning();
 
   String log();
 
-  /** Freezes it until it is resumed, which looks like a machine crash. */
+  /** Suspends Consul until it is resumed. To its peers, this looks like a machine crash. */
   void pause() throws IOException;
 
   void resume() throws IOException;
@@ -22,6 +22,6 @@ interface ConsulHost {
   /** Kills Consul immediately, as SIGKILL does. */
   void kill();
 
-  /** Stops it and cleans up. */
+  /** Stops Consul and cleans up. */
   void close();
 }

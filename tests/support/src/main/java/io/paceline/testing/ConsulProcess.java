@@ -17,13 +17,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A real Consul: a server in development mode, a cluster of servers with data directories, or a
- * client agent. It runs as a process on free loopback ports (see {@link RealProgram}). If {@code
- * -Dpaceline.consul.image} names an image, servers run in the developer's Docker instead, and only
- * their HTTP API is reachable.
+ * A real Consul agent or cluster: a server in development mode, a cluster of servers with data
+ * directories, or a client agent. It runs as a process on free loopback ports (see {@link
+ * RealProgram}). If {@code -Dpaceline.consul.image} names an image, servers run in the developer's
+ * Docker instead, and only their HTTP API is reachable.
  *
- * <p>Development mode keeps everything in memory and gossips with very short timers: for timing
- * tests, use a cluster.
+ * <p>Development mode keeps everything in memory and gossips with very short timers, so use a
+ * cluster for timing tests.
  */
 public final class ConsulProcess implements AutoCloseable {
   private static final Duration UP_MAX = Duration.ofSeconds(60);
@@ -45,7 +45,7 @@ public final class ConsulProcess implements AutoCloseable {
 
   /**
    * Starts a server in development mode and waits until it is ready. A session may be as short as a
-   * second, and the server writes no coordinates into its raft log, so that an idle one writes
+   * second, and the server writes no coordinates into its Raft log, so an idle server writes
    * nothing.
    *
    * @param options additional command-line arguments
@@ -134,7 +134,10 @@ public final class ConsulProcess implements AutoCloseable {
     }
   }
 
-  /** Returns whether it has a leader and has registered itself; its Raft log is idle after that. */
+  /**
+   * Returns whether the agent knows a leader and has registered itself. After that, the Raft log is
+   * idle.
+   */
   private boolean isReady() {
     if (!host.isRunning()) {
       throw new IllegalStateException("Consul has exited");
@@ -193,7 +196,10 @@ public final class ConsulProcess implements AutoCloseable {
     return node;
   }
 
-  /** Host and port for plain HTTP; a process answers at the same port of 127.0.0.2 too. */
+  /**
+   * Returns the host and port for plain HTTP. If Consul runs as a local process, it also listens on
+   * that port at 127.0.0.2.
+   */
   public String http() {
     return host.http();
   }
@@ -221,12 +227,14 @@ public final class ConsulProcess implements AutoCloseable {
     return port(2);
   }
 
-  /** Returns the server RPC port, which the {@code consul} service has in the catalog. */
+  /**
+   * Returns the server RPC port, which the catalog lists as the port of the {@code consul} service.
+   */
   public int serverPort() {
     return port(4);
   }
 
-  /** Returns whether it reports itself as the leader. */
+  /** Returns whether this server reports itself as the leader. */
   public boolean isLeader() throws IOException {
     return get("/v1/agent/self?pretty").contains("\"leader\": \"true\"");
   }
@@ -240,7 +248,7 @@ public final class ConsulProcess implements AutoCloseable {
     return host.log();
   }
 
-  /** Freezes the process until it is resumed, which looks like a machine crash. */
+  /** Suspends the process until it is resumed. To its peers, this looks like a machine crash. */
   public void pause() throws IOException {
     host.pause();
   }

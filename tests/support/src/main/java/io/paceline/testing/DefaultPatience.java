@@ -6,9 +6,9 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestPlan;
 
 /**
- * Lets every {@code await()} wait for a minute. Awaitility's own 10 s are too short on a busy
- * machine, and only a test that fails waits for the whole time. JUnit finds this listener as a
- * service.
+ * Sets the default timeout of {@code await()} to one minute. Awaitility's default of 10 s is too
+ * short on a busy machine, and only a test that fails waits for the whole time. JUnit discovers
+ * this listener through the service loader.
  */
 public final class DefaultPatience implements TestExecutionListener {
   @Override

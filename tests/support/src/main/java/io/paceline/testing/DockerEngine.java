@@ -15,9 +15,9 @@ import org.testcontainers.utility.TestcontainersConfiguration;
 
 /**
  * A Docker engine private to this JVM, used by Testcontainers after the first {@link #require}. Its
- * contents are removed when the JVM ends, even if it is killed. It cannot pull, so images are built
- * from local files. If no engine can run, the calling test is skipped with the reason, as for any
- * {@link RealProgram}.
+ * contents are removed when the JVM ends, even if it is killed. The engine cannot pull images, so
+ * they are built from local files. If no engine can run, the calling test is skipped with the
+ * reason, as for any {@link RealProgram}.
  */
 public final class DockerEngine {
   private static final Duration UP_MAX = Duration.ofSeconds(60);
@@ -38,7 +38,10 @@ public final class DockerEngine {
     }
   }
 
-  /** An image with only this program as its entry point. The program must be statically linked. */
+  /**
+   * Returns an image that contains only this program and uses it as the entry point. The program
+   * must be statically linked.
+   */
   public static ImageFromDockerfile imageOf(RealProgram program) {
     require();
     return new ImageFromDockerfile()

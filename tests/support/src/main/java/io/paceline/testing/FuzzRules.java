@@ -15,7 +15,9 @@ import org.junit.jupiter.api.DynamicTest;
 
 /** The invariants that every decoder must maintain for any input. */
 public final class FuzzRules {
-  /** Bytes allocated per byte that is read or decompressed. */
+  /**
+   * The number of bytes that a decoder may allocate for each byte that it reads or decompresses.
+   */
   private static final long PER_BYTE = 64;
 
   /** A fixed allowance for the initial buffers and the exception. */
@@ -73,8 +75,8 @@ public final class FuzzRules {
   }
 
   /**
-   * Returns a test for each file in {@code src/test/fuzz/NAME}: the inputs that were made from the
-   * test vectors, and those that exposed a bug.
+   * Returns a test for each file in {@code src/test/fuzz/NAME}. The files are inputs derived from
+   * the test vectors, and inputs that exposed a bug.
    */
   public static DynamicNode replay(String name, Consumer<byte[]> target) throws IOException {
     List<DynamicTest> tests = new ArrayList<>();

@@ -21,8 +21,8 @@ public final class GeneratedPage {
   private GeneratedPage() {}
 
   /**
-   * The page must have {@code text} between the lines {@code <!-- generated: REGION -->} and {@code
-   * <!-- end generated -->}. The rest of the page is written by hand.
+   * Asserts that the page contains {@code text} between the lines {@code <!-- generated: REGION
+   * -->} and {@code <!-- end generated -->}. The rest of the page is written by hand.
    */
   public static void assertCurrent(Path page, String region, String text) throws IOException {
     String begin = "<!-- generated: " + region + " -->";
@@ -38,7 +38,7 @@ public final class GeneratedPage {
     compare(page, actual, expected, updateCommand(STACK.getCallerClass()));
   }
 
-  /** The file must be exactly {@code text}. */
+  /** Asserts that the file's content is exactly {@code text}. */
   public static void assertFileIsCurrent(Path file, String text) throws IOException {
     compare(file, Files.readString(file), text, updateCommand(STACK.getCallerClass()));
   }

@@ -13,9 +13,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /**
- * A host made of a network and a mount namespace. It has a loopback interface and an empty {@code
- * /run}, so that system daemons can use their default ports, sockets and PID files. Needs root.
- * Closing it ends its processes, and with them the namespaces. Thread-safe.
+ * A simulated host that consists of a network namespace and a mount namespace. It has a loopback
+ * interface and an empty {@code /run}, so that system daemons can use their default ports, sockets
+ * and PID files. Needs root. Closing the host kills its processes, which removes the namespaces.
+ * Thread-safe.
  */
 public final class IsolatedHost implements AutoCloseable {
   private static final String SETUP =
@@ -34,13 +35,13 @@ public final class IsolatedHost implements AutoCloseable {
   /** Keeps the namespaces alive. */
   private final Process anchor;
 
-  /** One action for each process that was started, which kills it. */
+  /** The actions that kill the started processes, one per process. */
   private final Queue<Runnable> kills = new ConcurrentLinkedQueue<>();
 
   private final AtomicInteger logs = new AtomicInteger();
   private boolean hasBus;
 
-  /** Creates the host, or fails if this machine cannot. */
+  /** Creates the host. Fails if the namespaces cannot be created on this machine. */
   public IsolatedHost() throws IOException {
     String unshare = RealProgram.UNSHARE.path().toString();
     String ip = RealProgram.IP.path().toString();
@@ -54,7 +55,7 @@ public final class IsolatedHost implements AutoCloseable {
     }
   }
 
-  /** The command that runs a class of this JVM's class path in a small JVM. */
+  /** Returns the command that runs a main class in a small JVM, using this JVM's class path. */
   public static String[] java(Class<?> main, String... arguments) {
     List<String> command =
         ChildProcess.java("-Xmx64m", "-cp", System.getProperty("java.class.path"), main.getName());
@@ -72,7 +73,7 @@ public final class IsolatedHost implements AutoCloseable {
     }
   }
 
-  /** Runs {@code ip} with arguments that are separated by spaces; it must succeed. */
+  /** Runs {@code ip} with space-separated arguments. The command must succeed. */
   public void ip(String arguments) throws IOException {
     check("sh", "-c", "\"$0\" " + arguments, RealProgram.IP.path().toString());
   }
@@ -129,18 +130,24 @@ public final class IsolatedHost implements AutoCloseable {
     return start(List.of(command), runDirectory().resolve(logs.getAndIncrement() + ".log"));
   }
 
-  /** Does on this host what {@link ChildProcess#start(ProcessBuilder, Path)} does. */
+  /** Starts a program on this host, as {@link ChildProcess#start(ProcessBuilder, Path)} does. */
   public ChildProcess start(List<String> command, Path log) throws IOException {
     return own(ChildProcess.start(onHost(new ProcessBuilder(command)), log));
   }
 
-  /** Does on this host what {@link ChildProcess#start(ProcessBuilder, Path, Predicate)} does. */
+  /**
+   * Starts a program on this host, as {@link ChildProcess#start(ProcessBuilder, Path, Predicate)}
+   * does.
+   */
   public ChildProcess start(List<String> command, Path log, Predicate<String> reader)
       throws IOException {
     return own(ChildProcess.start(onHost(new ProcessBuilder(command)), log, reader));
   }
 
-  /** Starts a program with the caller's redirections, for a caller that talks to it by pipes. */
+  /**
+   * Starts a program with the builder's redirections, so that the caller can talk to the program
+   * through pipes.
+   */
   public Process start(ProcessBuilder builder) throws IOException {
     Process process = onHost(builder).start();
     CompletableFuture<Process> exit = process.onExit(); // the PID may be reused after exit
@@ -157,7 +164,7 @@ public final class IsolatedHost implements AutoCloseable {
     return program;
   }
 
-  /** Makes a command run on this host. Its working directory is the root. */
+  /** Modifies a command so that it runs on this host, in the root directory. */
   private ProcessBuilder onHost(ProcessBuilder builder) {
     String nsenter = RealProgram.UNSHARE.path().resolveSibling("nsenter").toString();
     List<String> command =

@@ -57,7 +57,10 @@ public final class MarkdownPage {
     return List.copyOf(blocks);
   }
 
-  /** The texts of the blocks of a language directly below a heading. Fails if there is none. */
+  /**
+   * Returns the text of each block in the given language that is directly under the heading. Fails
+   * if there is no such block.
+   */
   public List<String> blocks(String heading, String language) {
     List<String> texts =
         blocks.stream()
@@ -71,7 +74,7 @@ public final class MarkdownPage {
     return texts;
   }
 
-  /** The first of {@link #blocks(String, String)}. */
+  /** Returns the first result of {@link #blocks(String, String)}. */
   public String block(String heading, String language) {
     return blocks(heading, language).get(0);
   }

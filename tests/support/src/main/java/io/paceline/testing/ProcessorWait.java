@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How long the threads of some processes were runnable without running, from Linux's {@code
+ * Measures how long the threads of the given processes waited for a CPU, using Linux's {@code
  * schedstat}. The load average is too coarse for a trial of 15 seconds.
  */
 public final class ProcessorWait {
@@ -20,7 +20,7 @@ public final class ProcessorWait {
   /**
    * Starts measuring.
    *
-   * @param processes their folders in {@code /proc}
+   * @param processes the process directories in {@code /proc}
    */
   public ProcessorWait(List<Path> processes) throws IOException {
     this.processes = processes;

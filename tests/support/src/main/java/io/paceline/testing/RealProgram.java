@@ -9,10 +9,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * An external program used by tests. It is located by its environment variable, then in the
- * directory of {@code .ci/install-peers}. The PATH is searched only if any version will do; the
- * other programs are pinned because tests need features of that version. A test whose program is
- * missing fails. So does a test that lacks {@link Interop}, even if the program is installed.
+ * An external program used by tests. It is located through its environment variable, or otherwise
+ * in the install directory of {@code .ci/install-peers}. The PATH is searched only if any version
+ * will do; the other programs are pinned because tests need features of that version. A test whose
+ * program is missing fails. So does a test that lacks {@link Interop}, even if the program is
+ * installed.
  */
 public enum RealProgram {
   // the versions are those of .ci/install-peers
@@ -20,10 +21,10 @@ public enum RealProgram {
   SERF_OLD("serf", "0.9.4", "SERF_OLD_BIN"),
   CONSUL("consul", "1.14.11", "CONSUL_BIN"),
   CONSUL_TEMPLATE("consul-template", "0.41.1", "CONSUL_TEMPLATE_BIN"),
-  /** An open-source version; 1.7 and later are not. */
+  /** Nomad, pinned to an open-source version. Versions 1.7 and later are not open source. */
   NOMAD("nomad", "1.6.3", "NOMAD_BIN"),
   TRAEFIK("traefik", "3.7.1", "TRAEFIK_BIN"),
-  /** A bare member of the library that serf is built on; the program is in {@code tests/peers}. */
+  /** A plain memberlist member, without Serf. The program is in {@code tests/peers}. */
   MEMBERLIST("memberlist", "0.5.2", "MEMBERLIST_BIN"),
   DIG("dig", "any", "DIG_BIN"),
   DNSMASQ("dnsmasq", "any", "DNSMASQ_BIN"),
@@ -38,7 +39,8 @@ public enum RealProgram {
   PYTHON_CLIENTS("python-clients", "1", "PYTHON_CLIENTS_BIN"),
   PROMTOOL("promtool", "any", "PROMTOOL_BIN"),
   /**
-   * Built with the service discovery mechanisms that Paceline supports; Debian's lacks Consul's.
+   * Prometheus, built with the service discovery mechanisms that Paceline supports. The Debian
+   * build lacks Consul discovery.
    */
   PROMETHEUS("prometheus", "3.12.0", "PROMETHEUS_BIN"),
   OPENSSL("openssl", "any", "OPENSSL_BIN"),
@@ -46,7 +48,7 @@ public enum RealProgram {
   CURL("curl", "any", "CURL_BIN"),
   CHROMIUM("chromium", "any", "CHROMIUM_BIN"),
   CHROMEDRIVER("chromedriver", "any", "CHROMEDRIVER_BIN"),
-  /** The JDK finds fonts through its library, and needs one to draw a chart. */
+  /** Fontconfig, which the JDK uses to find the fonts that it needs to draw a chart. */
   FONTCONFIG("fc-list", "any", "FC_LIST_BIN"),
   UNSHARE("unshare", "any", "UNSHARE_BIN"),
   IP("ip", "any", "IP_BIN"),
@@ -56,15 +58,15 @@ public enum RealProgram {
   AVAHI("avahi-daemon", "any", "AVAHI_BIN"),
   AVAHI_BROWSE("avahi-browse", "any", "AVAHI_BROWSE_BIN"),
   DBUS("dbus-daemon", "any", "DBUS_BIN"),
-  /** Tests use it by way of {@link SystemdResolved}. */
+  /** The systemd resolver, which tests use through {@link SystemdResolved}. */
   SYSTEMD_RESOLVED("systemd-resolved", "any", "SYSTEMD_RESOLVED_BIN"),
-  /** Tests use it by way of {@link DockerEngine}. */
+  /** The Docker daemon, which tests use through {@link DockerEngine}. */
   DOCKERD("dockerd", "any", "DOCKERD_BIN"),
   /** A tar file with the root file system of a JDK base image. */
   JDK_ROOT("jdk-root", "17.4", "JDK_ROOT"),
   /** The home directory of JDK 25. */
   JDK_25("jdk", "25", "JDK_25_DIR"),
-  /** Makes the launcher smaller. */
+  /** The tool that strips symbols to make the launcher smaller. */
   STRIP("strip", "any", "STRIP_BIN"),
   KUBERNETES_VALIDATE("kubernetes-validate", "1.37.0", "KUBERNETES_VALIDATE_BIN"),
   HELM("helm", "4.2.0", "HELM_BIN"),
@@ -98,12 +100,15 @@ public enum RealProgram {
     return find().orElseThrow(() -> new AssertionError(problem));
   }
 
-  /** Returns whether it is installed, for tests that have a fallback. */
+  /** Returns whether the program is installed, for tests that have a fallback. */
   public boolean isHere() {
     return find().isPresent();
   }
 
-  /** An explicitly configured path has no fallback, which would test a different program. */
+  /**
+   * Locates the program. An explicitly configured path has no fallback, because falling back would
+   * test a different program.
+   */
   private Optional<Path> find() {
     String named = System.getenv(variable);
     List<Path> places = named != null ? List.of(Path.of(named)) : candidates();

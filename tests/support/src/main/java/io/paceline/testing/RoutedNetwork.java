@@ -7,15 +7,16 @@ import java.util.stream.Collectors;
 
 /**
  * Hosts in network namespaces, joined by a router. As in a cloud, the router drops the packets of a
- * lost host without an ICMP error, so its address stops responding. Needs root. Only the rules may
- * be changed by several threads.
+ * lost host without an ICMP error, so that host's address stops responding. Needs root. Only the
+ * methods that change rules are thread-safe.
  */
 public final class RoutedNetwork implements AutoCloseable {
   /**
    * A host with its own /24 subnet.
    *
    * @param link the name of its interface
-   * @param subnet the first three bytes of its addresses; the router has the address 1
+   * @param subnet the first three bytes of its addresses; the router has the address that ends in
+   *     .1
    */
   public record Host(IsolatedHost namespace, String link, String subnet) {
     /** Returns the address with which the host was created. */
@@ -23,7 +24,7 @@ public final class RoutedNetwork implements AutoCloseable {
       return subnet + ".2";
     }
 
-    /** Gives the host an address of its subnet, and its default route. */
+    /** Assigns the host an address in its subnet, and sets the default route. */
     public void configure(String address) throws IOException {
       namespace.ip("address add " + address + "/24 dev " + link);
       namespace.ip("route add default via " + subnet + ".1");
@@ -48,12 +49,12 @@ public final class RoutedNetwork implements AutoCloseable {
     return host;
   }
 
-  /** Returns the router, which every packet between two hosts passes once. */
+  /** Returns the router. Every packet between two hosts passes through it once. */
   public IsolatedHost router() {
     return router;
   }
 
-  /** Returns the rules that drop all packets of a host. */
+  /** Returns the rules that drop all packets to and from a host. */
   public static List<String> silence(Host host) {
     return List.of("to " + host.address(), "from " + host.address());
   }
@@ -73,7 +74,7 @@ public final class RoutedNetwork implements AutoCloseable {
     change("del", rules);
   }
 
-  /** One process applies all rules, so that they take effect together. */
+  /** Applies the rule changes in a single process, so that they take effect together. */
   private void change(String verb, List<String> rules) throws IOException {
     if (!rules.isEmpty()) {
       String batch =

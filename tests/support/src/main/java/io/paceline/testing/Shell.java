@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Runs commands as a user types them in the repository root, and kills them when closed. */
+/**
+ * Runs commands as if a user had typed them in the repository root. Closing the shell kills the
+ * commands.
+ */
 public final class Shell implements AutoCloseable {
   /** The JDK that runs this test, regardless of the PATH. */
   private static final Path JAVA_BIN = Path.of(System.getProperty("java.home"), "bin");
@@ -45,7 +48,7 @@ public final class Shell implements AutoCloseable {
   private final Map<String, String> environment;
   private final List<Process> processes = new ArrayList<>();
 
-  /** The output of commands is stored in the directory. */
+  /** Creates a shell that stores command output in the given directory. */
   public Shell(Path directory, Map<String, String> environment) {
     this.directory = directory;
     this.environment = environment;

@@ -1,8 +1,8 @@
 package io.paceline.testing;
 
 /**
- * The suites of tests. Maven selects the tests of a suite by their tags, and names the suite in the
- * system property {@code paceline.suite}. Without that property, as in an IDE, all of them run.
+ * The test suites. Maven selects the tests of a suite by their tags, and names the suite in the
+ * system property {@code paceline.suite}. Without that property, as in an IDE, all suites run.
  */
 public enum Suite {
   /** {@code mvn verify}: needs only a JDK and 127.0.0.1. */
@@ -11,7 +11,10 @@ public enum Suite {
   /** {@code .ci/interop}: needs Linux, root and real programs, and fails if one is missing. */
   INTEROP,
 
-  /** {@code .ci/extended}: has the same needs, and is too slow to run for every change. */
+  /**
+   * {@code .ci/extended}: has the same requirements as the interop suite, and is too slow to run
+   * for every change.
+   */
   EXTENDED;
 
   private static final String RUNNING = System.getProperty("paceline.suite", "all");

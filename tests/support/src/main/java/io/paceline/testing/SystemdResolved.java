@@ -11,11 +11,14 @@ import java.util.List;
 import org.awaitility.Awaitility;
 
 /**
- * The real systemd-resolved as the resolver of an {@link IsolatedHost}, with its stub at
- * 127.0.0.53. It ends with that host.
+ * Runs the real systemd-resolved as the resolver of an {@link IsolatedHost}, with its stub at
+ * 127.0.0.53. The daemon exits when the host is closed.
  */
 public final class SystemdResolved {
-  /** The daemon switches to this user, which exists only if its package is installed. */
+  /**
+   * The host's user database. It includes the user that the daemon switches to, which otherwise
+   * exists only if the daemon's package is installed.
+   */
   private static final String USERS =
       "root:x:0:0::/root:/bin/sh\nsystemd-resolve:x:64999:64999::/:/bin/false\n";
 
@@ -51,7 +54,7 @@ public final class SystemdResolved {
     return resolved;
   }
 
-  /** The output of {@code resolvectl}. */
+  /** Runs {@code resolvectl} and returns its output. */
   public String resolvectl(String... arguments) throws IOException {
     List<String> command = new ArrayList<>(List.of(arguments));
     command.add(0, RealProgram.SYSTEMD_RESOLVED.path().resolveSibling("resolvectl").toString());

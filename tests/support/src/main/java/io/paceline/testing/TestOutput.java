@@ -17,16 +17,19 @@ import org.junit.platform.launcher.TestIdentifier;
 
 /**
  * Prints one line for each test class, and the reason for each skipped test. What a class writes to
- * standard output and standard error is in {@code target/test-output/CLASS.txt}; if one of its
- * tests fails, the end of that file is printed, too. JUnit finds this listener as a service. It
- * does nothing outside Maven.
+ * standard output and standard error goes to {@code target/test-output/CLASS.txt}; if one of its
+ * tests fails, the end of that file is printed, too. JUnit discovers this listener through the
+ * service loader. The listener does nothing outside Maven.
  */
 public final class TestOutput implements TestExecutionListener {
   private static final int LINES_OF_A_FAILURE = 200;
 
   private @Nullable ClassRun running;
 
-  /** Maven names the module's folder; an IDE does not, and shows the output of each test. */
+  /**
+   * Returns whether Maven is running the tests. Maven sets the module's base directory. An IDE does
+   * not, and it shows each test's output itself.
+   */
   private static boolean isMaven() {
     return System.getProperty("basedir") != null;
   }
@@ -60,9 +63,11 @@ public final class TestOutput implements TestExecutionListener {
     }
   }
 
-  /** The run of one top-level class. Its output goes to a file from construction to the end. */
+  /**
+   * The run of one top-level class. Its output goes to a file from construction until the run ends.
+   */
   private static final class ClassRun {
-    /** A long reason for a skipped test would flood the console. */
+    /** The maximum length of a skip reason, so that long reasons do not flood the console. */
     private static final int REASON_MAX = 300;
 
     final List<String> skipped = new ArrayList<>();

@@ -8,8 +8,9 @@ import java.util.function.LongSupplier;
 
 /**
  * The event loop of a test that drives engines in one thread. Time jumps to the next scheduled
- * action or to the engines' next deadline. At the same instant, actions run in the order of their
- * scheduling and before the engines' timers, as a real driver reads its sockets first.
+ * action or to the engines' next deadline. At the same instant, actions run in the order in which
+ * they were scheduled. They run before the engines' timers, just as a real driver reads its sockets
+ * first.
  */
 public final class VirtualTime {
   private record Event(long atNanos, long order, Runnable action) {}
@@ -24,7 +25,7 @@ public final class VirtualTime {
   /**
    * Creates a clock that advances only when it is run.
    *
-   * @param nextDeadline returns when the first timer of any engine is due, or {@link
+   * @param nextDeadline supplies the time at which the first timer of any engine is due, or {@link
    *     Long#MAX_VALUE}
    * @param onDeadline runs all timers that are due
    */

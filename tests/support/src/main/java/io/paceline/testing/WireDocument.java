@@ -6,7 +6,7 @@ package io.paceline.testing;
 public final class WireDocument {
   private WireDocument() {}
 
-  /** The hex digits of the block below a heading, without its comments. */
+  /** Returns the hex digits in the code block under a heading, with comments removed. */
   public static String example(String heading) {
     return MarkdownPage.read("docs/reference/wire.md")
         .block(heading, "text")

@@ -11,7 +11,10 @@ import java.util.ArrayDeque;
  * pass immediately. Not thread-safe.
  */
 final class Backlog {
-  /** The assumed time to read a message. At zero, even a 1 ms break would clear any backlog. */
+  /**
+   * The assumed time to read a message. If it were zero, even a 1 ms gap between anomalies would
+   * clear any backlog.
+   */
   private static final long READ_NANOS = 100_000;
 
   private final Simulation simulation;
@@ -47,7 +50,7 @@ final class Backlog {
     read();
   }
 
-  /** Whether the process hangs in a send, so that its timers do not run. */
+  /** Returns whether the process is blocked in a send, which keeps its timers from running. */
   boolean isBlocked() {
     return blocked;
   }

@@ -14,7 +14,7 @@ import java.util.List;
 
 /**
  * Encodes and decodes each message. Verifies that the round trip preserves it and that datagrams
- * stay within their budget. Streams arrive in pieces.
+ * stay within their budget. Stream data is delivered in fragments.
  */
 final class CodecWire implements Wire {
   private static final int CHECKSUM_BYTES = 5;

@@ -15,7 +15,7 @@ interface Engines {
   /**
    * Creates an engine for the node.
    *
-   * @param lastEpoch the catalog's epoch in the node's previous run, 0 if it was not persisted
+   * @param lastEpoch the catalog's epoch in the node's previous run, or 0 if it was not persisted
    */
   GossipEngine create(
       Simulation simulation, VirtualNode node, long lastEpoch, SeededRandom random, Outbox outbox);
@@ -25,7 +25,7 @@ interface Engines {
     engine.start(nowNanos);
   }
 
-  /** The engine that runs in production, unchanged. */
+  /** Creates the unmodified production engine. */
   static GossipEngine production(
       Simulation simulation, VirtualNode node, long lastEpoch, SeededRandom random, Outbox outbox) {
     return layered(simulation, config(simulation, node, lastEpoch).build(), random, outbox);

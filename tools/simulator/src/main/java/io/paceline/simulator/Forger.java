@@ -66,7 +66,7 @@ public final class Forger {
     return other == node;
   }
 
-  /** The kinds of messages that it has recorded, and can therefore forge. */
+  /** Returns the message kinds that the forger has recorded and can therefore forge. */
   public Set<String> kinds() {
     return Set.copyOf(recordings.keySet());
   }
@@ -120,7 +120,9 @@ public final class Forger {
         });
   }
 
-  /** The forgery as its receiver decodes it; empty if it would not get past the codec. */
+  /**
+   * Returns the forged message as its receiver would decode it, or empty if the codec rejects it.
+   */
   private Optional<Message> falsify(Message message) {
     try {
       Message forged = fields.falsify(message);

@@ -1,6 +1,9 @@
 package io.paceline.simulator;
 
-/** An invariant of the protocol was violated. The message names it, the time and the node. */
+/**
+ * Thrown when a protocol invariant is violated. The message names the invariant, the time and the
+ * node.
+ */
 public final class InvariantViolation extends AssertionError {
   private static final long serialVersionUID = 1L;
 

@@ -5,8 +5,7 @@ import java.time.Duration;
 /**
  * How the virtual network treats packets without injected faults.
  *
- * @param delayMin every packet takes at least this long, plus up to as much again depending on the
- *     link
+ * @param delayMin the minimum packet delay. Each link's base delay is one to two times this value
  * @param delayMean the mean of the additional delay, exponentially distributed
  * @param loss probability that a packet is lost
  * @param duplication probability that a packet arrives twice

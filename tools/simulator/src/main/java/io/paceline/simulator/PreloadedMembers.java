@@ -15,11 +15,11 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * Starts engines that know the members of a converged cluster, without verifying, broadcasting or
- * reporting them. It holds the immutable index of each layer, so all engines share one copy, and
- * each pays only for its later changes (ADR 51).
+ * Starts engines that already know the members of a converged cluster. The engines do not verify,
+ * broadcast or report these members. All engines share one copy of each layer's immutable index, so
+ * an engine needs memory only for its own later changes (ADR 51).
  *
- * <p>The production engine has no such start, so this class writes to its private fields.
+ * <p>The production engine cannot be started this way, so this class writes to its private fields.
  */
 final class PreloadedMembers {
   /** Marks the end of an ordered list of slots in the member table. */
@@ -36,7 +36,7 @@ final class PreloadedMembers {
   /**
    * Creates the shared state.
    *
-   * @param members alive Paceline members with distinct names, including the engines' own
+   * @param members alive Paceline members with distinct names, including each engine's local member
    * @param tags the decoded metadata, which is the same for all members
    */
   PreloadedMembers(List<SwimMember> members, Map<String, String> tags) {
@@ -56,7 +56,7 @@ final class PreloadedMembers {
     }
   }
 
-  /** Starts a {@link LayeredEngine}, and adds the members between the two steps of its start. */
+  /** Starts a {@link LayeredEngine}, and adds the members between the two startup steps. */
   void start(GossipEngine layered, long nowNanos) {
     Internals engine = new Internals(layered);
     engine.call("startCatalog", nowNanos);

@@ -13,7 +13,10 @@ public final class SeededRandom implements RandomGenerator {
   private static final long GOLDEN_GAMMA = 0x9e3779b97f4a7c15L;
   private static final int QUANTILES = 4096;
 
-  /** Exponential quantiles in steps of 1/4096; StrictMath, since Math.log may differ by a bit. */
+  /**
+   * Exponential quantiles in steps of 1/4096. They are computed with StrictMath, because the last
+   * bit of Math.log can vary between JVMs.
+   */
   private static final double[] EXPONENTIAL = exponentialQuantiles();
 
   private long state;

@@ -20,9 +20,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Many nodes with the production engine, a virtual network and a virtual time that jumps from event
- * to event. All randomness comes from the seed: the same seed and the same calls give the same run
- * on every JVM. Not thread-safe, but separate simulations may run in parallel.
+ * Runs many production engines on a virtual network. Virtual time jumps from event to event. All
+ * randomness comes from the seed, so the same seed and the same calls give the same run on every
+ * JVM. Not thread-safe, but separate simulations may run in parallel.
  */
 public final class Simulation {
   /** The time it takes to resolve a seed's hostname. */
@@ -168,10 +168,10 @@ public final class Simulation {
   }
 
   /**
-   * Sets the addresses of a DNS name, which may differ from node to node, as cached records do. The
-   * name and the address of each node can be resolved without this.
+   * Sets the addresses that a DNS name resolves to. The result may differ between nodes, as it does
+   * with cached records. Node names and addresses resolve without any setup.
    *
-   * @param listed gets the node that resolves the name
+   * @param listed maps the querying node to the nodes that the name resolves to
    */
   public void dns(String name, Function<VirtualNode, List<VirtualNode>> listed) {
     dns.put(name, listed);
@@ -243,9 +243,9 @@ public final class Simulation {
   }
 
   /**
-   * Runs until the condition holds, which is evaluated whenever some node's view changed.
+   * Runs until the condition holds. The condition is evaluated whenever a node's view changes.
    *
-   * @return false if it did not hold within the bound
+   * @return false if the condition did not hold within the bound
    */
   public boolean runUntil(BooleanSupplier condition, Duration bound) {
     long end = nowNanos + bound.toNanos();
@@ -334,7 +334,7 @@ public final class Simulation {
     return options.checks() == SimulationOptions.Checks.EVENTS;
   }
 
-  /** The invariant violation to throw for a node. */
+  /** Creates an invariant violation for the given node. */
   public InvariantViolation broken(VirtualNode node, String what) {
     return new InvariantViolation(
         "at " + Trace.seconds(nowNanos) + ": " + node.name() + ": " + what);

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param swim every node's configuration
  * @param network how packets travel
- * @param wire whether they travel as records or as bytes
+ * @param wire whether packets travel as records or as bytes
  * @param checks how often the checkers run
  * @param clockDriftPpm the maximum clock drift, in parts per million
  * @param dataDirectories whether nodes remember the epoch of their catalog across restarts

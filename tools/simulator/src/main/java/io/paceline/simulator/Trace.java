@@ -64,7 +64,9 @@ final class Trace {
     line(atNanos, text);
   }
 
-  /** An engine's output. It is printed but not hashed, because the inputs determine it. */
+  /**
+   * Logs an engine's output. The output is printed but not hashed, because the inputs determine it.
+   */
   void log(long atNanos, VirtualNode node, Object text) {
     if (lines != null) {
       line(atNanos, node.name() + " " + text);

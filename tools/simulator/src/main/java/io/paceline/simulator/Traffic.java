@@ -38,7 +38,10 @@ public final class Traffic {
     return attach(simulation, new Traffic(senders, false));
   }
 
-  /** Counts the bytes after the compression that members apply by default. That is much slower. */
+  /**
+   * Starts counting traffic after the default compression, which is much slower than counting
+   * uncompressed traffic.
+   */
   public static Traffic compressed(Simulation simulation, Predicate<VirtualNode> senders) {
     return attach(simulation, new Traffic(senders, true));
   }

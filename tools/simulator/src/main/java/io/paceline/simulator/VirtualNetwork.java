@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Every link between the nodes: delays, loses, duplicates and reorders packets, carries streams,
- * and enforces partitions. Not thread-safe.
+ * Simulates the links between the nodes. The network delays, drops, duplicates and reorders
+ * packets, carries streams, and enforces partitions. Not thread-safe.
  *
  * <p>Every link has its own minimum delay, fixed by the seed, so that some pairs are always closer
- * than others. Streams never lose or reorder: a lost segment costs them time, as with TCP.
+ * than others. Streams never lose or reorder data. As with TCP, a lost segment only causes a delay.
  */
 final class VirtualNetwork {
   private static final long REORDER_FACTOR = 10;
@@ -75,7 +75,7 @@ final class VirtualNetwork {
     byAddress.put(node.address(), node);
   }
 
-  /** Sends one packet: it arrives once, twice, late or never. */
+  /** Sends one packet, which may be delayed, duplicated or lost. */
   void send(VirtualNode from, PeerAddress address, List<Message> parts, boolean checksum) {
     meters.forEach(meter -> meter.onPacket(from, parts));
     VirtualNode to = byAddress.get(address);

@@ -142,7 +142,7 @@ public final class VirtualNode {
     return process().engine().blockedPeers(transport);
   }
 
-  /** Every instance whose registration this node accepted and that was not deregistered. */
+  /** Returns the instances that are currently registered on this node. */
   public Collection<ServiceInstance> services() {
     return process().services();
   }
@@ -237,7 +237,7 @@ public final class VirtualNode {
     rejectsStreams = value;
   }
 
-  /** Pauses its process. Input is queued until the socket buffer is full. */
+  /** Pauses the node's process. Input is queued until the socket buffer is full. */
   public void pause() {
     if (runState == RunState.UP) {
       simulation.note(name + " pauses");
@@ -245,7 +245,7 @@ public final class VirtualNode {
     }
   }
 
-  /** Resumes its process, which first reads the queued input. */
+  /** Resumes the node's process, which first reads the queued input. */
   public void resume() {
     if (runState != RunState.PAUSED) {
       return;
@@ -295,7 +295,7 @@ public final class VirtualNode {
     }
   }
 
-  /** The epoch of its previous run, 0 if it was not persisted. */
+  /** Returns the epoch of the node's previous run, or 0 if the epoch was not persisted. */
   long lastEpoch() {
     return lastEpoch;
   }

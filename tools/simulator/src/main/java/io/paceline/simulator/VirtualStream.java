@@ -183,7 +183,9 @@ final class VirtualStream {
     }
   }
 
-  /** A node crashed. Its peer is notified only if the host is still running. */
+  /**
+   * Handles a node's crash. The peer is notified only if the crashed node's host is still running.
+   */
   void crashed(VirtualNode node, boolean systemAnswers) {
     End other = node == opener.node ? acceptor : opener;
     if (other != null && systemAnswers) {
@@ -197,7 +199,7 @@ final class VirtualStream {
     return opener.kept && end != null && end.kept;
   }
 
-  /** A middlebox or an attacker resets the connection at both ends. */
+  /** Resets the connection at both ends, as a middlebox or an attacker would. */
   void reset() {
     end(CloseReason.IO_ERROR);
   }

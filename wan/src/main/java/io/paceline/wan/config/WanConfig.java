@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A node's WAN settings. Immutable. A member that only imports needs none of this. The name of the
- * datacenter is the member's {@code dc} tag, by default {@code dc1}.
+ * A node's WAN settings. Immutable. A member that only imports needs none of these settings. The
+ * name of the datacenter is the member's {@code dc} tag, by default {@code dc1}.
  *
  * <p>The listed datacenters, join addresses and exports apply to the whole datacenter. They are
- * announced in the member's tags, and count towards their 512 bytes.
+ * announced in the member's tags, and count toward the 512-byte limit on tags.
  */
 @AutoValue
 public abstract class WanConfig {
@@ -70,15 +70,15 @@ public abstract class WanConfig {
 
   /**
    * Returns the datacenters that this one links to; all others are refused. The list may include
-   * the local datacenter. A candidate needs it, and other members ignore it.
+   * the local datacenter. A candidate needs this list, and other members ignore it.
    */
   public abstract List<String> datacenters();
 
   /**
-   * Returns the address of the WAN port. Members dial it at the node's gossip IP address, so it
-   * must have that IP address or a wildcard. Default: port 8302 of the gossip address, or of all
-   * addresses if {@code GossipConfig.Builder.network} is set. On loopback, a free port is used if
-   * 8302 is taken.
+   * Returns the address of the WAN port. Members dial this port at the node's gossip IP address, so
+   * the port must be bound to that IP address or a wildcard. Default: port 8302 of the gossip
+   * address, or of all addresses if {@code GossipConfig.Builder.network} is set. On loopback, a
+   * free port is used if 8302 is taken.
    */
   public abstract Optional<InetSocketAddress> bind();
 
@@ -105,8 +105,8 @@ public abstract class WanConfig {
   /**
    * Returns the services that other datacenters may import: {@code web}, {@code web-*}, {@code *}
    * or {@code tag:public}. With a suffix, as in {@code web@berlin}, a pattern applies to that
-   * datacenter only. Patterns add up, and instances with {@link WanConfig#EXPORT_TAG} are exported
-   * to all datacenters.
+   * datacenter only. Patterns are cumulative, and instances with {@link WanConfig#EXPORT_TAG} are
+   * exported to all datacenters.
    */
   public abstract List<String> exports();
 
@@ -123,14 +123,15 @@ public abstract class WanConfig {
 
   /**
    * Returns how long the instances of an unreachable datacenter are still returned, from 5 seconds
-   * to 30 days. Default: the setting of the member's gateway, else 15 minutes.
+   * to 30 days. Default: the setting of the member's gateway, or 15 minutes if the gateway has
+   * none.
    */
   public abstract Optional<Duration> staleTime();
 
   /**
-   * Returns the only datacenters to fail over to, in order. Others can still be read by their
-   * names. Default: the setting of the member's gateway, or else all datacenters, ordered by round
-   * trip.
+   * Returns the only datacenters to fail over to, in order. Other datacenters can still be queried
+   * by name. Default: the setting of the member's gateway, or else all datacenters, ordered by
+   * round-trip time.
    */
   public abstract List<String> failoverOrder();
 
@@ -141,15 +142,17 @@ public abstract class WanConfig {
   public abstract boolean externalSource();
 
   /**
-   * Returns the CA file for mutual TLS, which is required beyond loopback. All three files are in
-   * PEM format, and are reloaded when they change. Every certificate of the CA is accepted, so use
-   * a CA for this purpose only, or {@link #verifyNames}.
+   * Returns the CA file for mutual TLS, which is required on non-loopback addresses. The CA,
+   * certificate and key files are in PEM format, and are reloaded when they change. Every
+   * certificate issued by the CA is accepted, so either use a dedicated CA or enable {@link
+   * #verifyNames}.
    */
   public abstract Optional<Path> caFile();
 
   /**
-   * Returns this node's certificate, which it presents both as a client and as a server. The node
-   * does not start unless a CA in {@link #caFile} has issued it. Links are closed when it expires.
+   * Returns this node's certificate, which the node presents both as a client and as a server. The
+   * node does not start unless a CA in {@link #caFile} has issued the certificate. Links are closed
+   * when the certificate expires.
    */
   public abstract Optional<Path> certificateFile();
 

@@ -6,14 +6,17 @@ public final class WanLimits {
 
   /**
    * The number of elected gateways in a datacenter. The number of links between two datacenters is
-   * its square; with three gateways, their traffic would exceed 1 kB/s.
+   * the square of this number; with three gateways, the traffic on those links would exceed 1 kB/s.
    */
   public static final int GATEWAYS = 2;
 
-  /** The limit on gateways listed in a message. It is more than a pool elects. */
+  /** The maximum number of gateways listed in a message, which is more than a pool elects. */
   public static final int LISTED_GATEWAYS = 4;
 
-  /** The minimum interval between engine reviews, which is also the resolution of its timeouts. */
+  /**
+   * The minimum interval between engine reviews, which is also the resolution of the engine's
+   * timeouts.
+   */
   public static final long REVIEW_NANOS = SECOND / 2;
 
   public static final long HEARTBEAT_NANOS = 2 * SECOND;
@@ -34,7 +37,8 @@ public final class WanLimits {
   public static final int DATACENTERS = 64;
 
   /**
-   * The maximum number of gateways on a route. It also bounds the rounds needed to withdraw one.
+   * The maximum number of gateways on a route. It also bounds the rounds needed to withdraw a
+   * route.
    */
   public static final int HOPS = 6;
 
@@ -47,7 +51,7 @@ public final class WanLimits {
   /** The maximum number of export patterns per pool. */
   public static final int EXPORTS = 4_096;
 
-  /** The size limit of one instance with its node. A larger one is not exported. */
+  /** The maximum size of one instance, including its node. A larger instance is not exported. */
   public static final int ENTRY_BYTES = 48 << 10;
 
   /** The size limit of a service's name and tags in a directory, which every member keeps. */

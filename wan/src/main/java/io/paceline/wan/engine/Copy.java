@@ -11,7 +11,8 @@ import java.util.OptionalLong;
  *
  * @param digest the sum of the entries' hashes
  * @param complete false while the origin may lack entries (rule X6)
- * @param staleSinceNanos empty while the origin's changes arrive
+ * @param staleSinceNanos when the copy became stale, or empty while it receives the origin's
+ *     changes
  */
 record Copy(
     SortedTree<String, TopicEntry> entries,

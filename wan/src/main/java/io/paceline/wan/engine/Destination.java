@@ -25,7 +25,7 @@ final class Destination {
   private final String name;
   private final long listedNanos;
 
-  /** The pool as it was last described, or null if no member has heard from it. */
+  /** The latest description of the pool, or null if no member has heard from the pool. */
   private @Nullable PoolInfo pool;
 
   /** The last chosen route, with the local member as its first hop. */
@@ -87,7 +87,9 @@ final class Destination {
     return route == null ? 0 : route.roundTripNanos();
   }
 
-  /** Returns when the datacenter became unreachable, or else when it was listed. */
+  /**
+   * Returns when the datacenter became unreachable, or when it was listed if that time is unknown.
+   */
   long missedSinceNanos() {
     return lostNanos.orElse(listedNanos);
   }
@@ -138,7 +140,10 @@ final class Destination {
     lostNanos = OptionalLong.of(contactNanos);
   }
 
-  /** Adopts what a peer remembers if it is clearly more recent, and returns whether it did. */
+  /**
+   * Adopts a peer's last known state of the datacenter if that state is clearly more recent than
+   * ours. Returns whether the state was adopted.
+   */
   boolean adopt(Withdrawal remembered) {
     OptionalLong contactNanos =
         remembered.ageNanos().stream().map(age -> clock.now() - age).findAny();
@@ -155,8 +160,9 @@ final class Destination {
   }
 
   /**
-   * Returns whether a gateway must reject another pool that claims this name. The owner keeps it
-   * until it has been unreachable for the stale time. Other members follow their gateway.
+   * Returns whether a gateway must reject another pool that claims this name. The owner keeps the
+   * name until the owner has been unreachable for the stale time. Other members follow their
+   * gateway.
    */
   boolean rejects(PoolInfo claimant) {
     return local.isGateway()
@@ -174,8 +180,8 @@ final class Destination {
   }
 
   /**
-   * Returns the gateways to remember after a new route. A gateway that is partitioned from its
-   * pool, or is leaving it, must not erase the addresses of the others.
+   * Returns the gateways to remember after a new route is chosen. A gateway that is partitioned
+   * from its pool, or is leaving it, must not erase the addresses of the other gateways.
    */
   List<Gateway> gatewaysAfter(Route next) {
     List<Gateway> listed = next.pool().gateways();

@@ -4,9 +4,9 @@ import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.wan.config.WanLimits;
 
 /**
- * The time of an engine's current input, and its timers. The parts of the engine set no timers of
- * their own. They call {@link #hasPassed}, and the engine runs a <em>review</em> of all parts when
- * the earliest answer changes. So an engine that waits for nothing never wakes up.
+ * Holds an engine's timers and the time of its current input. The parts of the engine set no timers
+ * of their own. They call {@link #hasPassed}, and the engine runs a <em>review</em> of all parts as
+ * soon as one of those periods ends. An engine with no pending timeout therefore never wakes up.
  */
 final class EngineClock {
   private final DeadlineQueue timers = new DeadlineQueue();

@@ -25,7 +25,7 @@ final class EntryCodec {
   private static final List<Suspicion> SUSPICION_CODES =
       List.of(Suspicion.NONE, Suspicion.SUSPECTED, Suspicion.CONFIRMED);
 
-  /** The msgpack headers of a key and its value. */
+  /** The size of the msgpack headers of a key and its value. */
   private static final int HEADER_BYTES = 6;
 
   private EntryCodec() {}

@@ -10,8 +10,8 @@ import io.paceline.gossip.wire.WireFormatException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes the entries that arrive from one datacenter, and charges it for their memory. As in the
- * local catalog, the instances share their equal parts.
+ * Decodes the entries that arrive from one datacenter, and charges their memory to that datacenter.
+ * As in the local catalog, the instances share their equal parts.
  */
 final class EntryPool {
   /** The heap overhead of an entry, including its node in a copy's tree. */
@@ -49,7 +49,10 @@ final class EntryPool {
     }
   }
 
-  /** Charges acquired entries to the budget. On false, the caller must release what it added. */
+  /**
+   * Charges acquired entries to the budget. If this method returns false, the caller must release
+   * the entries that it added.
+   */
   boolean settle() {
     long bytes = isEmpty() ? 0 : unsharedBytes - parts.savedBytes();
     boolean fits = budget.take(datacenter, bytes - chargedBytes);

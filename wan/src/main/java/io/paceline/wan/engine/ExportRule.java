@@ -8,7 +8,8 @@ import io.paceline.common.validation.Names;
  * One export of a pool, such as {@code api-*@berlin}.
  *
  * @param pattern {@code NAME}, {@code PREFIX*} or {@code tag:TAG}
- * @param reader the datacenter that may see the matching instances; empty for all
+ * @param reader the datacenter that may see the matching instances; empty if all datacenters may
+ *     see them
  */
 record ExportRule(String pattern, String reader) {
   private static final String BY_TAG = "tag:";

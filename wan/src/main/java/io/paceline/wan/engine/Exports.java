@@ -48,7 +48,7 @@ final class Exports {
   private final ProblemLog problems;
 
   /**
-   * The view that each topic was last filled from. A catalog keeps the views that did not change.
+   * The view that each topic was last filled from. A catalog reuses the views that did not change.
    */
   private final Map<Topic, ServiceView> services = new LinkedHashMap<>();
 
@@ -65,7 +65,7 @@ final class Exports {
     this.problems = problems;
   }
 
-  /** Responds to the requests for a topic, and keeps it filled until {@link #remove}. */
+  /** Responds to the requests for a topic, and keeps the topic filled until {@link #remove}. */
   void serve(Topic topic) {
     if (topic.name.isDirectory()) {
       directories.add(topic);
@@ -108,7 +108,8 @@ final class Exports {
   }
 
   /**
-   * Updates the topics, because holds end and instances expire while the catalog stays the same.
+   * Updates the topics. This is needed even if the catalog is unchanged, because holds end and
+   * instances expire over time.
    */
   void review() {
     services.replaceAll(
@@ -133,7 +134,8 @@ final class Exports {
   }
 
   /**
-   * Publishes a copy and responds to the waiting subscribers, or rejects all if it does not fit.
+   * Publishes a copy and responds to the waiting subscribers. If the copy exceeds the memory limit,
+   * rejects all subscribers instead.
    *
    * @param respondFresh responds to a subscriber whose own copy may be more recent
    */
@@ -166,7 +168,7 @@ final class Exports {
     return catalog.service(topic.name.service().orElseThrow());
   }
 
-  /** Fills the topic of a service, and returns the view that it has used. */
+  /** Fills the topic of a service, and returns the view that the topic was filled from. */
   private ServiceView fill(Topic topic) {
     ServiceView view = view(topic);
     List<ServiceEntry> exported = exported(view, topic.name.reader());

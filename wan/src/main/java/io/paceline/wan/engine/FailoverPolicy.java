@@ -9,9 +9,10 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The settings that a member inherits from its gateway unless it overrides them.
+ * The settings that a member inherits from its gateway unless the member overrides them.
  *
- * @param order the datacenters to fail over to; empty for all, by round trip
+ * @param order the datacenters to fail over to; if empty, all datacenters are used, ordered by
+ *     round-trip time
  */
 record FailoverPolicy(long staleNanos, List<String> order) {
   static final FailoverPolicy DEFAULT = new FailoverPolicy(WanLimits.STALE_NANOS, List.of());

@@ -25,9 +25,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the local member imports from one datacenter (rule X4). It always follows the directory, so
- * a name that the datacenter does not export costs nothing, and is known to be absent. A scan has
- * subscriptions of its own, so that it takes no memory from lookups, here or at any gateway.
+ * What the local member imports from one datacenter (rule X4). The member always subscribes to the
+ * directory, so a name that the datacenter does not export costs nothing, and is known to be
+ * absent. A scan has subscriptions of its own, so that it takes no memory from lookups, here or at
+ * any gateway.
  */
 final class ImportedCatalog {
   /** The age assigned to a restored directory, which is old enough to count as stale. */
@@ -43,7 +44,7 @@ final class ImportedCatalog {
 
   private @Nullable Upstream subscription;
 
-  /** The last known directory, which at first is the stored one. */
+  /** The last known directory. Initially, this is the directory restored from disk. */
   private Copy directory;
 
   private Freshness contact = WanEngine.PENDING;
@@ -107,7 +108,7 @@ final class ImportedCatalog {
     return shown;
   }
 
-  /** Updates the directory and the contact, and returns whether the directory is known. */
+  /** Updates the directory and the contact status, and returns whether the directory is known. */
   private boolean refreshDirectory() {
     if (subscription == null) {
       subscription =
@@ -174,7 +175,10 @@ final class ImportedCatalog {
     return contact.isUnknown() ? contact : WanEngine.PENDING;
   }
 
-  /** Returns the freshness of the lists of services and nodes, which need all instances. */
+  /**
+   * Returns the freshness of the lists of services and nodes, which can only be built from all
+   * instances.
+   */
   private Freshness ofLists() {
     if (scan != null) {
       return scan.freshness();
@@ -201,7 +205,10 @@ final class ImportedCatalog {
     return !clock.hasPassed(nanos, WanLimits.timeoutNanos(destination.roundTripNanos()));
   }
 
-  /** Returns the freshness of a copy at its origin. It keeps the time of the previous result. */
+  /**
+   * Returns the freshness of a copy at its origin. If the copy is still incomplete, the timestamp
+   * of the previous result is kept.
+   */
   Freshness atOrigin(Copy copy, Freshness previous) {
     return copy.complete()
         ? Freshness.CURRENT
@@ -218,9 +225,10 @@ final class ImportedCatalog {
    * The imports at one moment.
    *
    * @param lists the services of the scan, or the imported ones if there is no scan
-   * @param directory null while it is not known
+   * @param directory the datacenter's directory, or null while it is unknown
    * @param offered see {@link ImportedServices#offered}
-   * @param contact current while the datacenter's changes arrive
+   * @param contact the freshness of the connection, which is current while the datacenter's changes
+   *     arrive
    */
   record Snapshot(
       long version,
@@ -272,7 +280,10 @@ final class ImportedCatalog {
       return mostComplete().nodes();
     }
 
-    /** An unfinished scan may lack services that are imported. */
+    /**
+     * Returns the most complete catalog available. An unfinished scan may lack services that are
+     * already imported.
+     */
     private CatalogSnapshot mostComplete() {
       return freshness.isUnknown() ? imported : lists;
     }

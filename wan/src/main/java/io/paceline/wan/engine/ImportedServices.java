@@ -19,15 +19,16 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The services that the local member imports from one datacenter for one purpose, as a catalog. It
- * subscribes to the wanted services that the directory lists.
+ * A catalog of the services that the local member imports from one datacenter for one purpose. This
+ * class subscribes to the wanted services that the directory lists.
  */
 final class ImportedServices {
   static final Freshness AT_LIMIT = Cause.LIMIT.unknown("imports are over the memory limit");
 
   /**
    * The limit on services that stay subscribed after the directory has dropped them. They stay
-   * because a new subscription could get an older copy than the last one saw.
+   * subscribed because a new subscription could receive an older copy than the previous
+   * subscription did.
    */
   private static final int UNLISTED_MAX = 1_024;
 
@@ -37,7 +38,7 @@ final class ImportedServices {
 
     /**
      * When the service appeared in the directory, if it was wanted before. Until its first copy
-     * arrives, it counts as still unlisted, like any other change in transit.
+     * arrives, the service is treated as unlisted, because the change is still in transit.
      */
     final OptionalLong appearedNanos;
 
@@ -134,7 +135,7 @@ final class ImportedServices {
     return counts.keySet().stream().reduce(atLimit ? AT_LIMIT : ofUnlisted, Freshness::and);
   }
 
-  /** Returns the age of the oldest copy, which is 0 while all changes arrive. */
+  /** Returns the age of the oldest copy, or 0 if no copy is stale. */
   long ageNanos() {
     return imported.values().stream()
         .flatMapToLong(each -> each.shown.staleSinceNanos().stream())

@@ -89,7 +89,7 @@ final class Imports {
     invalidate();
   }
 
-  /** Ends all subscriptions, so that they start again under a new name of the local datacenter. */
+  /** Ends all subscriptions, so that they restart with the local datacenter's new name. */
   void reset() {
     catalogs.values().forEach(ImportedCatalog::close);
     catalogs.clear();
@@ -144,7 +144,7 @@ final class Imports {
     return shown;
   }
 
-  /** Returns one property of each datacenter's imports, by the datacenter's name. */
+  /** Returns one property of each datacenter's imports, keyed by datacenter name. */
   <T> Map<String, T> byDatacenter(Function<ImportedCatalog, T> property) {
     Map<String, T> values = new TreeMap<>();
     catalogs.forEach((name, catalog) -> values.put(name, property.apply(catalog)));

@@ -39,7 +39,7 @@ public final class LanPool {
   /** A member that listens on the WAN port. Members of its own pool reach it at {@code inPool}. */
   record Candidate(Gateway gateway, HostAndPort inPool, boolean external) {}
 
-  /** Sums over the members of the datacenter. Only alive candidates can be elected. */
+  /** Totals computed over the members of the datacenter. Only alive candidates can be elected. */
   private record Totals(
       int up,
       Multiset<Long> candidateIds,
@@ -114,7 +114,10 @@ public final class LanPool {
   private final List<Member> all;
   private final Totals totals;
 
-  /** The datacenter of each candidate that has not left, even if that is not the local one. */
+  /**
+   * The datacenter of each candidate that has not left, including datacenters other than the local
+   * one.
+   */
   private final Multiset<String> candidateDatacenters;
 
   private final List<Candidate> elected;
@@ -207,12 +210,12 @@ public final class LanPool {
     return member.tags().containsKey(PORT);
   }
 
-  /** Returns whether {@link #tags} can have this key. */
+  /** Returns whether {@link #tags} can produce this key. */
   static boolean isWanTag(String key) {
     return key.startsWith(PREFIX);
   }
 
-  /** Parses an address from a peer. The result is empty if it is invalid. */
+  /** Parses an address received from a peer. Returns empty if the address is invalid. */
   static Optional<HostAndPort> address(String text) {
     try {
       return Optional.of(HostAndPort.parse(text, WanConfig.DEFAULT_PORT))
@@ -282,7 +285,7 @@ public final class LanPool {
     return totals.up();
   }
 
-  /** Returns whether a member that has not left is a candidate. */
+  /** Returns whether the datacenter has a gateway candidate that has not left. */
   boolean hasCandidate() {
     return candidateDatacenters.contains(datacenter);
   }
@@ -330,7 +333,8 @@ public final class LanPool {
 
   /**
    * Returns the other datacenters that any candidate lists (rule X8). Candidates that have left
-   * count only if there are no others, so that a restart of the last one unlinks nothing.
+   * count only if there are no others, so that restarting the last candidate does not unlink any
+   * datacenter.
    */
   List<String> remoteDatacenters() {
     return remoteDatacenters;

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A stream between two gateways, or between a member and its gateway, with its heartbeat. */
 final class Link {
-  /** The round trip is the minimum of this many samples, which excludes queues and pauses. */
+  /**
+   * The round-trip time is the minimum of this many samples, which filters out queuing delays and
+   * pauses.
+   */
   private static final int SAMPLES = 5;
 
   private static final long SIGNIFICANT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -173,8 +176,8 @@ final class Link {
   }
 
   /**
-   * Returns whether the peer can be sent routes. It must get an ack first, because it needs the
-   * round trip.
+   * Returns whether routes can be sent to the peer. The peer must receive an ack first, because it
+   * needs to know the round-trip time.
    */
   boolean takesRoutes() {
     return acked;
@@ -187,7 +190,8 @@ final class Link {
 
   /**
    * Records a round trip. Small changes are ignored, so that jitter does not reorder the
-   * datacenters. So is a rise during a transfer, which measures the queue and not the distance.
+   * datacenters. An increase during a transfer is also ignored, because it reflects queuing rather
+   * than distance.
    */
   private void sample(long nanos) {
     boolean busy = bytesSent + bytesReceived - bytesAtLastSample > WanLimits.PART_BYTES;
@@ -204,8 +208,8 @@ final class Link {
   }
 
   /**
-   * Returns the distance that this link adds to a route. It is 0 within the pool, so that all its
-   * members agree on the order of datacenters.
+   * Returns the distance that this link adds to a route. The distance is 0 within the pool, so that
+   * all members of the pool agree on the order of datacenters.
    */
   long distanceNanos() {
     return inPool ? 0 : roundTripNanos;

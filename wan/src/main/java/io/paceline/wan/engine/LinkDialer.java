@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which addresses to dial, and when. A member keeps one link, to a gateway of its pool. A
- * gateway keeps one to each join address and to each gateway that it has learned of. A {@link
+ * gateway keeps a link to each join address and to each gateway that it has learned of. A {@link
  * Standby} probes the gateways of missing datacenters.
  */
 final class LinkDialer {
@@ -31,8 +31,8 @@ final class LinkDialer {
   private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /**
-   * The retry interval for a join address that leads to the local pool. Its name may resolve
-   * differently later.
+   * The retry interval for a join address that leads to the local pool. The address is retried
+   * because its host name may resolve differently later.
    */
   private static final long OWN_POOL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -140,8 +140,8 @@ final class LinkDialer {
   }
 
   /**
-   * Returns the join addresses and known gateways that have no link, and the gateways that they
-   * have referred to.
+   * Returns the join addresses and known gateways that have no link, and the gateways that those
+   * peers have referred this member to.
    */
   private Stream<Target> remote(Predicate<HostAndPort> joinWanted, Predicate<Destination> wanted) {
     Stream<Target> joins =
@@ -209,8 +209,8 @@ final class LinkDialer {
   }
 
   /**
-   * Handles the hello of a dialed peer. If the peer is not a gateway, its gateways are dialed
-   * instead.
+   * Handles the hello of a dialed peer. If the peer is not a gateway, the gateways of its pool are
+   * dialed instead.
    */
   void onHello(Link link, Hello hello) {
     boolean own = isOwn(hello);

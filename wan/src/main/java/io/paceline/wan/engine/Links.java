@@ -16,7 +16,10 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Opens and closes links: the exchange of {@link Hello}, name conflicts, duplicates, timeouts. */
+/**
+ * Opens and closes links. Handles the {@link Hello} exchange, name conflicts, duplicate links and
+ * timeouts.
+ */
 final class Links {
   private static final int REASON_CHARS_MAX = 400;
 
@@ -251,7 +254,7 @@ final class Links {
     }
   }
 
-  /** Closes a link; {@code failure} is null if that is on purpose. */
+  /** Closes a link; {@code failure} is null if the link is closed on purpose. */
   void close(Link link, @Nullable String failure) {
     links.remove(link.stream);
     link.stream.close();

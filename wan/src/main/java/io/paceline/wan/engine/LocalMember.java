@@ -33,7 +33,7 @@ interface LocalMember {
 
   FailoverPolicy policy();
 
-  /** Returns the open links to gateways, of this and of other datacenters. */
+  /** Returns the open links to local and remote gateways. */
   Set<Link> gatewayLinks();
 
   /** Returns whether the member has just started, and its links may still come up (rule X4). */

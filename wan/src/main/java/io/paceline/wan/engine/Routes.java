@@ -88,7 +88,9 @@ final class Routes {
     return new Route(List.of(localHop()), 0, exports.state(), exports.ageNanos(), local.poolInfo());
   }
 
-  /** Returns whether a route leads to a pool that claims a name which another pool owns. */
+  /**
+   * Returns whether a route leads to a pool whose datacenter name is already owned by another pool.
+   */
   boolean isConflict(Route route) {
     return destination(route.datacenter()).filter(each -> each.rejects(route.pool())).isPresent();
   }
@@ -103,7 +105,7 @@ final class Routes {
         : local.gatewayLinks().stream().findFirst().orElse(null);
   }
 
-  /** Returns the known pools for the next run, without the values that change often. */
+  /** Returns the known pools to store for the next run, without the values that change often. */
   Map<String, PoolInfo> remembered() {
     Map<String, PoolInfo> pools = new TreeMap<>();
     destinations.forEach(
@@ -122,7 +124,10 @@ final class Routes {
 
   // Choosing.
 
-  /** Handles a route. It is kept even if its datacenter is not listed, because that may change. */
+  /**
+   * Handles a route. The route is kept even if its datacenter is not listed, because the datacenter
+   * may be listed later.
+   */
   void onRoute(Link link, Route route) {
     String name = route.datacenter();
     if (link.received.size() > WanLimits.DATACENTERS && !link.received.containsKey(name)) {
@@ -141,7 +146,7 @@ final class Routes {
 
   /**
    * Handles a route to a second pool with a known name. If the two local gateways have accepted
-   * different pools at the same moment, they agree on the older one.
+   * different pools at the same moment, they agree on the older pool.
    */
   private void onConflict(Link link, Route route, Destination destination) {
     problems.report(
@@ -188,7 +193,10 @@ final class Routes {
                 .ifPresent(each -> choose(each, link.heardNanos() - route.ageNanos())));
   }
 
-  /** Follows the best route. If the last one is gone, {@code contactNanos} is the last contact. */
+  /**
+   * Switches to the best route. If no route is left, {@code contactNanos} is recorded as the time
+   * of the last contact.
+   */
   private void choose(Destination destination, long contactNanos) {
     Link before = destination.link();
     Optional<Route> routeBefore = destination.route();
@@ -206,7 +214,8 @@ final class Routes {
   /**
    * Returns the link of the best route: the one with the fewest datacenters, and then the fewest
    * hops. In a tie, the current route stays. A gateway that sees only a small part of its pool
-   * comes last, because it exports only that part. So does one whose catalog is not current.
+   * comes last, because it exports only that part. A gateway whose catalog is not current also
+   * comes last.
    */
   private @Nullable Link best(String name, @Nullable Link current) {
     List<Link> links =
@@ -266,8 +275,8 @@ final class Routes {
   /**
    * Sends the routes that a peer needs immediately.
    *
-   * @param heartbeat also sends one route with a minor change. Sending only one means that the
-   *     traffic of a link does not grow with the joins and leaves in all other datacenters
+   * @param heartbeat whether to also send one route with a minor change. Sending only one means
+   *     that the traffic of a link does not grow with the joins and leaves in all other datacenters
    */
   void announce(Link link, boolean heartbeat) {
     if (!local.isGateway() || !link.takesRoutes()) {

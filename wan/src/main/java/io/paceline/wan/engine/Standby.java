@@ -9,8 +9,9 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when an unelected candidate serves as an extra gateway (rule X2). It serves while it can
- * reach a datacenter that the elected gateways cannot, which it detects by exchanging hellos.
+ * Decides when an unelected candidate serves as an extra gateway (rule X2). The candidate serves
+ * while it can reach a datacenter that the elected gateways cannot reach. It detects this by
+ * exchanging hellos.
  */
 final class Standby {
   /**
@@ -32,7 +33,7 @@ final class Standby {
   private final LocalMember local;
   private final Routes routes;
 
-  /** The first recent contact with each missing datacenter. */
+  /** The time of the first recent contact with each missing datacenter. */
   private final Map<String, Long> contactNanos = new TreeMap<>();
 
   private OptionalLong eligibleSinceNanos = OptionalLong.empty();
@@ -66,7 +67,10 @@ final class Standby {
         .isPresent();
   }
 
-  /** Records the hello of a candidate of another datacenter that is not refused. */
+  /**
+   * Records a hello from a remote datacenter's candidate, provided that the candidate was not
+   * refused.
+   */
   void onHello(Hello hello) {
     boolean warmingUp = !hello.serving() && hello.isElected();
     if (isProbing()

@@ -9,8 +9,8 @@ import io.paceline.wan.engine.WanMessage.Update;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One peer's subscription to a topic. Nothing is queued for it: when its link is writable, it gets
- * the difference between the copy that it has and the latest one. So a slow peer skips versions.
+ * One peer's subscription to a topic. Updates are not queued. When the link is writable, the peer
+ * receives the difference between its own copy and the latest one, so a slow peer skips versions.
  */
 final class Subscriber {
   /** The state of the peer's last {@link Subscribe}. */
@@ -62,7 +62,10 @@ final class Subscriber {
     return request;
   }
 
-  /** Returns whether the peer waits for a response that the origin has read after its request. */
+  /**
+   * Returns whether the peer is waiting for a response that was read at the origin after the peer's
+   * request.
+   */
   boolean needsFreshResponse() {
     return fresh && request != Request.ANSWERED;
   }
@@ -116,7 +119,7 @@ final class Subscriber {
     }
   }
 
-  /** Stops the changes until there is a fresh response. The peer keeps its copy. */
+  /** Stops sending changes until there is a fresh response. The peer keeps its copy. */
   void suspend() {
     if (feed != Feed.STOPPED) {
       feed = Feed.STOPPED;

@@ -47,7 +47,7 @@ final class Topic {
     }
   }
 
-  /** Sets the listener of the local member's import, or null when that ends. */
+  /** Sets the listener for the local member's import. Pass null when the import ends. */
   void setImporter(@Nullable Runnable listener) {
     importer = listener;
   }

@@ -5,7 +5,7 @@ import io.paceline.catalog.ServiceEntry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An immutable entry of a topic. {@link EntryCodec} creates and encodes them. */
+/** An immutable entry of a topic. {@link EntryCodec} creates and encodes the entries. */
 sealed interface TopicEntry {
   String key();
 
@@ -16,8 +16,8 @@ sealed interface TopicEntry {
    * An entry of a service. It is the same object that the catalog shows, and is encoded again
    * whenever it is sent.
    *
-   * @param received the encoded value if that cannot be reproduced, for example because it has
-   *     fields of a later release
+   * @param received the encoded value as received, kept only if re-encoding cannot reproduce it,
+   *     for example because it has fields of a later release
    */
   record Instance(String key, long hash, ServiceEntry entry, @Nullable Bytes received)
       implements TopicEntry {}

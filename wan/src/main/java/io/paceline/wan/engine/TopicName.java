@@ -5,8 +5,10 @@ import java.util.Optional;
 /**
  * One service of one datacenter, as another datacenter may see it. All names are in lower case.
  *
- * @param service empty for the <em>directory</em>, the topic that lists the exported services
- * @param reader the datacenter that imports it; a gateway in transit keeps a copy for each reader
+ * @param service the service name, or empty for the <em>directory</em>, the topic that lists the
+ *     exported services
+ * @param reader the datacenter that imports the topic; a transit gateway keeps a copy for each
+ *     reader
  */
 record TopicName(String datacenter, Optional<String> service, String reader, Purpose purpose) {
   /** Why a topic is needed, in priority order. Each purpose has its own memory budget. */

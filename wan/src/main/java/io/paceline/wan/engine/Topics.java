@@ -68,7 +68,10 @@ final class Topics {
     closeIfUnused(upstream.topic);
   }
 
-  /** Returns whether the local member can open a topic, whatever its name. */
+  /**
+   * Returns whether the local member has enough memory to open another topic with a name of any
+   * length.
+   */
   boolean hasRoom(Purpose purpose) {
     return budget(purpose).room(local.pool().localName()) >= TOPIC_HEAP_BYTES + 8 * Names.BYTES_MAX;
   }
@@ -116,7 +119,9 @@ final class Topics {
 
   // Upstreams.
 
-  /** Returns the subscription that a response belongs to, unless that has ended. */
+  /**
+   * Returns the subscription that a response belongs to, or empty if the subscription has ended.
+   */
   Optional<Upstream> expecting(Link link, TopicName name, long serial) {
     return Optional.ofNullable(upstreams.get(name)).filter(each -> each.expects(link, serial));
   }

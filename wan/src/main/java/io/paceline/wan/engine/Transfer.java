@@ -20,7 +20,10 @@ final class Transfer {
   private final boolean whole;
   private final Iterator<Difference<TopicEntry>> changes;
 
-  /** Starts a transfer. {@code base} is the receiver's copy, or null to replace whatever it has. */
+  /**
+   * Starts a transfer. {@code base} is the receiver's copy, or null to replace whatever the
+   * receiver has.
+   */
   Transfer(TopicName topic, long serial, @Nullable Copy base, Copy copy) {
     this.topic = topic;
     this.serial = serial;

@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The local member's subscription to a topic of another datacenter. A request has no timeout: it is
- * answered unless its link fails, however long the transfer takes.
+ * The local member's subscription to a topic of another datacenter. A request has no timeout,
+ * because it is answered unless its link fails, however long the transfer takes.
  */
 final class Upstream {
   /*
@@ -56,7 +56,7 @@ final class Upstream {
   private long rejectedNanos;
   private boolean hasReceivedCopy;
 
-  /** The copy that the parts of an update are building, or null between updates. */
+  /** The copy being assembled from the parts of an update, or null between updates. */
   private @Nullable Copy incoming;
 
   Upstream(
@@ -84,7 +84,7 @@ final class Upstream {
 
   // Requests.
 
-  /** Moves the subscription to another link. Null means that there is none. */
+  /** Moves the subscription to another link. Pass null if no link is available. */
   void follow(@Nullable Link next) {
     if (!Objects.equals(next, link)) {
       unsubscribe();
@@ -132,7 +132,10 @@ final class Upstream {
     topic.notifyImporter();
   }
 
-  /** Answers a subscriber's request, passes it on, or says why neither is possible. */
+  /**
+   * Answers a subscriber's request, forwards it upstream, or tells the subscriber why neither is
+   * possible.
+   */
   void serve(Subscriber subscriber) {
     boolean fresh = subscriber.needsFreshResponse();
     if (!fresh && topic.hasCopy() && (hasReceivedCopy || phase != Phase.REQUESTED)) {
@@ -246,7 +249,7 @@ final class Upstream {
     }
   }
 
-  /** Uses a stale copy from the data directory until any other one arrives. */
+  /** Uses a stale copy from the data directory until another copy arrives. */
   void assume(Copy stored) {
     unsubscribe();
     Copy next = Copy.EMPTY.marked(true, stored.staleSinceNanos());
@@ -266,8 +269,8 @@ final class Upstream {
   }
 
   /**
-   * Drops a copy that is too old. Subscribers keep theirs for their own stale time. A directory is
-   * kept, because it says which names an unreachable datacenter may have.
+   * Drops a copy that is too old. Subscribers keep their copies until their own stale time has
+   * passed. A directory is kept, because it says which names an unreachable datacenter may have.
    */
   private void dropIfExpired() {
     if (!topic.name.isDirectory() && !topic.copy().isEmpty() && hasExpired()) {

@@ -12,8 +12,9 @@ import java.util.function.Predicate;
 
 /**
  * Gives an imported instance and its node the addresses that are meant for other datacenters
- * (Consul: {@code translate_wan_addrs}). It happens once, at the import, so that Java, DNS and HTTP
- * agree and a query costs nothing more. A replaced address is kept under the tag {@code lan}.
+ * (Consul: {@code translate_wan_addrs}). Addresses are translated once, at import time, so that
+ * Java, DNS and HTTP agree and queries do no extra work. A replaced address is kept under the tag
+ * {@code lan}.
  */
 final class WanAddresses {
   private static final List<String> TAGS = List.of("wan", "wan_ipv4", "wan_ipv6");

@@ -46,16 +46,17 @@ import org.jspecify.annotations.Nullable;
  * {@link LanPool} elects two members of each pool as <em>gateways</em>, and {@link Standby} adds a
  * third if those cannot reach a datacenter. {@link Links} connects the gateways of different
  * datacenters, and each ordinary member to one gateway of its own pool. Over these links, {@link
- * Routes} finds a path to each datacenter that the pool lists, through others if necessary.
+ * Routes} finds a path to each datacenter that the pool lists, through other datacenters if
+ * necessary.
  *
  * <p>Services are not replicated in advance. The unit of replication is a {@link Topic}: one
- * service of one datacenter. Suppose that a client in Berlin asks for {@code web} in Paris. Its
- * member subscribes to that topic at its gateway, and the gateway subscribes along its route. In
- * Paris, {@link Exports} fills the topic from the local catalog. The content, and every later
- * change, travels back over the same links, and {@link Imports} decodes it into a catalog. A
+ * service of one datacenter. Suppose that a client in Berlin asks for {@code web} in Paris. The
+ * client's member subscribes to that topic at its gateway, and the gateway subscribes along its
+ * route. In Paris, {@link Exports} fills the topic from the local catalog. The content, and every
+ * later change, travels back over the same links, and {@link Imports} decodes it into a catalog. A
  * gateway subscribes only once however many members want the topic, so a change crosses each link
  * once. A special topic, the <em>directory</em>, lists the exported names, so a member knows
- * without asking that another name does not exist.
+ * without asking that an unlisted name does not exist.
  *
  * <p>When a link breaks, the routes change and the subscriptions follow them. If no route is left,
  * each member keeps its copies, marked as stale, until the stale time has passed.
@@ -67,7 +68,10 @@ public final class WanEngine {
   /** How long a new gateway waits for routes. It covers two attempts to link, by either side. */
   private static final long LINKING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** How long any member waits for routes after it has joined. A working gateway needs less. */
+  /**
+   * How long any member waits for routes after it has joined. A working gateway provides them
+   * sooner.
+   */
   private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   /**
@@ -77,8 +81,8 @@ public final class WanEngine {
   private static final long STORE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /**
-   * How long a new member waits before it serves. It is still fetching the catalog, and would
-   * export only a part.
+   * How long a new member waits before it serves. During this time the member is still fetching the
+   * catalog, and would export only part of it.
    */
   private static final long WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -160,7 +164,8 @@ public final class WanEngine {
   /**
    * Signals that the member has joined its pool. Call it once.
    *
-   * @param awaitsLinks false if the pool had no candidate then, and so had no links to restore
+   * @param awaitsLinks false if the pool had no candidate when the member joined, and so had no
+   *     links to restore
    */
   public void onJoined(long nowNanos, boolean awaitsLinks) {
     input(
@@ -174,7 +179,8 @@ public final class WanEngine {
   }
 
   /**
-   * Starts (true) or ends (false) the import of services. The names are valid, and in lower case.
+   * Starts (true) or ends (false) the import of services. The names must be valid and in lower
+   * case.
    */
   public void onImports(long nowNanos, Map<String, Boolean> changes) {
     input(nowNanos, () -> changes.forEach(imports::select));
@@ -201,7 +207,8 @@ public final class WanEngine {
   // Inputs from streams.
 
   /**
-   * Handles a stream that a peer has opened. It is authenticated by the pool's key, or else by TLS.
+   * Handles a stream that a peer has opened. The stream has been authenticated, either by the
+   * pool's key or by TLS.
    */
   public void onAccepted(long nowNanos, WanStream stream, boolean inPool) {
     input(nowNanos, () -> links.accept(stream, inPool));
@@ -212,7 +219,9 @@ public final class WanEngine {
     links.of(stream).ifPresent(link -> run(nowNanos, () -> receive(link, message)));
   }
 
-  /** Signals that a stream has connected or read bytes, even if they complete no message. */
+  /**
+   * Signals that a stream has connected or read bytes, even if the bytes do not complete a message.
+   */
   public void onProgress(long nowNanos, WanStream stream) {
     links.of(stream).ifPresent(link -> run(nowNanos, link::onProgress));
   }
@@ -235,7 +244,8 @@ public final class WanEngine {
   }
 
   /**
-   * Returns the remote datacenters in failover order: the same object as long as nothing changed.
+   * Returns the remote datacenters in failover order. The same object is returned until something
+   * changes.
    */
   public List<RemoteDatacenter> datacenters() {
     return imports.datacenters();

@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * The state that an engine restores at startup: the ID of its pool, and the pools and directories
- * of the other datacenters. It is stored as lines, each a message in Base64. Immutable.
+ * of the other datacenters. It is stored as one Base64-encoded message per line. Immutable.
  */
 public final class WanMemory {
   private static final int RANDOM_BITS = 20;
@@ -32,10 +32,12 @@ public final class WanMemory {
   }
 
   /**
-   * Restores the lines that were passed to {@link WanOutbox#store}. Without them, the member
-   * proposes a new pool ID. An ID begins with the time, so the lowest ID in a pool is the oldest.
+   * Restores the state from the lines that were passed to {@link WanOutbox#store}. If there are no
+   * lines, the member proposes a new pool ID. An ID begins with a timestamp, so the lowest ID in a
+   * pool is the oldest.
    *
-   * @param lines empty on first startup; lines in an unknown format are ignored
+   * @param lines the stored lines, which are empty on first startup; lines in an unknown format are
+   *     ignored
    */
   public static WanMemory restore(List<String> lines, long epochMillis, RandomGenerator random) {
     long poolId = (epochMillis << RANDOM_BITS) | random.nextInt(1 << RANDOM_BITS);

@@ -9,10 +9,10 @@ import java.util.OptionalLong;
 /** A message on a link. See docs/reference/wire.md for the wire format. */
 sealed interface WanMessage {
   /**
-   * The first message of each side.
+   * The first message that each side sends.
    *
-   * @param nonce breaks the tie between two links of the same gateways: the one that was dialed
-   *     with the lower nonce stays
+   * @param nonce breaks the tie if two links connect the same gateways. The link that was dialed
+   *     with the lower nonce is kept
    * @param serving whether the sender serves as a gateway
    * @param self the route to the sender's datacenter, with the sender as its only hop
    */
@@ -36,7 +36,10 @@ sealed interface WanMessage {
     }
   }
 
-  /** The sender has learned of a lower {@link PoolInfo#id}. It is sent only within a pool. */
+  /**
+   * Announces that the sender has learned of a lower {@link PoolInfo#id}. This message is sent only
+   * within a pool.
+   */
   record PoolId(long id) implements WanMessage {}
 
   /** The reason why the sender closes the link. */
@@ -46,11 +49,14 @@ sealed interface WanMessage {
    * Keeps a link open and measures its round trip.
    *
    * @param stampNanos the clock of the side that started the exchange
-   * @param roundTripNanos the sender's last measurement, 0 if it has none
+   * @param roundTripNanos the sender's last measurement, or 0 if it has none
    */
   record Heartbeat(boolean ack, long stampNanos, long roundTripNanos) implements WanMessage {}
 
-  /** What the sender knows about one datacenter; replaces its earlier announcement. */
+  /**
+   * What the sender knows about one datacenter. It replaces the sender's previous announcement for
+   * that datacenter.
+   */
   sealed interface Announcement extends WanMessage {
     String datacenter();
   }
@@ -67,7 +73,7 @@ sealed interface WanMessage {
   /**
    * How the sender reaches a datacenter.
    *
-   * @param path from the sender to a gateway of that datacenter; never empty
+   * @param path the hops from the sender to a gateway of that datacenter; never empty
    * @param ageNanos how long the origin has been {@link OriginState#STALE}
    */
   record Route(List<Hop> path, long roundTripNanos, OriginState state, long ageNanos, PoolInfo pool)
@@ -91,7 +97,7 @@ sealed interface WanMessage {
   }
 
   /**
-   * Withdraws the sender's route to a datacenter, and carries its last known state.
+   * Withdraws the sender's route to a datacenter, and carries the datacenter's last known state.
    *
    * @param ageNanos the time since the last contact, or empty if that was before a restart
    */
@@ -99,10 +105,10 @@ sealed interface WanMessage {
       implements Announcement {}
 
   /**
-   * Asks for a topic and its changes. If the subscription is already running, it asks for another
-   * response, and does not interrupt the updates.
+   * Asks for a topic and its changes. If the subscription is already running, this message asks for
+   * another response, and does not interrupt the updates.
    *
-   * @param serial grows with each request on a link
+   * @param serial a number that increases with each request on a link
    * @param fresh whether the response must have been read at the origin after this request
    * @param digest the digest of the subscriber's copy; an equal copy is not sent again
    */
@@ -125,7 +131,7 @@ sealed interface WanMessage {
   /**
    * The response to a request, or a later change.
    *
-   * @param serial the last request that is answered once this update has taken effect
+   * @param serial the serial number of the last request that this update answers
    * @param whole whether the entries replace the copy
    * @param more whether further parts follow; all parts take effect together
    * @param complete see {@link Copy#complete}
@@ -150,8 +156,9 @@ sealed interface WanMessage {
    */
   record PoolInfo(long id, int members, List<Gateway> gateways, boolean alone) {
     /**
-     * Returns whether both describe the same pool. A pool that has lost its ID, together with all
-     * its members' state, is recognized by a gateway that both lists have.
+     * Returns whether this object and the other describe the same pool. A pool that has lost its
+     * ID, together with all its members' state, is recognized by a gateway that appears in both
+     * gateway lists.
      */
     boolean isSamePool(PoolInfo other) {
       return id == other.id
@@ -164,12 +171,16 @@ sealed interface WanMessage {
   }
 
   /**
-   * A gateway as other datacenters dial it.
+   * A gateway and the address that other datacenters dial.
    *
-   * @param id a hash of its name and gossip address, because names repeat across pools
+   * @param id a hash of its name and gossip address, because names alone are not unique across
+   *     pools
    */
   record Gateway(long id, String name, HostAndPort address) {
-    /** Returns whether both have the same name and WAN address, whatever their gossip addresses. */
+    /**
+     * Returns whether both gateways have the same name and WAN address, whatever their gossip
+     * addresses.
+     */
     boolean isSameAgent(Gateway other) {
       return name.equals(other.name) && address.equals(other.address);
     }

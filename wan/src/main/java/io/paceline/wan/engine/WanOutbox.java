@@ -8,7 +8,7 @@ public interface WanOutbox {
   /**
    * Opens a stream to a WAN port; a failure arrives as {@link WanEngine#onClosed}.
    *
-   * @param inPool whether the pool's key protects it, instead of TLS
+   * @param inPool whether the stream is protected by the pool's key instead of TLS
    */
   WanStream connect(HostAndPort address, boolean inPool);
 

@@ -4,7 +4,10 @@ import io.paceline.catalog.Bytes;
 
 /** An authenticated, ordered stream of messages. Calls must never re-enter the engine. */
 public interface WanStream {
-  /** Queues a message, even while the stream is still connecting. A closed stream ignores it. */
+  /**
+   * Queues a message, even while the stream is still connecting. A closed stream ignores the
+   * message.
+   */
   void send(Bytes message);
 
   /**

@@ -14,10 +14,10 @@ import java.util.OptionalLong;
 
 /**
  * Seals the messages of one stream within a pool, like datagrams. Each side first sends a random
- * challenge. Every sealed frame then carries both challenges and its number, so it is valid at one
- * position, in one direction, of one stream. A recorded packet therefore cannot authenticate a
- * connection. Updates cannot be replayed or dropped either, which matters because the protocol
- * would not repair that (rule X3). Not thread-safe.
+ * challenge. Every sealed frame then carries both challenges and a sequence number, so it is valid
+ * only for one stream, one direction and one position. A recorded packet therefore cannot
+ * authenticate a connection. Updates cannot be replayed or dropped either, which matters because
+ * the protocol would not repair that (rule X3). Not thread-safe.
  */
 final class PoolFrames {
   private static final int TRAILER_BYTES = 3 * Long.BYTES;

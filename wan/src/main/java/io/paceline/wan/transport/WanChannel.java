@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>kind 1 | length 2 | message</pre>
  *
  * Between datacenters the frames are inside TLS. Within a pool, {@link PoolFrames} seals each
- * message. The first byte of a connection tells these apart.
+ * message. The first byte of a connection distinguishes the two cases.
  */
 final class WanChannel extends ByteToMessageDecoder implements WanStream {
   private static final int TLS_HANDSHAKE = 0x16;

@@ -65,7 +65,7 @@ public final class WanDriver implements Executor, AutoCloseable {
   /**
    * Creates a driver whose engine is not started yet. May be called from any thread.
    *
-   * @param afterBatch reads the engine's results
+   * @param afterBatch a callback that reads the engine's results
    */
   public WanDriver(NettyDriver node, Optional<WanTls> tls, Consumer<WanEngine> afterBatch) {
     NettyDriver.Shared shared = node.shared();

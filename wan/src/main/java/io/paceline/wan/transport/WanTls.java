@@ -7,14 +7,16 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A gateway candidate's TLS files, and whether peers would accept its certificate. Thread-safe.
+ * A gateway candidate's TLS files, with a check for whether peers would accept the certificate.
+ * Thread-safe.
  *
  * @param name the DNS name that the certificate needs, if names are verified
  */
 public record WanTls(PemTls files, Optional<String> name) {
   /**
    * Reads the files, if the configuration has them. An expired or not yet valid certificate does
-   * not prevent startup: the node is still needed in its pool, and a renewal needs no restart.
+   * not prevent startup, because the node is still needed in its pool, and a renewal needs no
+   * restart.
    *
    * @throws IOException if the files are unusable, or the certificate is unfit for links
    */

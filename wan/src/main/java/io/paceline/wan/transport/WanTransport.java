@@ -40,7 +40,7 @@ final class WanTransport {
   /** The connection limit, which lets one gateway serve every member of the largest pool. */
   private static final int CONNECTIONS_MAX = 16_384;
 
-  /** The limit on unauthenticated connections. At the limit, a new one evicts the oldest. */
+  /** The limit on unauthenticated connections. At the limit, a new connection evicts the oldest. */
   private static final int UNVERIFIED_MAX = 256;
 
   /**
@@ -173,7 +173,7 @@ final class WanTransport {
     return sameFamily && !ip.isAnyLocalAddress() ? new InetSocketAddress(ip, 0) : null;
   }
 
-  /** Guesses whether this is a remote gossip port, since pools tend to use the same one. */
+  /** Guesses whether this is a remote gossip port, since pools tend to use the same port. */
   boolean isUsualGossipPort(int port) {
     return port == node.bound().get().getPort();
   }
@@ -193,7 +193,10 @@ final class WanTransport {
     return tls.isEmpty() && peer.isLoopbackAddress();
   }
 
-  /** Other datacenters reach this port too, so a pool without a key must rely on addresses. */
+  /**
+   * Returns whether a connection from this address may come from a pool member. Other datacenters
+   * can reach this port too, so a pool without a key must rely on source addresses.
+   */
   boolean mayBeMember(InetAddress source) {
     WireOptions wire = node.settings().wire();
     boolean keyed = wire.keyring() != null && wire.verifyIncoming();

@@ -4,7 +4,10 @@ import java.util.List;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SNIServerName;
 
-/** The server name of a TLS handshake (SNI). By default, the JDK sends only a name with a dot. */
+/**
+ * Builds the server name for a TLS handshake (SNI). By default, the JDK sends the name only if it
+ * contains a dot.
+ */
 public final class ServerNames {
   private ServerNames() {}
 

@@ -33,7 +33,7 @@ public final class ServiceChoosers {
   private final Map<String, Balancer> known =
       new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
 
-  /** Creates an empty cache. The factory builds the chooser for a name that is not in it. */
+  /** Creates an empty cache. The factory builds the chooser for a name that is not cached. */
   public ServiceChoosers(Function<String, ServiceChooser> factory) {
     this.factory = requireNonNull(factory, "factory");
   }
@@ -76,8 +76,8 @@ public final class ServiceChoosers {
   }
 
   /**
-   * Like {@link #begin}, but first blocks until the service is loaded, at most for the call's
-   * timeout.
+   * Like {@link #begin}, but first blocks until the service is loaded or the call's timeout
+   * expires.
    */
   public CallAttempt awaitAndBegin(String name, Routing routing, Optional<Duration> timeout)
       throws IOException, InterruptedException {
@@ -112,7 +112,7 @@ public final class ServiceChoosers {
     }
   }
 
-  /** Like {@link #loaded(String)}, but completes at the call's timeout at the latest. */
+  /** Like {@link #loaded(String)}, but completes no later than the call's timeout. */
   public CompletableFuture<Void> loaded(String name, Optional<Duration> timeout) {
     CompletableFuture<Void> loaded = loaded(name);
     return loaded.isDone() || timeout.isEmpty()

@@ -50,19 +50,22 @@ public abstract class SelectionContext {
     public abstract Builder now(Instant value);
 
     /**
-     * Identifies the caller, for example by its node's name. It determines the caller's subset of a
-     * large service. Default, or if empty: anonymous.
+     * Identifies the caller, for example by its node's name. The name determines the caller's
+     * subset of a large service. If it is unset or empty, the caller is anonymous.
      */
     public Builder caller(String value) {
       return caller(Arguments.unlessEmpty("caller", value));
     }
 
-    /** Sets the caller's zone. Default, or if empty: unknown. */
+    /** Sets the caller's zone. If it is unset or empty, the zone is unknown. */
     public Builder zone(String value) {
       return zone(Arguments.unlessEmpty("zone", value));
     }
 
-    /** Sets estimated round trips from the caller to nodes. Default: unknown. */
+    /**
+     * Sets the estimated round-trip times from the caller to each node. By default, they are
+     * unknown.
+     */
     public abstract Builder roundTrips(RoundTrips value);
 
     /** Builds the context. */

@@ -64,8 +64,8 @@ public abstract class SelectionPolicy {
     public abstract Builder worstHealth(HealthStatus value);
 
     /**
-     * Sets whether to exclude instances whose owner is suspected by two members, provided they are
-     * less than half of the service. Default: true.
+     * Sets whether to exclude instances whose owner is suspected by two members, provided those
+     * instances make up less than half of the service. Default: true.
      */
     public abstract Builder suspectsEjected(boolean value);
 

@@ -70,8 +70,8 @@ public final class Selector {
   }
 
   /**
-   * Selects for a caller that has ejected instances. Those count as unhealthy, unless all instances
-   * are ejected.
+   * Selects instances for a caller that has ejected some. Ejected instances count as unhealthy,
+   * unless all instances are ejected.
    */
   public static Shares select(
       List<ServiceEntry> entries,
@@ -167,7 +167,8 @@ public final class Selector {
   // Locality.
 
   /**
-   * Which instances are near. Without any locality data, all are.
+   * Returns a predicate that matches the near instances. Without locality data, all instances count
+   * as near.
    *
    * @param fit the eligible instances; the nearest one is the baseline for round trips
    */
@@ -184,7 +185,10 @@ public final class Selector {
     };
   }
 
-  /** Reads each node's RTT once, so that a concurrent update cannot split a tier. */
+  /**
+   * Returns a predicate that matches the instances with a short RTT. Each node's RTT is read only
+   * once, so that a concurrent update cannot split a tier.
+   */
   private Predicate<ServiceEntry> byRoundTrip(List<ServiceEntry> all, List<ServiceEntry> fit) {
     Map<String, Double> seconds = new HashMap<>();
     all.forEach(e -> seconds.computeIfAbsent(e.node().name(), context.roundTrips()::seconds));
@@ -234,7 +238,10 @@ public final class Selector {
     }
   }
 
-  /** Instances with weight 0 are used only if there are no others, and then share equally. */
+  /**
+   * Returns an instance's effective weight. Instances with weight 0 are used only if there are no
+   * others, and then share the traffic equally.
+   */
   private double weight(ServiceInstance instance) {
     int configured = Math.max(1, configuredWeight(instance));
     return configured * (warmUpSteps(instance) / (double) WARM_UP_STEPS);

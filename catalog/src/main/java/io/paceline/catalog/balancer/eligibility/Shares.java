@@ -30,14 +30,14 @@ public final class Shares {
   private final int near;
   private final long validUntilEpochMillis;
 
-  /** Computed lazily, because most callers never use a hash key. */
+  /** The slot owners. They are computed lazily, because most callers never use a hash key. */
   private volatile @Nullable Slots slots;
 
   /**
    * Creates the shares.
    *
    * @param weights one positive weight for each entry
-   * @param near how many of the first entries are near
+   * @param near the number of near entries, which come first
    */
   Shares(List<ServiceEntry> entries, double[] weights, int near, long validUntilEpochMillis) {
     this.entries = List.copyOf(entries);
@@ -79,7 +79,10 @@ public final class Shares {
     return entries.isEmpty();
   }
 
-  /** Returns how many of the first {@link #entries} are near; without a locality, all are. */
+  /**
+   * Returns the number of near instances, which come first in {@link #entries}. Without a locality
+   * preference, all instances are near.
+   */
   int near() {
     return near;
   }
@@ -123,7 +126,8 @@ public final class Shares {
   }
 
   /**
-   * Returns the instance at a point of the cumulative shares, from 0 (inclusive) to 1 (exclusive).
+   * Maps a point between 0 (inclusive) and 1 (exclusive) onto the cumulative shares, and returns
+   * the index of the instance at that point.
    */
   public int at(double point) {
     if (uniform) {

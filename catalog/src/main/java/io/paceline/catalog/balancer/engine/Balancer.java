@@ -78,9 +78,9 @@ public final class Balancer {
   /**
    * A roster, and what it was built from.
    *
-   * @param version of the snapshot
+   * @param version the snapshot's version
    * @param anywhere the freshness of all sources that could have the service
-   * @param isKept whether the roster has instances of an earlier snapshot
+   * @param isKept whether the roster has instances from an earlier snapshot
    */
   private record State(
       long version,
@@ -111,7 +111,7 @@ public final class Balancer {
 
   private volatile @Nullable State state;
 
-  /** Creates a balancer, and asks the catalog for its service. */
+  /** Creates a balancer, and requests the service from the catalog. */
   public Balancer(CatalogFront catalog, String service, Settings settings) {
     this.catalog = catalog;
     this.service = service;
@@ -213,14 +213,17 @@ public final class Balancer {
     return choose(Routing.DEFAULT);
   }
 
-  /** Like {@link #choose()}, for a call with a hash key or a filter. Its retries keep them. */
+  /**
+   * Like {@link #choose()}, for a call with a hash key or a filter. Retries use the same key and
+   * filter.
+   */
   public Optional<Chosen> choose(Routing routing) {
     return pick(routing, null);
   }
 
   /**
-   * Like {@link #choose(Routing)}, among the selected instances that the caller can use at this
-   * moment, such as those that it is connected to.
+   * Like {@link #choose(Routing)}, but considers only the selected instances that the caller can
+   * use at this moment, such as those that it is connected to.
    */
   public Optional<Chosen> choose(Routing routing, Predicate<? super ServiceEntry> isUsable) {
     return pick(routing, isUsable);
@@ -287,7 +290,7 @@ public final class Balancer {
   }
 
   /**
-   * Returns the currently eligible instances that are not ejected, their shares and their
+   * Returns the currently eligible instances that are not ejected, together with their shares and
    * freshness.
    */
   public Selection selection() {
@@ -412,7 +415,7 @@ public final class Balancer {
         : renew();
   }
 
-  /** Only one thread renews the state at a time, so that no observations are lost. */
+  /** Rebuilds the state. Only one thread does so at a time, so that no observations are lost. */
   private synchronized State renew() {
     // Read this first, so that a concurrent change is not missed.
     long changes = ejectionChanges.get();

@@ -26,7 +26,10 @@ public final class CallAttempt implements AutoCloseable {
   private static final Set<String> IDEMPOTENT_METHODS =
       Set.of("GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE");
 
-  /** Caps retries, or one redirect to a dead host would end up ejecting every instance. */
+  /**
+   * The retry limit for a request that may have been sent. Without it, one redirect to a dead host
+   * would end up ejecting every instance.
+   */
   private static final int UNPROVEN_RETRIES_MAX = 3;
 
   /** Limits the search through an exception's causes, which may form a cycle. */
@@ -34,8 +37,8 @@ public final class CallAttempt implements AutoCloseable {
 
   /**
    * What the client knows about a failed request. A connect failure alone does not prove that
-   * nothing was sent: it may follow a redirect, an authentication challenge or the client's own
-   * retry.
+   * nothing was sent, because the failure may follow a redirect, an authentication challenge or the
+   * client's own retry.
    */
   public enum Delivery {
     /** The client has written nothing. A connect failure is retried. */
@@ -89,7 +92,9 @@ public final class CallAttempt implements AutoCloseable {
     end(chosen.chooser().outcomeOf(httpStatus));
   }
 
-  /** Ends the attempt as {@linkplain CallOutcome#CANCELLED cancelled}, unless it has ended. */
+  /**
+   * Ends the attempt as {@linkplain CallOutcome#CANCELLED cancelled}, unless it has already ended.
+   */
   @Override
   public void close() {
     end(CallOutcome.CANCELLED);
@@ -122,11 +127,12 @@ public final class CallAttempt implements AutoCloseable {
   }
 
   /**
-   * Begins the next attempt of an unsent request, at an instance that it has not tried and that its
-   * {@link Routing} allows.
+   * Begins the next attempt of an unsent request, on an untried instance that the request's {@link
+   * Routing} allows.
    *
-   * @return empty unless this attempt ended with a {@linkplain CallOutcome#CONNECT_FAILURE connect
-   *     failure}, such an instance exists, and the retry budget allows it
+   * @return the next attempt, which is present only if this attempt ended with a {@linkplain
+   *     CallOutcome#CONNECT_FAILURE connect failure}, such an instance exists, and the retry budget
+   *     allows a retry
    */
   public Optional<CallAttempt> retry() {
     return outcome == CallOutcome.CONNECT_FAILURE

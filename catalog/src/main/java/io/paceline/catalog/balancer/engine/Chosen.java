@@ -35,8 +35,8 @@ public final class Chosen {
   }
 
   /**
-   * Reports the start of a call; the attempt must be ended. Ejection and the least-loaded strategy
-   * know only the calls that are reported.
+   * Reports the start of a call. The caller must end the returned attempt. Ejection and the
+   * least-loaded strategy consider only the calls that are reported.
    */
   public CallAttempt begin() {
     return chooser.begin(this);

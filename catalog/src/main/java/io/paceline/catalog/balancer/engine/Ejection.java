@@ -3,8 +3,8 @@ package io.paceline.catalog.balancer.engine;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 /**
- * Whether one caller has ejected one instance (Envoy: outlier detection; Finagle: failure accrual).
- * Not thread-safe.
+ * Tracks whether a caller has ejected an instance (Envoy: outlier detection; Finagle: failure
+ * accrual). Not thread-safe.
  *
  * <p>Ejection is only for an instance that does not work at all. A degraded or overloaded instance
  * must stay in rotation, or the others would be overloaded too. An instance is therefore ejected
@@ -15,7 +15,10 @@ final class Ejection {
   /** The number of consecutive failures that eject an instance of an otherwise healthy service. */
   private static final int FAILURES_MIN = 5;
 
-  /** The factor by which a failure streak must exceed the longest harmless streak to eject. */
+  /**
+   * The factor by which a failure streak must exceed the longest harmless streak to cause an
+   * ejection.
+   */
   private static final int RUN_MARGIN = 4;
 
   private static final long NANOS_MIN = SECONDS.toNanos(5);
@@ -42,7 +45,7 @@ final class Ejection {
     this.baseline = baseline;
   }
 
-  /** Returns the time until the instance returns; 0 if it is not ejected. */
+  /** Returns the time until the ejection ends, or 0 if the instance is not ejected. */
   long leftNanos(long nowNanos) {
     return lengthNanos == 0 ? 0 : Math.max(0, lengthNanos - (nowNanos - sinceNanos));
   }
@@ -64,8 +67,8 @@ final class Ejection {
   }
 
   /**
-   * Records a failed call to an instance that responds. Its ejections stay short, because it may
-   * only be overloaded, and because a trial call fails fast.
+   * Records a failed call to an instance that responds. Ejections stay short in this case, because
+   * the instance may only be overloaded, and because a trial call fails fast.
    *
    * @param outstanding the number of other in-flight calls, which a busy instance may still
    *     complete

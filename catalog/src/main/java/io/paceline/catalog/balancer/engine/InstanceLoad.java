@@ -65,7 +65,7 @@ final class InstanceLoad {
 
   /**
    * A failed call still counts as outstanding for this multiple of the mean call duration.
-   * Otherwise an instance that rejects calls at once would look idle, and attract them.
+   * Otherwise an instance that rejects calls at once would look idle, and attract more calls.
    */
   private static final double ERROR_HOLD = 2;
 
@@ -78,7 +78,10 @@ final class InstanceLoad {
   /** The minimum time before a call is overdue, so that a GC pause does not look like a hang. */
   private static final double OVERDUE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /** The number of consecutive unanswered calls that indicates a hang. Fewer may just be slow. */
+  /**
+   * The number of consecutive unanswered calls that indicates a hang. A smaller number of calls may
+   * just be slow.
+   */
   private static final int HUNG_CALLS_MIN = 3;
 
   /** A call to the instance. Calls are numbered from 1 in the order of their start. */
@@ -141,7 +144,7 @@ final class InstanceLoad {
     this.lastSlowNanos = nowNanos;
   }
 
-  /** Returns the relative cost of one more call; at least {@link Loads#IDLE}. */
+  /** Returns the relative cost of one more call, which is at least {@link Loads#IDLE}. */
   double cost(long nowNanos) {
     long unusedNanos = nowNanos - lastBegunNanos;
     if (baseline.isOverloaded() || unusedNanos >= TRIAL_NANOS) {
@@ -157,7 +160,10 @@ final class InstanceLoad {
     return calls * quality * silenceFactor(nowNanos);
   }
 
-  /** Measures from the last bad call, so that an early success cannot postpone the trial. */
+  /**
+   * Returns whether a trial call is due. The delay is measured from the last bad call, so that an
+   * early success cannot postpone the trial.
+   */
   private boolean isTrialDue(long evidenceNanos, long nowNanos) {
     return outstanding == 0 && nowNanos - evidenceNanos >= TRIAL_NANOS;
   }
@@ -345,7 +351,7 @@ final class InstanceLoad {
     };
   }
 
-  /** Returns the time until the instance returns; 0 if it is not ejected. */
+  /** Returns the time until the ejection ends, or 0 if the instance is not ejected. */
   synchronized long ejectionLeftNanos(long nowNanos) {
     return Math.max(ejection.leftNanos(nowNanos), isHung ? hungUntilNanos - nowNanos : 0);
   }

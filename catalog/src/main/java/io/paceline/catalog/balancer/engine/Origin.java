@@ -30,7 +30,10 @@ record Origin(@Nullable RemoteDatacenter remote, ServiceView view) {
     return remote == null ? "" : remote.name();
   }
 
-  /** Returns whether the view is unchanged. Each lookup of a missing service returns a new view. */
+  /**
+   * Returns whether the view is unchanged. Comparing references is not enough, because each lookup
+   * of a missing service returns a new view.
+   */
   @SuppressWarnings("ReferenceEquality") // any other view is replaced only when it has changed
   boolean shows(ServiceView other) {
     return view == other

@@ -17,7 +17,10 @@ final class OverloadDetector {
   /** A late call must also be this many times slower than usual, in case the timeout is tight. */
   private static final double SLOWDOWN = 3;
 
-  /** The number of consecutive late successes that signal overload. One timely call clears it. */
+  /**
+   * The number of consecutive late successes that signal overload. One timely call resets the
+   * count.
+   */
   private static final int LATE_CALLS = 5;
 
   /**

@@ -20,9 +20,9 @@ interface Picker {
   /**
    * Returns the index of the chosen instance.
    *
-   * @param shares not empty
-   * @param turn the position of the chooser in its round robin; not negative
-   * @param loads what the caller observed
+   * @param shares the eligible instances, which must not be empty
+   * @param turn the position of the chooser in its round robin, which must not be negative
+   * @param loads the load that the caller has observed on each instance
    */
   int choose(Shares shares, AtomicLong turn, Loads loads, long nowNanos);
 

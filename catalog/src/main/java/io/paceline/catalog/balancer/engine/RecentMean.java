@@ -4,8 +4,8 @@ package io.paceline.catalog.balancer.engine;
  * The mean and the variance of recent samples. A sample loses weight with each later sample, and
  * with its {@linkplain ServiceBaseline#age age}.
  *
- * <p>One thread at a time may add samples. Other threads may read meanwhile, and then get a mix of
- * two states, which is only a slightly wrong estimate.
+ * <p>One thread at a time may add samples. Other threads may read concurrently. They may see a
+ * partial update, which makes the estimate only slightly inaccurate.
  */
 final class RecentMean {
   /** The number of standard errors at which a difference between means is significant. */
@@ -19,7 +19,7 @@ final class RecentMean {
   /**
    * Adds a sample (West's weighted form of Welford's algorithm).
    *
-   * @param window the number of samples that the mean remembers at most
+   * @param window the maximum number of samples that the mean covers
    */
   void add(double sample, double age, int window) {
     double total = Math.min(weightAt(age) + 1, window);
@@ -47,10 +47,11 @@ final class RecentMean {
   }
 
   /**
-   * Returns the statistically significant excess of this mean over the mean of all instances, or 0.
-   * This is the lower end of a confidence interval, so it falls to 0 as the samples age.
+   * Returns the statistically significant excess of this mean over the mean of all instances, or 0
+   * if there is none. This is the lower end of a confidence interval, so it falls to 0 as the
+   * samples age.
    *
-   * @param tolerance a difference between the means that does not matter
+   * @param tolerance the largest difference between the means to ignore
    * @param allowance how much of the samples' sum to ignore, so that one outlier has no effect
    */
   double excessOver(RecentMean all, double age, double tolerance, double allowance) {

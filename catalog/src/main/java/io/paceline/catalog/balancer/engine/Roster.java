@@ -52,7 +52,7 @@ final class Roster {
 
   private final Map<Identity, InstanceLoad> ejected = new HashMap<>();
 
-  /** The time until the first ejected instance returns; 0 if none is ejected. */
+  /** The time until the next ejection ends, or 0 if no instance is ejected. */
   private final long validNanos;
 
   /** The datacenter that would get the calls if no instance were ejected. */
@@ -65,7 +65,7 @@ final class Roster {
   /**
    * Creates a roster, carrying over the load statistics from the previous one.
    *
-   * @param origins in failover order
+   * @param origins the datacenters, in failover order
    * @param freshness overrides the views' freshness if not null
    */
   Roster(
@@ -128,7 +128,10 @@ final class Roster {
     }
   }
 
-  /** A call's filter needs a selection of its own, because it applies before zones and subsets. */
+  /**
+   * Returns the candidates for a call. Each filter needs its own selection, because filters apply
+   * before zones and subsets.
+   */
   Candidates candidates(Routing routing) {
     if (!routing.hasFilter() || unfiltered.chosen().isEmpty()) {
       return unfiltered;
@@ -175,7 +178,9 @@ final class Roster {
     return one == other ? 0 : ServiceView.ORDER.compare(one, other);
   }
 
-  /** Carries over an instance's load statistics, unless it is critical or was replaced. */
+  /**
+   * Carries over an instance's load statistics, unless the instance is critical or was replaced.
+   */
   private Chosen successor(@Nullable Chosen old, ServiceEntry entry) {
     if (old != null
         && entry.instance().health() != HealthStatus.CRITICAL
@@ -186,7 +191,7 @@ final class Roster {
         balancer, entry, new InstanceLoad(balancer.baseline(), settings.ejection(), atNanos));
   }
 
-  /** Fills {@link #ejected}, and returns the time until the first of them returns. */
+  /** Fills {@link #ejected}, and returns the time until the next ejection ends. */
   private long findEjected() {
     long first = 0;
     for (List<Chosen> datacenter : instances.values()) {

@@ -60,7 +60,10 @@ public final class Selection {
     return freshness;
   }
 
-  /** Returns the share of the calls for the instance at this index, above 0 and up to 1. */
+  /**
+   * Returns the share of the calls for the instance at this index. The share is greater than 0 and
+   * at most 1.
+   */
   public double share(int index) {
     return shares.share(index);
   }
@@ -76,7 +79,10 @@ public final class Selection {
         : Optional.of(Instant.ofEpochMilli(validUntilEpochMillis));
   }
 
-  /** Like {@link #validUntil}, without allocation; {@link Long#MAX_VALUE} if absent. */
+  /**
+   * Like {@link #validUntil}, but does not allocate. Returns {@link Long#MAX_VALUE} if the
+   * selection has no expiry time.
+   */
   long validUntilEpochMillis() {
     return validUntilEpochMillis;
   }

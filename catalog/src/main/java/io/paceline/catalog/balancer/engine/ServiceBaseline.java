@@ -15,7 +15,7 @@ final class ServiceBaseline {
   private static final double MEMORY_NANOS = SECONDS.toNanos(10);
   private static final double MEMORY_ROUNDS = 100;
 
-  /** Added to each duration, so that differences far below it do not count. */
+  /** An offset that is added to each duration, so that much smaller differences do not count. */
   private static final double RESOLUTION_NANOS = MILLISECONDS.toNanos(1);
 
   /** The errors per call. */
@@ -40,7 +40,10 @@ final class ServiceBaseline {
     agedAtNanos = nowNanos;
   }
 
-  /** Durations are averaged as logarithms, so that a few very long calls do not dominate. */
+  /**
+   * Returns the logarithm of a duration. Durations are averaged as logarithms, so that a few very
+   * long calls do not dominate.
+   */
   static double logOf(long nanos) {
     return Math.log(Math.max(0, nanos) + RESOLUTION_NANOS);
   }
@@ -64,7 +67,9 @@ final class ServiceBaseline {
     return meanNanos;
   }
 
-  /** Returns a duration that few successful calls exceed; infinite before the first one. */
+  /**
+   * Returns a duration that few successful calls exceed, or infinity if no call has succeeded yet.
+   */
   double longNanos() {
     return longNanos;
   }

@@ -90,8 +90,8 @@ final class AliasChecks {
 
   /**
    * Reports the target's health to an alias check. A stale catalog can only make the check
-   * critical, and an unknown one gives no result. Without a result, the check keeps its status
-   * until that expires.
+   * critical, and an unknown catalog gives no result. Without a result, the check keeps its status
+   * until the status expires.
    */
   void evaluate(RunningCheck running) {
     CheckSource.Alias alias = (CheckSource.Alias) running.source();
@@ -123,8 +123,8 @@ final class AliasChecks {
   }
 
   /**
-   * Returns the target's local checks, without the alias check itself, which would keep itself
-   * critical.
+   * Returns the target's local checks. The alias check is excluded, because it would otherwise keep
+   * itself critical.
    */
   private Optional<Stream<CheckReport>> localChecks(String id, String ownKey, String ownCheckId) {
     ServiceTable services = local.get().services();

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * The current result of a check. The status changes only after enough consecutive better or worse
- * results. The output comes from the latest run with that status. It has no clock.
+ * results. The output comes from the latest run with that status. This class reads no clock.
  */
 final class CheckState {
   private final HealthCheck check;
@@ -63,7 +63,7 @@ final class CheckState {
     return run >= check.failuresBeforeWarning() && show(CheckResult.warning(result.output()));
   }
 
-  /** Applies a result regardless of thresholds; false if nothing changed. */
+  /** Applies a result regardless of thresholds, and returns whether anything changed. */
   boolean set(CheckResult result) {
     run = 0;
     return show(result);

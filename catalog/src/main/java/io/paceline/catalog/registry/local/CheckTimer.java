@@ -13,13 +13,13 @@ interface CheckTimer extends AutoCloseable {
 
   long nanoTime();
 
-  /** Runs a task on the timer thread. After {@link #close}, drops it and returns false. */
+  /** Runs a task on the timer thread. After {@link #close}, drops the task and returns false. */
   boolean execute(Runnable task);
 
-  /** Runs a task on the timer thread after a delay. After {@link #close}, drops it. */
+  /** Runs a task on the timer thread after a delay. After {@link #close}, the task is dropped. */
   Pending schedule(long delayNanos, Runnable task);
 
-  /** Runs a blocking task on a worker immediately. After {@link #close}, drops it. */
+  /** Runs a blocking task on a worker immediately. After {@link #close}, the task is dropped. */
   void block(Runnable task);
 
   @Override

@@ -25,7 +25,7 @@ final class Draft implements RegistryDraft {
   private final Consumer<ServiceInstance> validator;
   private final ServiceTable before;
 
-  /** The changed services, with an empty value for one that was removed. */
+  /** The changed services. An empty value means that the service was removed. */
   private final Map<String, Optional<LocalService>> changed = new LinkedHashMap<>();
 
   private Origin origin = Origin.JAVA;
@@ -201,7 +201,7 @@ final class Draft implements RegistryDraft {
     return existed;
   }
 
-  /** Removes a service, unless its ID has another owner by now. */
+  /** Removes a service, unless its ID now belongs to another owner. */
   boolean deregister(LocalService service) {
     return find(service.key()).filter(service::isContinuedBy).isPresent()
         && deregister(service.key());

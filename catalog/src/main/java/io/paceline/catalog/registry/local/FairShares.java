@@ -30,7 +30,7 @@ final class FairShares {
 
   /**
    * The memory reserved for maintenance, which is enough for a reason of about 300 characters. A
-   * longer one is charged.
+   * longer reason is charged to the tenant.
    */
   private static final int MAINTENANCE_BYTES = 1_536;
 
@@ -55,7 +55,7 @@ final class FairShares {
   /**
    * Verifies that each tenant whose charge has grown stays within its share.
    *
-   * @throws IllegalArgumentException if one does not
+   * @throws IllegalArgumentException if a tenant exceeds its share
    */
   static void require(ServiceTable before, Map<String, Optional<LocalService>> changes) {
     Map<Tenant, Long> growth = new HashMap<>();

@@ -25,8 +25,8 @@ final class HealthChecks {
     void onResult(String serviceId, CheckReport result, boolean urgent);
 
     /**
-     * A check was critical for as long as its {@link HealthCheck#deregisterAfter} allows. Called
-     * again after the same time if the check still runs.
+     * Called when a check has been critical for as long as its {@link HealthCheck#deregisterAfter}
+     * allows. Called again after the same time if the check still runs.
      */
     void onCriticalForTooLong(String serviceId, HealthCheck check);
 
@@ -41,7 +41,7 @@ final class HealthChecks {
   private final AliasChecks aliases;
   private final Map<String, Started> byService = new HashMap<>();
 
-  /** The running checks of a service, by ID. */
+  /** The running checks of a service, keyed by ID. */
   private record Started(LocalService service, Map<String, RunningCheck> checks) {}
 
   HealthChecks(
@@ -58,10 +58,10 @@ final class HealthChecks {
   }
 
   /**
-   * Replaces the running checks of a service. Unchanged checks keep running; a TTL that is
-   * registered again restarts, as in Consul.
+   * Replaces the running checks of a service. Unchanged checks keep running; registering a TTL
+   * check again restarts its TTL, as in Consul.
    *
-   * @param restored the times of the checks that continue after a restart, by id
+   * @param restored the timers of the checks that continue after a restart, keyed by check ID
    */
   void run(LocalService service, Map<String, CheckTimes> restored) {
     String id = service.key();
@@ -90,7 +90,10 @@ final class HealthChecks {
     return started == null ? Map.of() : started.checks();
   }
 
-  /** Returns the running checks that a service may keep: none if its ID had another owner. */
+  /**
+   * Returns the running checks that a service may keep. The result is empty if the service's ID
+   * previously had another owner.
+   */
   private Map<String, RunningCheck> continuedBy(LocalService service) {
     Started started = byService.get(service.key());
     return started != null && started.service().isContinuedBy(service)

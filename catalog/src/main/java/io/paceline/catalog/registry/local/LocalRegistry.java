@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
  * same result again:      store its new deadline within a second, if that has moved notably
  * </pre>
  *
- * <p>A change that fails to be drafted, reserved or stored has had no effect, and the reservation
+ * <p>A change that cannot be drafted, reserved or stored has had no effect, and the reservation
  * guarantees that a stored change fits in the catalog. So nothing is ever rolled back (rule R6).
  * Check results are published before they are stored, because a full or slow disk must not hide
  * that a service is critical (rule R6).
@@ -108,7 +108,7 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
 
   private boolean writing;
 
-  /** The size limit of a batch. It is lowered for a while after a batch has broken a limit. */
+  /** The size limit of a batch. It is lowered for a while after a batch has exceeded a limit. */
   private int batchChangesMax = BATCH_CHANGES_MAX;
 
   /** Completes when readers see everything published so far; never fails. */
@@ -119,7 +119,7 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
   /** Whether results have been published but not stored yet. */
   private boolean resultsUnstored;
 
-  /** A write of renewed deadlines is scheduled. */
+  /** Whether a write of renewed deadlines is scheduled. */
   private boolean renewalsDue;
 
   private boolean storeFailureLogged;
@@ -307,8 +307,8 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
   }
 
   /**
-   * Commits a stored batch: makes it the current state, together with the results that arrived
-   * meanwhile, and publishes it.
+   * Makes a stored batch the current state and publishes it. Check results that arrived during the
+   * write are included.
    */
   private void commit(Batch batch, Reservation reservation) {
     storeFailureLogged = false;
@@ -370,7 +370,10 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
     }
   }
 
-  /** Hands the current state of these services to the owner; completes when readers see it. */
+  /**
+   * Hands the current state of these services to the owner. The returned future completes when
+   * readers see that state.
+   */
   private CompletableFuture<Void> publish(
       List<String> ids, Function<List<ServiceInstance>, CompletableFuture<Void>> publisher) {
     ids.stream()
@@ -530,10 +533,11 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
   // Restart and close.
 
   /**
-   * Restores stored services into an empty registry. A check keeps its last status unless that has
-   * expired during the downtime. Services that exceed the catalog's limits are logged and dropped.
+   * Restores stored services into an empty registry. A check keeps its last status unless the
+   * status has expired during the downtime. Services that exceed the catalog's limits are logged
+   * and dropped.
    *
-   * @return completes when every reader at this node sees the services
+   * @return a future that completes when every reader at this node sees the services
    */
   public CompletableFuture<Void> restore(Map<String, StoredService> stored) {
     hasRestored = true;
@@ -628,7 +632,10 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
     return submit(call, () -> call.complete(null));
   }
 
-  /** Runs a task on the timer thread; completes when readers see what it published. */
+  /**
+   * Runs a task on the timer thread. The returned future completes when readers see what the task
+   * published.
+   */
   private CompletableFuture<Void> runUntilPublished(Runnable task) {
     Call<Void> call = new Call<>(draft -> null);
     return submit(
@@ -682,8 +689,10 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
   /**
    * Changes that are reserved, stored and published together.
    *
-   * @param changes by id; empty for a service that is removed
-   * @param modified the ids to store and publish: not those that were only registered again
+   * @param changes the changed services, keyed by ID. An empty value means that the service is
+   *     removed
+   * @param modified the IDs to store and publish, excluding services that were registered again
+   *     without changes
    * @param next the state after all changes
    * @param withResults whether that state has results which are not stored yet
    */

@@ -64,8 +64,8 @@ record LocalService(
   }
 
   /**
-   * Returns whether a registration with this ID has the same origin and service name. If not, it
-   * starts from an empty record and inherits nothing from the previous owner.
+   * Returns whether a registration with this ID has the same origin and service name. If not, the
+   * registration starts from an empty record and inherits nothing from the previous owner.
    */
   boolean isContinuedBy(Origin from, ServiceInstance described) {
     return origin.equals(from) && Names.equal(instance.service(), described.service());
@@ -162,7 +162,7 @@ record LocalService(
     return CheckState.first(check, runs ? instance.check(check.id()) : Optional.empty());
   }
 
-  /** Returns a copy with the latest results of its checks. */
+  /** Returns a copy with the latest results of the service's checks. */
   LocalService withResultsOf(LocalService latest) {
     ServiceInstance current = instance;
     for (HealthCheck check : checks) {

@@ -29,12 +29,12 @@ public interface ManagedRegistry extends ServiceRegistry {
   Optional<RegisteredService> service(String id);
 
   /**
-   * Returns the local checks by ID. The map is the same object until a check is added or removed.
-   * If several checks share an ID, it contains the first.
+   * Returns the local checks, keyed by ID. The map is the same object until a check is added or
+   * removed. If several checks share an ID, the map contains the first.
    */
   Map<String, RegisteredCheck> checks();
 
-  /** Returns the last results of the checks of the whole node, including its maintenance. */
+  /** Returns the last results of the node checks, including the node's maintenance check. */
   List<CheckReport> nodeChecks();
 
   /**
@@ -88,7 +88,7 @@ public interface ManagedRegistry extends ServiceRegistry {
   }
 
   /**
-   * Adds a receiver of this registry's services, such as the gossip peers or Consul's servers.
+   * Adds a receiver of this registry's services, such as the gossip peers or the Consul servers.
    * Drains and {@link #acknowledged} wait for all receivers.
    *
    * @param acknowledger waits until the receiver has what was published before the call; it must
@@ -98,10 +98,11 @@ public interface ManagedRegistry extends ServiceRegistry {
 
   /**
    * Takes over check results from another program that ran the same checks. Checks without a result
-   * inherit its status, and maintenance mode carries over. Does nothing if this registry has
-   * restored its own state.
+   * inherit the status that the program reported, and maintenance mode carries over. Does nothing
+   * if this registry has restored its own state.
    *
-   * @param results by the ID of their service; those of unknown services and checks are ignored
+   * @param results the check results, keyed by service ID. Results for unknown services and checks
+   *     are ignored
    */
   CompletableFuture<Void> inherit(Map<String, List<CheckReport>> results);
 

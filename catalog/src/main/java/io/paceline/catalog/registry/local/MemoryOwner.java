@@ -15,7 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Publishes a registry as the only node of a source, and stores nothing. Thread-safe. */
+/**
+ * Publishes a registry's services to a source that has only one node. Nothing is persisted.
+ * Thread-safe.
+ */
 public final class MemoryOwner implements RegistryOwner {
   private final NodeEntry node;
   private final MemorySource published;

@@ -64,7 +64,7 @@ public record OriginRegistry(ManagedRegistry registry, Origin.Kind kind) {
         });
   }
 
-  /** Returns the instances of this kind, in the order of their first registration. */
+  /** Returns the instances with this kind of origin, in the order of their first registration. */
   public List<ServiceInstance> instances() {
     return registry.registrations().stream()
         .filter(instance -> owns(registry.service(instance.id())))
@@ -81,7 +81,10 @@ public record OriginRegistry(ManagedRegistry registry, Origin.Kind kind) {
     return instances().isEmpty() ? Futures.DONE : deregisterAll();
   }
 
-  /** Removes all services of this kind, including those whose registration is still under way. */
+  /**
+   * Removes all services with this kind of origin, including those whose registration is still
+   * under way.
+   */
   public CompletableFuture<Void> deregisterAll() {
     return registry.change(
         draft -> {

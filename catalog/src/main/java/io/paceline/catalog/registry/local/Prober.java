@@ -12,17 +12,18 @@ public interface Prober extends AutoCloseable {
    * Probes once, without blocking the caller.
    *
    * @param timeout the time after which the caller cancels the run
-   * @return the result, where a failed future counts as critical; canceling it aborts the run and
-   *     closes its socket
+   * @return a future for the result. A failure counts as critical. Canceling the future aborts the
+   *     run and closes its socket
    */
   CompletableFuture<CheckResult> run(Probe probe, Duration timeout);
 
   /**
-   * Holds an idle connection to the probe's target, to notice when its process ends (rule S5). If
-   * the server only closes it, another one is opened.
+   * Holds an idle connection to the probe's target, to notice when the target's process exits (rule
+   * S5). If the server merely closes the connection, a new one is opened.
    *
-   * @param timeout for opening a connection
-   * @return never fails; canceling it closes the connection
+   * @param timeout the timeout for opening a connection
+   * @return a future that completes when the watch ends, and never fails. Canceling it closes the
+   *     connection
    */
   default CompletableFuture<WatchEnd> watch(Probe probe, Duration timeout) {
     return CompletableFuture.completedFuture(WatchEnd.UNSUITABLE);
@@ -32,7 +33,10 @@ public interface Prober extends AutoCloseable {
   enum WatchEnd {
     /** The connection was closed, and the server did not accept another one. */
     LOST,
-    /** The server does not keep idle connections, or serves no other client meanwhile. */
+    /**
+     * The server does not keep idle connections, or cannot serve other clients while one connection
+     * is open.
+     */
     UNSUITABLE
   }
 

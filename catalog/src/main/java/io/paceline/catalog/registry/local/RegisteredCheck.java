@@ -5,8 +5,8 @@ import io.paceline.catalog.registry.HealthCheck;
 /**
  * A health check that runs in this process.
  *
- * @param serviceId the ID of its service, or {@link RegisteredService#NODE} for a check of the
- *     whole node, which counts for each of its services
+ * @param serviceId the ID of the check's service, or {@link RegisteredService#NODE} for a check of
+ *     the whole node, which applies to every service on the node
  */
 public record RegisteredCheck(String serviceId, HealthCheck check) {
   /** Returns the check's ID within its service. */

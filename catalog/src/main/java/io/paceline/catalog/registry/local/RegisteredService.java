@@ -13,7 +13,10 @@ public interface RegisteredService {
   /** The ID that stands for the node wherever the ID of a service is expected. */
   String NODE = "";
 
-  /** The maximum number of local checks per service; their results must fit in its record. */
+  /**
+   * The maximum number of local checks per service. The number is limited because all results must
+   * fit in the service's record.
+   */
   int CHECKS_MAX = 24;
 
   /** The maximum number of local node checks; each is copied into every service. */

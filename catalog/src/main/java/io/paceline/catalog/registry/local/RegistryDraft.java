@@ -30,14 +30,14 @@ public interface RegistryDraft {
   // Services.
 
   /**
-   * See {@link ManagedRegistry#register(ServiceInstance, List)}. A predecessor's maintenance
-   * continues.
+   * See {@link ManagedRegistry#register(ServiceInstance, List)}. If the previous registration was
+   * in maintenance mode, the service stays in it.
    */
   void register(ServiceInstance instance, List<HealthCheck> checks);
 
   /**
-   * Sets the ACL token that is used instead of the member's to write, update and remove a service
-   * in Consul. Registering the service again drops the token.
+   * Sets the ACL token for writing, updating and removing a service in Consul. It overrides the
+   * member's token. Registering the service again drops the token.
    */
   void setToken(String id, ServiceToken token);
 
@@ -46,8 +46,8 @@ public interface RegistryDraft {
 
   /**
    * Drains a service whose process is about to stop, and that may not register itself when it
-   * starts again. Unlike {@link ManagedRegistry#drain}, this ends by itself: when the service
-   * recovers from being critical, or after the given time. The drain is not stored.
+   * starts again. Unlike {@link ManagedRegistry#drain}, this drain ends automatically when the
+   * service recovers from being critical, or after the given time. The drain is not stored.
    */
   void drainUntilRestart(String id, Duration time);
 
@@ -63,13 +63,14 @@ public interface RegistryDraft {
   boolean removeCheck(String serviceId, String checkId);
 
   /**
-   * Begins maintenance: the service, or all services of the node, are critical until {@link
-   * #endMaintenance}, including those that are registered later.
+   * Puts a service or the node into maintenance mode. The affected services are critical until
+   * {@link #endMaintenance}. Node maintenance affects all of the node's services, including those
+   * that are registered later.
    *
-   * @param reason shown to operators; empty for none
+   * @param reason the reason to show to operators, which may be empty
    */
   void beginMaintenance(String serviceId, String reason);
 
-  /** Ends maintenance; nothing happens if there is none. */
+  /** Ends maintenance mode, if it is enabled. */
   void endMaintenance(String serviceId);
 }

@@ -23,8 +23,10 @@ import org.jspecify.annotations.Nullable;
  * An immutable snapshot of a registry.
  *
  * @param services the services, including the node if it has checks
- * @param checks the local checks by id; the same object until a check is added or removed
- * @param allDrainingUntil present once the node is stopping; shown, but not stored
+ * @param checks the local checks, keyed by ID. The map is the same object until a check is added or
+ *     removed
+ * @param allDrainingUntil the end of the node-wide drain, which is set once the node is stopping.
+ *     Readers see it, but it is not stored
  */
 record RegistryState(
     ServiceTable services,
@@ -66,8 +68,8 @@ record RegistryState(
   }
 
   /**
-   * Returns whether the origin, the description, the token or the checks of a service are not the
-   * same in the other state.
+   * Returns whether a service has a different origin, description, token or checks in the other
+   * state.
    */
   boolean differs(RegistryState other, String id) {
     LocalService ours = services.get(id);
@@ -98,12 +100,12 @@ record RegistryState(
     return node == null ? List.of() : node.instance().checks();
   }
 
-  /** Returns all services as readers see them: with the checks and the drain of their node. */
+  /** Returns all services as readers see them, with the node's checks and drain state applied. */
   List<ServiceInstance> shown() {
     return shown(List.of(RegisteredService.NODE));
   }
 
-  /** Returns the existing services with these ids; all services if the ids include the node. */
+  /** Returns the existing services with these IDs, or all services if the IDs include the node. */
   private List<ServiceInstance> shown(Collection<String> ids) {
     List<CheckReport> ofNode = nodeChecks().stream().map(NodeChecks::mark).toList();
     Stream<LocalService> wanted =
@@ -129,13 +131,13 @@ record RegistryState(
 
   /**
    * Returns whether an instance runs on another host, so that this node's health says nothing about
-   * it.
+   * the instance.
    */
   private static boolean runsElsewhere(ServiceInstance instance) {
     return instance.externalNode().isPresent() || Origin.Kind.MDNS.marks(instance);
   }
 
-  /** Returns the records to publish after a change of the services, or the node, with these ids. */
+  /** Returns the records to publish after the given services or the node have changed. */
   List<ServiceInstance> records(Collection<String> ids) {
     List<ServiceInstance> records = new ArrayList<>(shown(ids));
     if (ids.contains(RegisteredService.NODE)) {

@@ -48,7 +48,7 @@ public final class RequestedInstances<T> {
     return instance.id(id).build();
   }
 
-  /** Returns whether an ID is in use. Like Consul, it ignores case. */
+  /** Returns whether an ID is in use. Case is ignored, as in Consul. */
   private boolean isTaken(String id) {
     return registry.registrations().stream().anyMatch(other -> Names.equal(other.id(), id));
   }

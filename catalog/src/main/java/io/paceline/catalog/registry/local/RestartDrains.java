@@ -31,7 +31,7 @@ final class RestartDrains {
   }
 
   /**
-   * Handles a change of a service or of its status. The argument is empty if the service was
+   * Handles a change to a service or its status. The service argument is empty if the service was
    * removed.
    */
   void onChange(String id, Optional<LocalService> service) {

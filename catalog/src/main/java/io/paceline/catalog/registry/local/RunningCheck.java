@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Schedules one check until it is stopped, applies its results, and tracks how long it has been
  * critical. If no new result arrives in time, for any reason, the check turns critical (rule R7).
- * Confined to the timer thread; a callback runs on a worker, and a probe in the prober.
+ * Confined to the timer thread; a callback runs on a worker, and a probe runs in the prober.
  */
 final class RunningCheck {
 
@@ -73,7 +73,7 @@ final class RunningCheck {
   private long storedExpiresAtNanos;
   private long criticalSinceNanos;
 
-  /** The run whose result is awaited; null if there is none. */
+  /** The run whose result is pending, or null if there is none. */
   private @Nullable Future<CheckResult> awaited;
 
   /** Whether a run is still in progress. A callback may continue after its timeout. */
@@ -144,7 +144,7 @@ final class RunningCheck {
     updateReaper();
   }
 
-  /** Continues after a restart. A check that is not a TTL runs at once. */
+  /** Resumes the check after a restart. Any check other than a TTL check runs immediately. */
   void resume(CheckTimes times) {
     long validity = validityNanos(check);
     long criticalNanos = MILLISECONDS.toNanos(Math.max(0, times.criticalMillis()));
@@ -299,8 +299,8 @@ final class RunningCheck {
 
   /**
    * Returns the delay until the next run. A target that has exited is probably restarting, so it is
-   * polled sooner, after an eighth of its downtime so far. Otherwise it could stay critical for a
-   * whole interval while a rolling deployment stops the next instance.
+   * polled sooner, after an eighth of its downtime so far. Otherwise the check could stay critical
+   * for a whole interval while a rolling deployment stops the next instance.
    */
   private long delayNanos() {
     if (lostAtNanos.isEmpty()) {

@@ -14,7 +14,8 @@ import java.util.Set;
 /**
  * A service as persisted in the data directory.
  *
- * @param times the timers by check ID; a result without timers is not trusted after a restart
+ * @param times the timers, keyed by check ID. A result without timers is not trusted after a
+ *     restart
  */
 public record StoredService(
     String key,
@@ -35,8 +36,9 @@ public record StoredService(
   }
 
   /**
-   * Returns the service after the downtime. A result is critical if it has expired meanwhile, or if
-   * its check could not be stored. Results of checks that run elsewhere stay.
+   * Returns the service's state after the downtime. A result is critical if it has expired
+   * meanwhile, or if its check could not be stored. Results of checks that run elsewhere are
+   * unchanged.
    */
   StoredService at(long nowMillis) {
     ServiceInstance.Builder now = instance.toBuilder();

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a check holds an idle connection to its target (rule S5): while the target responds,
- * unless it has proved unsuitable. Confined to the timer thread.
+ * Decides when a check holds an idle connection to its target (rule S5). The connection is held
+ * while the target responds, unless the target has proved unsuitable. Confined to the timer thread.
  */
 final class TargetWatch {
   /**

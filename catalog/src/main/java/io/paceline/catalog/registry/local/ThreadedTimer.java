@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * One timer thread, and a worker for each callback that is running. A check runs one callback at a
- * time, so the checks limit the workers. All threads are daemons and end when they are idle for a
- * while. Thread-safe.
+ * time, so the number of checks limits the number of workers. All threads are daemons and end when
+ * they are idle for a while. Thread-safe.
  */
 final class ThreadedTimer implements CheckTimer {
   private static final long IDLE_SECONDS = 30;

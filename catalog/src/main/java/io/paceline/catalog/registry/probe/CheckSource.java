@@ -20,8 +20,8 @@ public sealed interface CheckSource
   /**
    * The results follow the health of another instance, or of a node.
    *
-   * @param node empty for the local one
-   * @param serviceId empty for the node as a whole
+   * @param node the target's node, or an empty string for the local node
+   * @param serviceId the target's ID, or an empty string to follow the node as a whole
    */
   record Alias(String node, String serviceId) implements CheckSource {}
 

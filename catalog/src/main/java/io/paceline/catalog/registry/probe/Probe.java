@@ -5,7 +5,10 @@ import java.util.Optional;
 import javax.net.ssl.SNIHostName;
 import org.jspecify.annotations.Nullable;
 
-/** The protocol and the target of a network check. Without {@link Tls} it runs in the clear. */
+/**
+ * The protocol and the target of a network check. Without {@link Tls} settings, the probe is
+ * unencrypted.
+ */
 public sealed interface Probe extends CheckSource {
   /** Returns a host and a port that a probe can connect to. */
   static HostAndPort target(String host, int port) {
@@ -39,9 +42,9 @@ public sealed interface Probe extends CheckSource {
   record Udp(HostAndPort target) implements Probe {}
 
   /**
-   * A call of gRPC's health service.
+   * A call to gRPC's health service.
    *
-   * @param service the name to check; empty for the server as a whole
+   * @param service the name to check, or an empty string to check the server as a whole
    */
   record Grpc(HostAndPort target, String service, @Nullable Tls tls) implements Probe {
     /** Checks the length of the name. */
@@ -70,10 +73,11 @@ public sealed interface Probe extends CheckSource {
    * How a probe uses TLS.
    *
    * @param verifies whether to verify the certificate chain and the host name
-   * @param serverName empty for the host that the probe connects to
+   * @param serverName the server name, or an empty string to use the host that the probe connects
+   *     to
    */
   record Tls(boolean verifies, String serverName) {
-    /** The default of an HTTPS check. */
+    /** The default settings for an HTTPS check. */
     public static final Tls VERIFIED = new Tls(true, "");
 
     /** Checks that the name is empty, a host name or an IP address. */
@@ -85,7 +89,8 @@ public sealed interface Probe extends CheckSource {
     }
 
     /**
-     * Returns the name for SNI (RFC 6066 section 3), unless it is an IP address or not a host name.
+     * Returns the name for SNI (RFC 6066 section 3), or empty if the name is an IP address or is
+     * not a host name.
      */
     public static Optional<SNIHostName> sni(String name) {
       try {

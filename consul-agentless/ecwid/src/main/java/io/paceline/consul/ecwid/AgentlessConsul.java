@@ -15,8 +15,9 @@ import java.util.Optional;
  * background. All other requests go to the servers, with failover and TLS. Catalog and health reads
  * are stale unless they ask for {@code CONSISTENT}, so they work while Consul has no leader.
  *
- * <p>Thread-safe. Calls block and fail as the library's do: with {@code OperationException} for an
- * error status, and with {@code TransportException} if no server responds.
+ * <p>Thread-safe. Calls block and fail as they do in the Ecwid library: with {@code
+ * OperationException} for an error status, and with {@code TransportException} if no server
+ * responds.
  */
 public final class AgentlessConsul extends ConsulClient implements AutoCloseable {
   private final InProcessAgent agent;
@@ -39,10 +40,10 @@ public final class AgentlessConsul extends ConsulClient implements AutoCloseable
   }
 
   /**
-   * Creates a client for the given servers, without sending anything yet. The first service creates
-   * a node for this process, {@code paceline-HOST-SERVICEID}, at the local address that reaches the
-   * servers. Each read chooses its own consistency, so {@code consistency} and {@code maxStale} do
-   * not apply.
+   * Creates a client for the given servers, without sending anything yet. Registering the first
+   * service creates a node for this process, {@code paceline-HOST-SERVICEID}, at the local address
+   * that reaches the servers. Each read chooses its own consistency, so {@code consistency} and
+   * {@code maxStale} do not apply.
    *
    * @throws IllegalArgumentException if a setting is invalid
    * @throws IOException if a token or TLS file is unreadable or invalid

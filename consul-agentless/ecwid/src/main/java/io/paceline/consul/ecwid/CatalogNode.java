@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes a registry on a node in Consul's catalog. The first service creates the node, so a
- * client that only reads needs no write access. Thread-safe.
+ * Publishes a registry on a node in Consul's catalog. The node is created when the first service is
+ * registered, so a client that only reads needs no write access. Thread-safe.
  */
 final class CatalogNode implements RegistryOwner, AutoCloseable {
   private final ConsulConnection servers;
@@ -61,7 +61,9 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
     NodeRegistration.requireValid(instance);
   }
 
-  /** Reserves nothing, because Consul limits each instance, but not their sum. */
+  /**
+   * Reserves nothing, because Consul limits the size of each instance, but not their total size.
+   */
   @Override
   public synchronized CompletableFuture<Reservation> reserve(
       List<ServiceInstance> registered, List<String> deregistered) {
@@ -75,7 +77,7 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
     return CompletableFuture.completedFuture(latest -> publish(latest, deregistered));
   }
 
-  /** Nothing is stored: the application registers again when it starts. */
+  /** Stores nothing, because the application registers its services again at startup. */
   @Override
   public CompletableFuture<Void> store(Supplier<Map<String, StoredService>> services) {
     return CompletableFuture.completedFuture(null);
@@ -87,8 +89,8 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
   }
 
   /**
-   * Publishes the changes without waiting for the servers, as an agent does. The registration
-   * retries, and logs failures.
+   * Publishes the changes in the background, as a Consul agent does. Failed writes are logged and
+   * retried.
    */
   private synchronized CompletableFuture<Void> publish(
       List<ServiceInstance> registered, List<String> deregistered) {

@@ -75,7 +75,7 @@ final class InProcessAgent implements AutoCloseable {
 
   /**
    * Makes discovery reads stale, so that they work without a leader (Consul: {@code
-   * discovery_max_stale}). Locks must not be read stale.
+   * discovery_max_stale}). Other reads are unchanged, because locks need current data.
    */
   private static HttpCall preferStale(HttpCall call) {
     boolean discovery =

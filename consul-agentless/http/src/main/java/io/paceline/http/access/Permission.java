@@ -8,7 +8,7 @@ public enum Permission {
   READ,
   /** Allows registering at least one service. The handler checks each service it changes. */
   REGISTER,
-  /** Allows administering the agent and the cluster. Implies read and register. */
+  /** Allows administering the agent and the cluster. Implies the read and register permissions. */
   OPERATE,
   /** Allows managing gossip keys. Like {@link #OPERATE}, but always requires a token. */
   KEYS

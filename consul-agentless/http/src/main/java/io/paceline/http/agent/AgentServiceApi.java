@@ -32,8 +32,9 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Serves individual local services at {@code /v1/agent/service/ID} (a hash-based blocking query)
- * and their health under {@code /v1/agent/health/service/}. For load balancers, the status code
- * reflects health: 200 passing, 429 warning, 503 critical or maintenance, 404 unknown.
+ * and their health under {@code /v1/agent/health/service/}. So that load balancers can use it, the
+ * status code reflects the service's health: 200 if it is passing, 429 if it has a warning, 503 if
+ * it is critical or in maintenance, and 404 if it is unknown.
  */
 public final class AgentServiceApi {
   private static final Health UNKNOWN = new Health("critical", RawJson.NULL, RawJson.NULL);

@@ -67,7 +67,10 @@ public final class LeaseApi {
   private final ManagedRegistry registry;
   private final boolean keepsTokens;
 
-  /** Renewal replies that are pending or whose client has disconnected, by instance ID. */
+  /**
+   * The renewal replies that are still pending or whose client has disconnected, keyed by instance
+   * ID.
+   */
   private final Map<String, CompletableFuture<HttpReply>> renewals = new ConcurrentHashMap<>();
 
   private volatile boolean stopping;
@@ -145,7 +148,10 @@ public final class LeaseApi {
         .whenComplete((done, failure) -> renewals.remove(id, reply));
   }
 
-  /** Removes an instance unless its application reconnects. The TTL check is the fallback. */
+  /**
+   * Removes an instance unless its application reconnects. The instance's TTL check acts as a
+   * fallback.
+   */
   @SuppressWarnings("ReferenceEquality") // Each renewal has its own future, so compare by identity.
   private CompletableFuture<Void> expire(
       ScopedRegistry scoped, String id, CompletableFuture<HttpReply> reply) {
@@ -177,8 +183,8 @@ public final class LeaseApi {
 
   /**
    * Stops accepting leases. The future completes once all applications have moved to other agents
-   * and the peers have acknowledged it. Instances that have not moved after four seconds stay
-   * registered. The future never fails.
+   * and the peers have acknowledged the moves. Instances that have not moved after four seconds
+   * stay registered. The future never fails.
    */
   public CompletableFuture<Void> handOver() {
     stopping = true;

@@ -44,7 +44,10 @@ public final class BlockingQueries {
   /** A very high index that clients send to wait for the next change. No agent issues it. */
   private static final long NEXT_CHANGE = Integer.MAX_VALUE;
 
-  /** Headers for {@code ?cached} reads. The catalog acts as Consul's background-refresh cache. */
+  /**
+   * Headers for {@code ?cached} reads. The local catalog takes the place of Consul's
+   * background-refresh cache.
+   */
   private static final Map<String, String> CACHE_HIT = Map.of("X-Cache", "HIT", "Age", "0");
 
   private final CatalogFront catalog;
@@ -136,11 +139,14 @@ public final class BlockingQueries {
     return cache;
   }
 
-  /** A read, and the header value of the response that its clients already have. */
+  /**
+   * Identifies what blocked clients are waiting on: their query, and the header value from the last
+   * response they received.
+   */
   private record Awaited(QueryKey query, boolean consistent, String header, String seen) {}
 
   private static final class Query {
-    /** Completes with the new response, or with empty on timeout. */
+    /** Completes with the new response, or with an empty value if the query times out. */
     private final CompletableFuture<Optional<HttpReply>> changed = new CompletableFuture<>();
   }
 
@@ -152,7 +158,10 @@ public final class BlockingQueries {
     private final Function<CatalogSnapshot, Object> inputs;
     private volatile @Nullable Object checkedInputs;
 
-    /** Modified only inside the map's {@code compute} calls, so never after group removal. */
+    /**
+     * The blocked queries. The set is modified only inside the map's {@code compute} calls, so it
+     * never changes after the group has been removed.
+     */
     private final Set<Query> queries = new HashSet<>();
 
     Group(

@@ -44,8 +44,8 @@ final class HttpResponseCache {
   /**
    * Returns the cached response, rebuilding it if its inputs have changed.
    *
-   * @param inputs the state that {@code read} depends on. It is cached too but does not count
-   *     toward the size limit, so it must consist of small tokens
+   * @param inputs the state that {@code read} depends on. This state is cached with the response
+   *     but does not count toward the size limit, so it must consist of small tokens
    */
   Response get(
       HttpCall call, Function<HttpCall, HttpReply> read, Function<CatalogSnapshot, Object> inputs) {

@@ -11,8 +11,8 @@ import java.util.Map;
 
 /**
  * Gives each read its own {@code X-Consul-Index}, which grows when the content of the response
- * changes, or when it becomes stale or current again (ADR 31). A read that was evicted gets a new
- * index, which costs its client one identical response. Thread-safe.
+ * changes, or when it becomes stale or current again (ADR 31). If a read's entry is evicted, the
+ * read gets a new index, so its client receives one redundant response. Thread-safe.
  */
 public final class QueryIndexes {
   public static final String HEADER = "X-Consul-Index";

@@ -9,7 +9,10 @@ import java.util.concurrent.ForkJoinPool;
  * run on {@code SharedThreads}, which starts a new thread whenever none is idle.
  */
 public final class RequestPool {
-  /** Wraps the common pool, since on two cores CompletableFuture would use a thread per task. */
+  /**
+   * Runs tasks on the common pool. The pool is wrapped because, on a two-core machine,
+   * CompletableFuture would otherwise start a thread for each task.
+   */
   public static final Executor EXECUTOR =
       task -> ForkJoinPool.commonPool().execute(LoggedTask.of(task));
 

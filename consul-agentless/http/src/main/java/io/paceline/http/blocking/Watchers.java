@@ -29,7 +29,9 @@ public final class Watchers {
 
   private final Duration patience;
 
-  /** Each future completes when its watcher is up to date, or has taken too long. */
+  /**
+   * One future for each lagging watcher, which completes when the watcher catches up or times out.
+   */
   private final Map<String, CompletableFuture<Void>> behind = new HashMap<>(); // guarded by this
 
   public Watchers(Duration patience) {

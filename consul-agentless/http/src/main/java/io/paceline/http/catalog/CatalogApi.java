@@ -169,7 +169,10 @@ public final class CatalogApi {
     return read.replyOfService(name, entries.stream().map(ServiceNodeJson::of).toList());
   }
 
-  /** Returns one node with its services by id; {@code null} if there is no such node. */
+  /**
+   * Returns one node and its services, keyed by ID. The body is {@code null} if there is no such
+   * node.
+   */
   private HttpReply node(HttpCall call) {
     CatalogRead read = new CatalogRead(call, agent);
     Optional<NodeEntry> node = nodeOf(call, read);

@@ -36,10 +36,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One read of the catalog with Consul's common parameters: {@code dc}, {@code tag} (several must
- * all match), {@code node-meta}, {@code near} (by estimated round trip), {@code pretty}. As in
- * Consul a read without {@code dc} shows the agent's own datacenter. The snapshot is taken once, so
- * that the response is consistent.
+ * One read of the catalog with Consul's common parameters: {@code dc}, {@code tag} (if repeated,
+ * all tags must match), {@code node-meta}, {@code near} (sorts by estimated round-trip time) and
+ * {@code pretty}. As in Consul, a read without {@code dc} shows the agent's own datacenter. The
+ * snapshot is taken once, so that the response is consistent.
  *
  * <p>Every response passes through one of the {@code reply} methods, which fail with status 500
  * rather than report something as missing when the catalog cannot be sure.
@@ -159,8 +159,8 @@ public final class CatalogRead {
   }
 
   /**
-   * Returns the instances on a host. A member that has registered in Consul has a node in both
-   * catalogs.
+   * Returns the instances on a host. A member that has registered in Consul has a node in both the
+   * gossip catalog and the Consul catalog.
    */
   public List<ServiceEntry> instancesAt(NodeEntry node) {
     Stream<NodeEntry> asMember =
@@ -189,7 +189,10 @@ public final class CatalogRead {
     return items.stream().sorted(fromOrigin.nearestFirst(node.andThen(NodeEntry::name))).toList();
   }
 
-  /** Returns the round-trip times from the {@code ?near} member; unknown without that parameter. */
+  /**
+   * Returns the round-trip times from the {@code ?near} member. If the parameter is absent, the
+   * times are unknown.
+   */
   RoundTrips roundTrips() {
     return near().isEmpty() ? RoundTrips.UNKNOWN : agent.roundTripsFrom().apply(member(near()));
   }
@@ -252,8 +255,8 @@ public final class CatalogRead {
   }
 
   /**
-   * Builds the response for {@link #named}. An empty result for a service requires current data,
-   * because clients would conclude that the service does not exist.
+   * Builds the response for {@link #named}. An empty result for a service is returned only if the
+   * data is current, because clients would conclude that the service does not exist.
    *
    * @param shown the instances in the body
    */
@@ -281,8 +284,8 @@ public final class CatalogRead {
   }
 
   /**
-   * Returns a response that covers all services. It is also stale while one of them exceeds a
-   * limit, because other members then have a longer list.
+   * Builds a response that covers all services. The response is also marked stale while any service
+   * exceeds a limit, because other members then have a more complete list.
    */
   public HttpReply replyOfAllServices(Object body) {
     return replyOfList(
@@ -332,7 +335,10 @@ public final class CatalogRead {
     return new ConvertedList<>(entries, toJson);
   }
 
-  /** This class has a name, because Gson writes instances of anonymous classes as null. */
+  /**
+   * A list that converts its elements on access. It cannot be an anonymous class, because Gson
+   * serializes those as null.
+   */
   private static final class ConvertedList<T> extends AbstractList<Object> {
     private final List<T> entries;
     private final Function<T, ?> toJson;

@@ -26,7 +26,7 @@ public final class ImportingReads {
     this.agent = agent;
   }
 
-  /** Wraps a read that may return any service of the datacenter in {@code ?dc=}. */
+  /** Wraps a read that may return any service in the datacenter named by {@code ?dc=}. */
   public HttpHandler ofAll(HttpHandler read) {
     return call -> {
       Scope scope = asksForLinked(call) ? Scope.LINKED : Scope.LOCAL;
@@ -65,7 +65,10 @@ public final class ImportingReads {
     };
   }
 
-  /** Wraps a read of the service in the path, in the datacenter in {@code ?dc=}. */
+  /**
+   * Wraps a read of a single service. The path names the service, and {@code ?dc=} names the
+   * datacenter.
+   */
   public HttpHandler ofService(HttpHandler read) {
     return ofService(call -> false, read);
   }

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** An instance in {@code /v1/paceline/}. Only remote ones include datacenter and staleness. */
+/**
+ * An instance as returned by the {@code /v1/paceline/} endpoints. The datacenter and staleness
+ * fields are present only for remote instances.
+ */
 public record InstanceJson(
     String service,
     @SerializedName("ID") String id,

@@ -25,9 +25,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's event stream: the full state, then {@code ready}, then each change. A slow client
- * gets the difference between its last state and the current one, so its backlog is bounded.
- * Thread-safe.
+ * One client's event stream, which sends the full state, then a {@code ready} event, and then each
+ * change. A slow client receives only the difference between the last state it was sent and the
+ * current state, so the backlog is bounded. Thread-safe.
  */
 final class ChangeFeed {
   private static final Bytes READY = event("ready", Map.of());

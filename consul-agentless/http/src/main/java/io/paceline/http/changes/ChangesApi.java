@@ -25,9 +25,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * {@code /v1/paceline/changes}: members, services and history as server-sent events, for the status
- * page and the CLI. A feed needs no thread: it is written after a change, and when a slow client
- * has caught up. Thread-safe.
+ * Serves {@code /v1/paceline/changes}, which streams members, services and history as server-sent
+ * events to the status page and the CLI. A feed needs no thread of its own, because it is written
+ * to only after a change or when a slow client catches up. Thread-safe.
  */
 public final class ChangesApi {
   private static final long HEARTBEAT_SECONDS = 10;

@@ -13,8 +13,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The last {@value #KEPT_MAX} member events and as many user events. They are stored separately, so
- * that neither kind evicts the other. Thread-safe.
+ * The last {@value #KEPT_MAX} member events and the same number of user events. They are stored
+ * separately, so that neither kind evicts the other. Thread-safe.
  */
 public final class History implements MembershipListener {
   static final int KEPT_MAX = 256;

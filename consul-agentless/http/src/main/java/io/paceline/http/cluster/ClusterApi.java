@@ -24,7 +24,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The endpoints for gossip members, such as round trips, suspicion history and tags. */
+/**
+ * Serves the endpoints that deal with gossip members, such as those for round-trip times, suspicion
+ * history and tags.
+ */
 public final class ClusterApi {
   private final DefaultGossipNode node;
   private final String datacenter;
@@ -89,7 +92,10 @@ public final class ClusterApi {
 
   private record RoundTrip(String from, String to, double seconds) {}
 
-  /** Estimates the round-trip time from a member to {@code ?to=}, by default this agent. */
+  /**
+   * Estimates the round-trip time from a member to the member named by {@code ?to=}, which defaults
+   * to this agent.
+   */
   private CompletionStage<HttpReply> rtt(HttpCall call) {
     String to = call.parameter("to").orElse(node.name());
     requireMember(call.rest());
@@ -150,7 +156,7 @@ public final class ClusterApi {
 
   private record Answer(String from, String payload) {}
 
-  /** A change of the member's tags. The deletions are applied first. */
+  /** A change to the member's tags. The deletions are applied first. */
   @Ignored(unknownFields = true)
   private record TagChange(Map<String, String> set, List<String> delete) {}
 

@@ -32,7 +32,10 @@ public final class ConsulMemberView {
     return server;
   }
 
-  /** Adds missing Consul tags, except to plain Serf members, which serve no HTTP API. */
+  /**
+   * Converts a member to JSON and adds any missing Consul tags. Plain Serf members get no extra
+   * tags, because they serve no HTTP API.
+   */
   MemberJson show(Member member) {
     if (!member.tags().containsKey(MemberNode.PROTOCOL_TAG)) {
       return MemberJson.of(member);

@@ -33,8 +33,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * Serves network coordinates under {@code /v1/coordinate/}. Members measure their own. An external
- * node's coordinate is set by a client and stored in its {@link NodeRecord} metadata.
+ * Serves network coordinates under {@code /v1/coordinate/}. Each member computes its own
+ * coordinate. An external node's coordinate is set by a client and stored in its {@link NodeRecord}
+ * metadata.
  */
 public final class CoordinateApi {
   private static final String META_KEY = "coordinate";
@@ -68,7 +69,8 @@ public final class CoordinateApi {
   }
 
   /**
-   * Lists coordinates. They change on every probe, so the index only tracks which members have one.
+   * Lists the network coordinates. Because coordinates change on every probe, the query index
+   * tracks only which members have a coordinate.
    */
   private CompletionStage<HttpReply> read(HttpCall call) {
     return blocking

@@ -21,9 +21,10 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code /v1/operator/keyring}: the gossip keys of all members. GET lists, POST installs, PUT uses
- * and DELETE removes. Keys are accepted only in bodies and never appear in errors. GET returns only
- * fingerprints unless {@code ?reveal} is set.
+ * Serves {@code /v1/operator/keyring}, which manages the gossip keys of all members. GET lists the
+ * keys, POST installs a key, PUT makes a key the primary key, and DELETE removes a key. Keys are
+ * accepted only in request bodies and never appear in error messages. GET returns only fingerprints
+ * unless {@code ?reveal} is set.
  */
 public final class KeyringApi {
   private final GossipNode node;

@@ -32,7 +32,10 @@ public record MemberJson(
           .number("Status", MemberJson::status)
           .build();
 
-  /** Presents a gateway as a Consul WAN member. It does not run Serf, so all versions are 0. */
+  /**
+   * Presents a gateway as a Consul WAN member. Gateways do not use Serf's WAN protocol, so all
+   * version fields are 0.
+   */
   public static MemberJson ofGateway(
       String name, String datacenter, HostAndPort address, boolean isReachable) {
     return new MemberJson(

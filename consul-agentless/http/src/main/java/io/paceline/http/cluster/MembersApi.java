@@ -82,8 +82,8 @@ public final class MembersApi {
   }
 
   /**
-   * Reports this agent as the leader while its catalog is current. Gossip has no leader, but this
-   * makes clients that wait for one wait until the agent can serve reads.
+   * Reports this agent as the leader while its catalog is current. Gossip has no leader, but a
+   * client that waits for a leader will then block until the agent can serve reads.
    */
   private HttpReply leader(HttpCall call) {
     Datacenters.requireKnown(call, agent);

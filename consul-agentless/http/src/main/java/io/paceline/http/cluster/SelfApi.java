@@ -19,9 +19,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * {@code /v1/agent/self} and {@code /v1/agent/version}, from which clients detect features. A
- * feature that Paceline lacks is reported as disabled, because clients treat a missing field as an
- * error.
+ * Serves {@code /v1/agent/self} and {@code /v1/agent/version}, which clients use to detect
+ * features. A feature that Paceline lacks is reported as disabled, because clients treat a missing
+ * field as an error.
  */
 public final class SelfApi {
   /** The placeholder that Consul reports when it has no build date. */

@@ -18,9 +18,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** {@code /v1/event/}: Serf's user events in Consul's form. */
+/** Serves {@code /v1/event/}, which exposes Serf user events in Consul's format. */
 public final class EventApi {
-  /** The timeout for local delivery of a fired event, since a lagging listener can miss it. */
+  /**
+   * How long to wait for a fired event to be delivered locally. The wait is limited because a
+   * lagging listener can miss the event.
+   */
   private static final long DELIVERY_SECONDS_MAX = 10;
 
   private final LocalAgent agent;
@@ -55,7 +58,10 @@ public final class EventApi {
         .thenApply(entry -> HttpReply.json(call, Event.of(entry)));
   }
 
-  /** Blocks while {@code ?index=} is the index of the latest event. */
+  /**
+   * Lists the events. The request blocks as long as {@code ?index=} matches the index of the latest
+   * event.
+   */
   private CompletionStage<HttpReply> list(HttpCall call) {
     String name = call.parameter("name").orElse("");
     String seen = Long.toUnsignedString(BlockingQueries.index(call));
@@ -63,7 +69,10 @@ public final class EventApi {
         QueryIndexes.HEADER, seen, call, asked -> reply(asked, log.list(name)), now -> log.added());
   }
 
-  /** Returns the list's index. It is never 0, which means that a client has seen nothing. */
+  /**
+   * Returns the query index for the list. The index is never 0, because clients send 0 to indicate
+   * that they have seen nothing yet.
+   */
   private static long index(List<EventLog.Entry> entries) {
     return entries.isEmpty() ? 1 : entries.get(entries.size() - 1).index();
   }

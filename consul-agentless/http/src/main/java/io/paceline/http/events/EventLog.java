@@ -73,7 +73,10 @@ final class EventLog implements MembershipListener {
     }
   }
 
-  /** Completes with the next matching event, listed or not. Cancel it if no event will come. */
+  /**
+   * Returns a future that completes with the next matching event, whether or not this log lists
+   * that event. Cancel the future if the event will never arrive.
+   */
   CompletableFuture<Entry> expect(String serfName, Bytes payload) {
     Expected fired = new Expected(serfName, payload, new CompletableFuture<>());
     expected.add(fired);
@@ -92,7 +95,7 @@ final class EventLog implements MembershipListener {
     onAdded.run();
   }
 
-  /** Returns the events with this name, or all events if it is empty. */
+  /** Returns the events with this name, or all events if the name is empty. */
   synchronized List<Entry> list(String name) {
     List<Entry> listed = new ArrayList<>();
     for (Entry entry : entries) {

@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The name of a user event, with Consul's filters for the agents that list it. Each filter is a
- * regular expression, or empty for all agents.
+ * The name of a user event, and the Consul filters that select which agents list the event. Each
+ * filter is a regular expression. An empty filter matches all agents.
  *
- * <p>An event without filters is a plain Serf event. One with filters has them in its Serf name, so
- * that a Serf agent, which cannot apply them, does not run its handler for the plain name.
+ * <p>An event without filters is a plain Serf event. Otherwise, the filters are encoded in the Serf
+ * event name. A Serf agent cannot apply filters, and the encoding stops it from running its handler
+ * for the plain name.
  *
  * @param node matches the agent's name
  * @param service matches one of the agent's services

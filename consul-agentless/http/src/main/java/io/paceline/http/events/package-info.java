@@ -1,4 +1,4 @@
-/** {@code /v1/event/}: Serf's user events in Consul's form. */
+/** The {@code /v1/event/} endpoints, which expose Serf user events in Consul's format. */
 @NullMarked
 package io.paceline.http.events;
 

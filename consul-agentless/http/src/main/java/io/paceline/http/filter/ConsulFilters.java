@@ -66,7 +66,7 @@ public final class ConsulFilters {
           .any("Checks", HealthEntry::checks, CHECK)
           .build();
 
-  /** The flat form of {@code /v1/catalog/service}. */
+  /** The fields of the flat records that {@code /v1/catalog/service} returns. */
   public static final FilterSchema<ServiceEntry> CATALOG_SERVICE =
       FilterSchema.<ServiceEntry>builder()
           .part("", ServiceEntry::node, NODE)

@@ -54,7 +54,10 @@ interface FilterField<T> {
     };
   }
 
-  /** A map of strings. A missing key is empty and equals no value. */
+  /**
+   * Creates a field for a map of strings. A missing key is treated as empty and is not equal to any
+   * value.
+   */
   static <T> FilterField<T> map(Function<T, Map<String, String>> value) {
     return (below, whole) -> {
       if (below.selector().isEmpty()) {
@@ -140,7 +143,10 @@ interface FilterField<T> {
     return HttpCall.parseBoolean(whole.value()).orElseThrow(() -> coerce(whole, "ParseBool"));
   }
 
-  /** Fails with Consul's message, which comes from Go's strconv. */
+  /**
+   * Creates the exception for a value that cannot be converted. The message matches Consul's, which
+   * comes from Go's strconv package.
+   */
   private static FilterException coerce(Match whole, String function) {
     String value = '"' + whole.value() + '"';
     String selector = '"' + whole.prefix(whole.selector().size()) + '"';

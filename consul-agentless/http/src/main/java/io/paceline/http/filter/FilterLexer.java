@@ -97,7 +97,10 @@ final class FilterLexer {
     return name;
   }
 
-  /** Backquoted strings are raw; double-quoted strings have backslash escapes. */
+  /**
+   * Reads a quoted string. Backquoted strings are taken literally, and double-quoted strings may
+   * contain backslash escapes.
+   */
   private String string() throws FilterException {
     int at = next + 1;
     char quote = text.charAt(next++);

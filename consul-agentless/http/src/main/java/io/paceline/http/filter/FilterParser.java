@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * </pre>
  */
 final class FilterParser<T> {
-  /** Limits stack use. Real expressions are far shallower. */
+  /** The maximum nesting depth, which limits stack use. Real expressions are far shallower. */
   private static final int NESTING_MAX = 64;
 
   private final List<Token> tokens;

@@ -29,7 +29,10 @@ public final class FilterSchema<T> {
     return predicate(match, match);
   }
 
-  /** Uses the longest field name that is a prefix of the selector. */
+  /**
+   * Builds the predicate for a comparison, using the longest field name that is a prefix of the
+   * selector.
+   */
   Predicate<T> predicate(Match match, Match whole) throws FilterException {
     for (int parts = match.selector().size(); parts > 0; parts--) {
       FilterField<T> field = fields.get(match.prefix(parts));

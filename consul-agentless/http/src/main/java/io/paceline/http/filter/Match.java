@@ -3,10 +3,10 @@ package io.paceline.http.filter;
 import java.util.List;
 
 /**
- * One comparison of an expression.
+ * A single comparison in a filter expression.
  *
- * @param selector the field's name, part by part
- * @param value what it is compared with; empty for {@link Operator#EMPTY}
+ * @param selector the field name, split into its parts
+ * @param value the value that the field is compared with; empty for {@link Operator#EMPTY}
  */
 record Match(List<String> selector, Operator operator, boolean negated, String value) {
   Match {

@@ -33,7 +33,7 @@ record Token(Kind kind, String text, List<String> selector, int at) {
     return kind == Kind.WORD || kind == Kind.STRING;
   }
 
-  /** Returns the token as an error message quotes it. */
+  /** Formats the token for use in an error message. */
   @Override
   public String toString() {
     return kind == Kind.END ? "the end" : '"' + text + '"';

@@ -27,7 +27,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** {@code /v1/health/}: instances together with their checks, and the checks by themselves. */
+/**
+ * Serves the {@code /v1/health/} endpoints, which return either instances with their checks, or
+ * checks alone.
+ */
 public final class HealthApi {
   private final LocalAgent agent;
   private final BlockingQueries blocking;
@@ -93,7 +96,10 @@ public final class HealthApi {
     return current;
   }
 
-  /** Lists instances. Only {@code ?passing} fails over, as monitoring needs to see failures. */
+  /**
+   * Lists a service's instances. Only a request with {@code ?passing} fails over to another
+   * datacenter, because monitoring tools need to see failing instances.
+   */
   HttpReply service(HttpCall call) {
     call.requireRest("service name");
     CatalogRead read = new CatalogRead(call, agent);
@@ -122,8 +128,9 @@ public final class HealthApi {
   }
 
   /**
-   * Lists all instances in the format of {@link #service}. A service that is stale or unknown
-   * independently of the catalog also gets a marker entry without a node, subject to the same ACLs.
+   * Lists all instances in the format of {@link #service}. If an individual service is stale or
+   * unknown, as opposed to the whole catalog, the list also includes a marker entry for it. A
+   * marker has no node, and is subject to the same ACLs as other entries.
    */
   private HttpReply everything(HttpCall call) {
     CatalogRead read = new CatalogRead(call, agent);
@@ -139,7 +146,7 @@ public final class HealthApi {
     return read.reply(CatalogRead.converted(items, toJson));
   }
 
-  /** Returns the checks of a service, without those of the nodes that it runs on. */
+  /** Returns a service's checks, excluding node checks. */
   HttpReply checks(HttpCall call) {
     call.requireRest("service name");
     CatalogRead read = new CatalogRead(call, agent);

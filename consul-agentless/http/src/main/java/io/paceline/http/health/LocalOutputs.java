@@ -37,7 +37,7 @@ final class LocalOutputs {
     return current == registrations ? this : new LocalOutputs(self, current);
   }
 
-  /** Returns the results of a service's local instances, by instance ID. */
+  /** Returns the check results for a service's local instances, keyed by instance ID. */
   Map<String, List<CheckReport>> of(String service) {
     return byService.getOrDefault(service, Map.of());
   }

@@ -25,7 +25,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A snapshot of checks in Consul's order: an instance's node checks first, otherwise by ID. */
+/**
+ * A snapshot of the checks, in the order that Consul lists them. An instance's node checks come
+ * first, and checks are otherwise sorted by ID.
+ */
 public final class ShownChecks {
   private static final Comparator<CheckJson> BY_ID = Comparator.comparing(CheckJson::checkId);
 
@@ -74,7 +77,9 @@ public final class ShownChecks {
     return checks;
   }
 
-  /** Returns all checks of these nodes and their services, node by node, each check once. */
+  /**
+   * Returns all checks on these nodes and their services, grouped by node and without duplicates.
+   */
   List<CheckJson> ofNodes(List<NodeEntry> nodes, CatalogSnapshot catalog) {
     Map<String, List<ServiceEntry>> byNode =
         catalog.services().stream()
@@ -153,7 +158,10 @@ public final class ShownChecks {
     checks.put(List.of(check.serviceId(), check.checkId()), check);
   }
 
-  /** Adds timing settings to a local check. They are not gossiped, so remote checks have none. */
+  /**
+   * Adds timing settings to a local check. These settings are not gossiped, so remote checks have
+   * none.
+   */
   private CheckJson timed(CheckJson check) {
     if (!check.node().equals(self)) {
       return check;

@@ -1,4 +1,4 @@
-/** {@code /v1/health/}: instances with their checks. */
+/** The {@code /v1/health/} endpoints, which list instances and their checks. */
 @NullMarked
 package io.paceline.http.health;
 

@@ -19,9 +19,9 @@ import java.util.function.Function;
  * @param datacenter the datacenter of the local node
  * @param services the catalog that reads are answered from
  * @param registry the local registry, through which all registrations change
- * @param gossip the local member, if the agent is one
+ * @param gossip the local gossip node, if the agent is a cluster member
  * @param roundTripsFrom the round-trip times from the named node
- * @param poolDatacenters an index of the catalog
+ * @param poolDatacenters an index of the datacenters in the catalog
  */
 public record LocalAgent(
     String name,
@@ -42,7 +42,7 @@ public record LocalAgent(
     return gossip.isPresent() ? gossip.get().members() : List.of();
   }
 
-  /** Runs the listener after changes of the catalog or of this node's registrations. */
+  /** Runs the listener whenever the catalog or this node's registrations change. */
   public void watch(Runnable listener) {
     services.watchLoaded(snapshot -> listener.run(), SharedThreads.EXECUTOR);
 

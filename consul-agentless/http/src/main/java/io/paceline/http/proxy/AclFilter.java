@@ -19,7 +19,8 @@ import java.util.function.Predicate;
 
 /**
  * Removes from a response the services, nodes, checks and events that a token may not read (Consul:
- * {@code aclfilter}). It works on the JSON, so responses are made and cached once for all tokens.
+ * {@code aclfilter}). The filter operates on the serialized JSON, so each response is built and
+ * cached once and shared by all tokens.
  */
 record AclFilter(HttpCall call, Bytes body) {
   /** Returns the permissions needed to see the whole response. */

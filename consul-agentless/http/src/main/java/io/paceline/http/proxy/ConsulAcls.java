@@ -59,12 +59,13 @@ public final class ConsulAcls implements AutoCloseable {
       Caffeine.newBuilder().weakKeys().maximumSize(BODIES_MAX).executor(Runnable::run).build();
 
   /**
-   * Creates the guard, which asks the given servers. Close it before the servers.
+   * Creates the guard, which sends authorization requests to the given servers. Close the guard
+   * before closing the server connection.
    *
    * @param defaultToken the token for requests without a token (Consul: {@code acl.tokens.default})
    * @param aclEnabled whether to enforce ACLs from startup, whatever tokens the agent holds
    * @param showsConsul whether the agent's catalog includes data from Consul
-   * @param node the agent's node in Consul; absent if it does not register its services there
+   * @param node the agent's node in Consul; empty if the agent does not register its services there
    */
   public ConsulAcls(
       ConsulConnection servers,
@@ -132,8 +133,8 @@ public final class ConsulAcls implements AutoCloseable {
   }
 
   /**
-   * Returns the caller's Consul token. The agent's owner can read the agent's token from its file,
-   * and so need not send it.
+   * Returns the caller's Consul token. For the agent's owner, the default is the agent's own token,
+   * which the owner could read from the token file anyway.
    */
   private ConsulToken tokenOf(HttpCall call) {
     return call.aclToken()
@@ -220,8 +221,9 @@ public final class ConsulAcls implements AutoCloseable {
   }
 
   /**
-   * Rejects a registration early if Consul would deny it to the token that writes it. Without a
-   * quick response, the registration is accepted, because Consul checks it anyway.
+   * Rejects a registration early if Consul would not allow the given token to write it. If the
+   * servers do not respond quickly, the registration is accepted, because Consul checks it later
+   * anyway.
    */
   private CompletableFuture<Void> rejectIfDenied(
       HttpCall call, ConsulToken writer, Set<AclPermission> needed) {
@@ -274,7 +276,10 @@ public final class ConsulAcls implements AutoCloseable {
             denied -> denied.isEmpty() ? reply : filtered(reply, filter.without(denied), token));
   }
 
-  /** As in Consul, an anonymous caller is not told that something was hidden. */
+  /**
+   * Builds the filtered response. As in Consul, an anonymous caller is not told that entries were
+   * removed.
+   */
   private static HttpReply filtered(HttpReply reply, Bytes body, ConsulToken token) {
     HttpReply shorter = HttpReply.of(200, reply.headers(), body);
     return token.isPresent() ? shorter.withHeader(FILTERED, "true") : shorter;

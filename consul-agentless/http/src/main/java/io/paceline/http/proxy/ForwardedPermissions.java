@@ -23,7 +23,7 @@ final class ForwardedPermissions {
    * Throws a 403 if the client lacks a permission.
    *
    * @param deniesByDefault finds out whether Consul's default ACL policy is "deny"
-   * @return fails with a 403 if the write would be safe only under that policy
+   * @return a future that fails with a 403 if the write would be safe only under that policy
    */
   static CompletableFuture<Void> require(
       HttpCall call, Supplier<CompletableFuture<Boolean>> deniesByDefault) {

@@ -44,13 +44,14 @@ public final class PassThrough implements AutoCloseable {
   private final Optional<SessionNode> sessionNode;
 
   /**
-   * Creates a pass-through to the given servers. Close it before the servers.
+   * Creates a pass-through to the given servers. Close it before closing the server connection.
    *
    * @param defaultToken the token for requests without a token (Consul: {@code acl.tokens.default})
    * @param catalogWrites whether {@code /v1/catalog/register} and {@code deregister} are passed
-   *     through too. Sessions, transactions and prepared queries refer to the nodes that they write
-   * @param sessionNode absent if the agent has no node in Consul; a session that names none then
-   *     belongs to the server
+   *     through too. Sessions, transactions and prepared queries refer to the nodes that these
+   *     endpoints write
+   * @param sessionNode the agent's node in Consul, or empty if there is none. In that case, a
+   *     session that does not specify a node belongs to the server
    */
   public PassThrough(
       ConsulConnection servers,
@@ -150,7 +151,10 @@ public final class PassThrough implements AutoCloseable {
     return reply;
   }
 
-  /** Checks for a default-deny policy. Sends a request only if no server has reported it yet. */
+  /**
+   * Checks for a default-deny policy. Sends a request only if no server has reported the policy
+   * yet.
+   */
   private CompletableFuture<Boolean> deniesByDefault() {
     CompletableFuture<?> responded =
         servers.defaultAclPolicy().isPresent()
@@ -163,7 +167,8 @@ public final class PassThrough implements AutoCloseable {
    * Forwards a call to any endpoint, and buffers the response. Canceling the future aborts the
    * request.
    *
-   * @return fails with {@link ConsulException} if there is no complete response within the limit
+   * @return a future that fails with {@link ConsulException} if there is no complete response
+   *     within the limit
    */
   public CompletableFuture<HttpReply> fetch(HttpCall call, int bodyBytesMax) {
     return proxy.send(
@@ -178,7 +183,10 @@ public final class PassThrough implements AutoCloseable {
         });
   }
 
-  /** Converts a call without its body. It gets the caller's token, or else the default token. */
+  /**
+   * Converts a call into a forwarded request, leaving out the body. The request carries the
+   * caller's token, or the default token if the caller sent none.
+   */
   private ForwardedRequest request(HttpCall call) {
     return ForwardedRequest.of(
         call.method(),
@@ -189,15 +197,18 @@ public final class PassThrough implements AutoCloseable {
         BlockingQueries.blockingTime(call));
   }
 
-  /** Creates a relay. Blocking queries have their own limit, so they skip the slow-client one. */
+  /**
+   * Creates a relay. Blocking queries have their own limit, so the limit on slow clients does not
+   * apply to them.
+   */
   private ResponseRelay relay(HttpCall call, CompletableFuture<HttpReply> reply) {
     return new ResponseRelay(
         reply, BlockingQueries.blockingTime(call).isZero() ? slowClients : new Semaphore(1));
   }
 
   /**
-   * Turns a failure into a reply. Like a Consul agent without servers, it uses status 500, on which
-   * the locks of the official client retry.
+   * Turns a failure into a reply. Like a Consul agent without servers, this method uses status 500,
+   * which makes the official client retry its lock operations.
    */
   private static HttpReply failed(Throwable failure) {
     if (Futures.unwrap(failure) instanceof HttpProblem refusal) {
@@ -209,7 +220,7 @@ public final class PassThrough implements AutoCloseable {
         limited ? 429 : 500, "could not forward the request to Consul: " + failure.getMessage());
   }
 
-  /** Rejects further requests. Those in progress end when the servers are closed. */
+  /** Rejects further requests. Requests in progress end when the server connection is closed. */
   @Override
   public void close() {
     proxy.close();

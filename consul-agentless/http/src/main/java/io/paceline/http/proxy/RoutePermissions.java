@@ -65,7 +65,8 @@ record RoutePermissions(ManagedRegistry registry) {
   }
 
   /**
-   * Returns the permissions of a route whose response is rejected as a whole instead of filtered.
+   * Returns the permissions required to read a route whose response is either allowed or denied as
+   * a whole, rather than filtered.
    */
   Optional<Function<HttpCall, Set<AclPermission>>> toRead(String route) {
     return switch (route) {
@@ -86,8 +87,8 @@ record RoutePermissions(ManagedRegistry registry) {
   }
 
   /**
-   * Returns the permissions of a route that changes the registry. The node is the agent's node in
-   * Consul.
+   * Returns the permissions required for a route that changes the registry. The node is the agent's
+   * node in Consul.
    */
   Optional<Function<HttpCall, Set<AclPermission>>> toWrite(String route, String node) {
     AclPermission ofNode = new AclPermission("node", node, "write");
@@ -174,7 +175,7 @@ record RoutePermissions(ManagedRegistry registry) {
             .anyMatch("EVENTS"::equals);
   }
 
-  /** Returns the tokens with which the services of these permissions are written to Consul. */
+  /** Returns the Consul tokens used to write the services that these permissions refer to. */
   Stream<ServiceToken> tokensOf(Set<AclPermission> permissions) {
     return registry.registrations().stream()
         .filter(instance -> permissions.contains(writeService(instance.service())))
@@ -189,8 +190,8 @@ record RoutePermissions(ManagedRegistry registry) {
   }
 
   /**
-   * Returns the permissions to register a service, which may replace a service of another name.
-   * Consul ignores the case of IDs.
+   * Returns the permissions required to register a service. The registration may replace a
+   * differently named service that has the same ID. Consul compares IDs case-insensitively.
    */
   private Stream<AclPermission> toRegister(ServiceDefinitionJson definition) {
     ServiceInstance instance = definition.toInstance();

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The agent's node in Consul, as the owner of its clients' sessions (rule A9). Thread-safe. */
+/**
+ * The agent's node in Consul, which owns the sessions that the agent's clients create (rule A9).
+ * Thread-safe.
+ */
 public final class SessionNode {
   private static final String SERF_HEALTH = "serfHealth";
 

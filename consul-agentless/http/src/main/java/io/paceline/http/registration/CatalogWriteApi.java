@@ -33,8 +33,8 @@ import java.util.regex.Pattern;
  * Serves {@code /v1/catalog/register} and {@code deregister}. Only a record's owner may write it.
  * This agent owns its own node and any external nodes registered through it.
  *
- * <p>An external node is, for instance, a managed database or a device. This member owns its
- * records, so they replicate to the cluster and disappear with the member.
+ * <p>An external node is, for instance, a managed database or a device. This member owns that
+ * node's records, so the records replicate to the cluster and disappear with the member.
  */
 public final class CatalogWriteApi {
   private static final int CONFLICT = 409;
@@ -96,7 +96,10 @@ public final class CatalogWriteApi {
         : change(call, draft -> registerExternal(draft, node, request));
   }
 
-  /** Registers on the local node. Ignores node address and meta, as Consul would revert them. */
+  /**
+   * Applies a registration to the local node. The node address and metadata in the request are
+   * ignored, because Consul would revert them.
+   */
   private void registerLocally(RegistryDraft draft, Request request) {
     if (request.service().isPresent()) {
       ServiceInstance service = request.service().get();
@@ -194,7 +197,8 @@ public final class CatalogWriteApi {
   }
 
   /**
-   * Returns the records of a node that were registered here: its own, and those of its services.
+   * Returns the records registered through this agent for a node: the node record and its service
+   * records.
    */
   private static List<ServiceInstance> on(String node, RegistryDraft draft) {
     return draft.services().stream()
@@ -203,7 +207,7 @@ public final class CatalogWriteApi {
         .toList();
   }
 
-  /** Registers or changes a node with at most one of its services. */
+  /** Registers or updates an external node, and at most one of its services. */
   private void registerExternal(RegistryDraft draft, String name, Request request) {
     List<ServiceInstance> known = on(name, draft);
     NodeEntry node =
@@ -248,7 +252,10 @@ public final class CatalogWriteApi {
     return json.toEntry(name, agent.datacenter());
   }
 
-  /** As in Consul, a known ID under a new name replaces the old node with all its services. */
+  /**
+   * Removes the old node and all its services if a known node ID is registered under a new name, as
+   * Consul does.
+   */
   private static void removeFormerName(RegistryDraft draft, NodeEntry node) {
     Predicate<NodeEntry> renamed =
         old ->

@@ -51,8 +51,8 @@ public final class CheckDefinitions {
 
   /**
    * Converts a check inside a service registration. A URL that is only a path is completed with the
-   * address and port of the service: Quarkus 3.33 registers {@code /q/health/live}, and does not
-   * start if that is rejected.
+   * address and port of the service, because Quarkus 3.33 registers {@code /q/health/live}, and
+   * does not start if that is rejected.
    *
    * @param script runs a script check from a local file; always null for HTTP requests
    */

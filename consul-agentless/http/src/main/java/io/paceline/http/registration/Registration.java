@@ -46,7 +46,7 @@ public record Registration(
   /**
    * Returns a copy with the given token. An empty string means no token.
    *
-   * @throws IllegalArgumentException if it is invalid
+   * @throws IllegalArgumentException if the token is invalid
    */
   public Registration withToken(String secret) {
     return new Registration(
@@ -57,7 +57,8 @@ public record Registration(
    * Registers the service. As in Consul, checks of its {@linkplain RegistryDraft#predecessor
    * predecessor} that are not listed here are kept.
    *
-   * @param replaced which of those checks to remove instead, by ID
+   * @param replaced selects the IDs of the predecessor's checks that should be removed rather than
+   *     kept
    */
   public void applyTo(RegistryDraft draft, Predicate<String> replaced) {
     List<HealthCheck> all = new ArrayList<>();
@@ -91,8 +92,9 @@ public record Registration(
   }
 
   /**
-   * Returns the owner's check with the same definition, or else the given one. The registry
-   * restarts a TTL or a callback unless it gets the object that is running.
+   * Returns the owner's running check if it has the same definition as the given check, and the
+   * given check otherwise. The registry restarts a TTL or callback check unless it is passed the
+   * same object that is already running.
    */
   public static HealthCheck runningOr(HealthCheck check, RegisteredService owner) {
     return owner.checks().stream().filter(check::equals).findFirst().orElse(check);

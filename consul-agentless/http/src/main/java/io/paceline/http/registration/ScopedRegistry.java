@@ -138,7 +138,10 @@ public final class ScopedRegistry {
       write(id, () -> draft.setToken(id, token));
     }
 
-    /** Skips no-op updates, which an external registration makes to the node's other records. */
+    /**
+     * Updates a record, unless nothing would change. Registering on an external node causes such
+     * no-op updates to the node's other records.
+     */
     @Override
     public void update(String id, UnaryOperator<ServiceInstance> change) {
       Optional<ServiceInstance> old = draft.service(id).map(RegisteredService::instance);

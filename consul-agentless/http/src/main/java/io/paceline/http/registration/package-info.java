@@ -1,6 +1,4 @@
-/**
- * Turns the registration of a service, a check or an external node into changes of the registry.
- */
+/** Turns the registration of a service, a check or an external node into registry changes. */
 @NullMarked
 package io.paceline.http.registration;
 

@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
 @AutoValue
 public abstract class HttpCall {
   /**
-   * The ID of a session, a prepared query or a legacy ACL token grants access, so it is not logged.
+   * Matches paths that contain the ID of a session, a prepared query or a legacy ACL token. These
+   * IDs grant access, so they must not be logged.
    */
   private static final Pattern SECRET_ID =
       Pattern.compile("^(/v1/(?:session|acl)/[^/]*/|/v1/query/).+");
@@ -50,7 +51,7 @@ public abstract class HttpCall {
   /** The rest of the path after the route prefix; empty for exact-match routes. */
   public abstract String rest();
 
-  /** The parameters; one without {@code =} has the value "". */
+  /** The query parameters. A parameter without {@code =} has the empty string as its value. */
   public abstract Map<String, List<String>> query();
 
   /** The body; empty if there is none. */
@@ -127,7 +128,8 @@ public abstract class HttpCall {
   }
 
   /**
-   * Parses a value as Go's {@code strconv.ParseBool} does. The result is empty if it is invalid.
+   * Parses a value as Go's {@code strconv.ParseBool} does. The result is empty if the text is not a
+   * valid boolean.
    */
   public static Optional<Boolean> parseBoolean(String text) {
     return switch (text) {
@@ -164,7 +166,10 @@ public abstract class HttpCall {
     return query().getOrDefault(name, List.of());
   }
 
-  /** Omits the query and the body, which may hold a token. */
+  /**
+   * Returns the method and path. The query and the body are omitted because they may contain a
+   * token.
+   */
   @Override
   public final String toString() {
     return method() + " " + SECRET_ID.matcher(path()).replaceFirst("$1...");

@@ -32,8 +32,10 @@ public final class HttpCaller {
   /**
    * Creates the caller for a request received over the network.
    *
-   * @param headers the first value of a request header, in any letter case
-   * @param isServerToken recognizes a token of this server, which is never forwarded
+   * @param headers returns the first value of a request header, matching the name
+   *     case-insensitively
+   * @param isServerToken tests whether a token belongs to this server; such tokens are never
+   *     forwarded
    */
   public HttpCaller(
       Function<String, @Nullable String> headers,
@@ -86,7 +88,7 @@ public final class HttpCaller {
     return audit;
   }
 
-  /** The first value of a request header. Call it before the handler returns. */
+  /** Returns the first value of a request header. Must be called before the handler returns. */
   public Optional<String> header(String name) {
     return Optional.ofNullable(headers.apply(name));
   }
@@ -132,7 +134,10 @@ public final class HttpCaller {
     return disconnectAwaited.isDone();
   }
 
-  /** Runs the action as soon as the handler has called {@link #onDisconnect}, on any thread. */
+  /**
+   * Runs the action as soon as the handler has called {@link #onDisconnect}. The action may run on
+   * any thread.
+   */
   public void whenAwaitsDisconnect(Runnable action) {
     disconnectAwaited.thenRun(action);
   }

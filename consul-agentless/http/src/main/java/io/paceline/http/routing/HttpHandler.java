@@ -8,6 +8,9 @@ import java.util.concurrent.CompletionStage;
  */
 @FunctionalInterface
 public interface HttpHandler {
-  /** Answers one request. It may throw, or fail with, an {@link HttpProblem}. */
+  /**
+   * Handles one request. To reject the request, either throw an {@link HttpProblem} or fail the
+   * returned stage with one.
+   */
   CompletionStage<HttpReply> handle(HttpCall call);
 }

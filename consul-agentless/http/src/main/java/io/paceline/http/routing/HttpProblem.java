@@ -1,6 +1,9 @@
 package io.paceline.http.routing;
 
-/** Rejects a request with a plain-text error response. No state has changed. */
+/**
+ * Thrown to reject a request with a plain-text error response. The rejected request has not changed
+ * any state.
+ */
 public final class HttpProblem extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -56,16 +56,17 @@ public abstract class HttpReply {
     return of(status, headers, Bytes.utf8(message));
   }
 
-  /** JSON with status 200. */
+  /** Creates a response with status 200 and the given JSON body. */
   public static HttpReply json(Bytes json) {
     return of(200, Map.of(CONTENT_TYPE, "application/json"), json);
   }
 
   /**
-   * The JSON of a value with status 200, indented if the request has {@code ?pretty}.
+   * Serializes a value as a JSON response with status 200. The JSON is indented if the request has
+   * {@code ?pretty}.
    *
-   * @param value a record, collection, map or string; a component {@code name} is the field {@code
-   *     Name}
+   * @param value a record, collection, map or string; a record component called {@code name}
+   *     becomes the JSON field {@code Name}
    */
   public static HttpReply json(HttpCall call, @Nullable Object value) {
     return json(call, value, BodyWriter.BYTES_MAX);

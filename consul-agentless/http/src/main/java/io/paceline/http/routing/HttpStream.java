@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * decides how to handle that. Thread-safe.
  */
 public final class HttpStream {
-  /** The bytes buffered per stream for a slow client. */
+  /** The maximum number of bytes that a stream buffers for a slow client. */
   public static final int BYTES_MAX = 128 << 10;
 
   private final Consumer<HttpStream> onClosed;
@@ -30,7 +30,7 @@ public final class HttpStream {
   private @Nullable Runnable onDrained;
 
   /**
-   * Creates a body without a reader.
+   * Creates a stream that has no reader yet.
    *
    * @param onClosed called once, on any thread, when the stream stops accepting parts
    */
@@ -38,7 +38,10 @@ public final class HttpStream {
     this.onClosed = onClosed;
   }
 
-  /** Returns whether the part was accepted. A drained stream accepts any size. */
+  /**
+   * Offers a part to the stream, and returns whether the part was accepted. An empty buffer accepts
+   * a part of any size.
+   */
   public boolean offer(Bytes part) {
     Runnable callback;
     synchronized (this) {
@@ -94,7 +97,7 @@ public final class HttpStream {
   }
 
   /**
-   * Runs a task once, when the buffer is empty, replacing any pending task. It may run on the
+   * Runs a task once, when the buffer is empty, replacing any pending task. The task may run on the
    * connection's event loop, and does not run after the stream is closed.
    */
   public void whenDrained(Runnable task) {
@@ -128,12 +131,12 @@ public final class HttpStream {
 
   // Methods called by the connection.
 
-  /** Sets the callback for each offered part. */
+  /** Sets the callback that runs each time a part is offered. */
   public synchronized void onOffered(Runnable callback) {
     onOffered = callback;
   }
 
-  /** Takes the next part; null if none is buffered. */
+  /** Removes and returns the next part, or returns null if the buffer is empty. */
   public @Nullable Bytes poll() {
     Bytes part;
     Runnable drained = null;

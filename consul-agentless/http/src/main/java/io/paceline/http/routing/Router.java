@@ -55,7 +55,10 @@ public final class Router implements HttpHandler {
     return new Builder();
   }
 
-  /** Returns each route's permission, keyed like {@code GET /metrics} ({@code *}: any method). */
+  /**
+   * Returns the permission that each route requires. The keys have the form {@code GET /metrics},
+   * and {@code *} stands for any method.
+   */
   public Map<String, Permission> permissions() {
     Map<String, Permission> permissions = new LinkedHashMap<>();
     routes.forEach(
@@ -161,8 +164,8 @@ public final class Router implements HttpHandler {
     private Builder() {}
 
     /**
-     * Adds routes, each with a wrapper around its handler. The wrapper of a nested call sees a
-     * request first.
+     * Adds routes, each with a wrapper around its handler. If calls to this method are nested, the
+     * inner call's wrapper sees each request first.
      */
     public Builder wrapped(Wrapper around, Consumer<Builder> adder) {
       Wrapper before = wrapper;
@@ -202,7 +205,7 @@ public final class Router implements HttpHandler {
 
     /**
      * Makes an existing route accept POST too. A browser sends a cross-origin POST without a
-     * preflight, so this relies on the server, which rejects every POST from a web page.
+     * preflight, so this relies on the server rejecting every POST from a web page.
      */
     public Builder alsoPost(String path) {
       Route route = requireNonNull(routes.get(path), path);

@@ -1,4 +1,7 @@
-/** Requests, responses, and the routes between them. Handlers do not access sockets. */
+/**
+ * Request and response types, and the router that dispatches requests to handlers. Handlers do not
+ * access sockets.
+ */
 @NullMarked
 package io.paceline.http.routing;
 

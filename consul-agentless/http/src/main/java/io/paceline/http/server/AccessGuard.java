@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * router then checks the route's permission.
  *
  * <p>A request with a token may use any {@code Host}, because a DNS rebinding page cannot know the
- * token. A request that relies on anonymous permissions must address this server.
+ * token. A request that relies on anonymous permissions must name this server in that header.
  */
 final class AccessGuard {
   private final HostGuard host;
@@ -38,9 +38,9 @@ final class AccessGuard {
   }
 
   /**
-   * The client of a request.
+   * The client that sent a request.
    *
-   * @param isCurrent whether its token still has the same name and permissions
+   * @param isCurrent whether the client's token still has the same name and permissions
    */
   record Client(HttpCaller caller, BooleanSupplier isCurrent) {}
 
@@ -58,7 +58,7 @@ final class AccessGuard {
     return new Client(new HttpCaller(headers, HttpTokens::isOwn, anonymous, audit), () -> true);
   }
 
-  /** Returns the reason for rejection; absent if the request is admitted. */
+  /** Returns the reason for rejecting the request, or empty if the request is accepted. */
   Optional<Rejection> rejection(HttpRequest request, Identity client) {
     List<String> hosts = request.headers().getAll(HttpHeaderNames.HOST);
     boolean needsHost = request.protocolVersion().equals(HttpVersion.HTTP_1_1);
@@ -90,7 +90,7 @@ final class AccessGuard {
         || HttpUtil.isTransferEncodingChunked(request);
   }
 
-  /** Detects a POST from a browser. Unlike PUT and DELETE, it needs no CORS preflight. */
+  /** Detects a POST from a browser. Unlike PUT and DELETE, POST needs no CORS preflight. */
   private static boolean isFromPage(HttpRequest request) {
     return request.method().equals(HttpMethod.POST)
         && request.headers().contains(HttpHeaderNames.ORIGIN);

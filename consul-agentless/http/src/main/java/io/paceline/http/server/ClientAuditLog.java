@@ -16,7 +16,10 @@ import org.slf4j.LoggerFactory;
 final class ClientAuditLog implements AuditLog {
   private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
 
-  /** Anonymous requests are counted separately, so that a flood cannot hide denied tokens. */
+  /**
+   * The fault kind for denied anonymous requests. They are counted separately, so that a flood of
+   * them cannot hide denied requests that carry a token.
+   */
   private static final String ANONYMOUS = "request refused: no known token";
 
   private static final String TOKEN = "request refused: the token lacks a permission";

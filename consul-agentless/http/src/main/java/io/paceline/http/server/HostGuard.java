@@ -15,11 +15,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It admits the listen address, and {@code localhost} if the server listens there. A server that
  * other hosts can reach also admits the name of its own host, and the names that containers use for
- * each other. A web site cannot register those in public DNS. A device on the local network might
- * answer for them, so a server on loopback does not admit them.
+ * each other. A web site cannot register such names in public DNS. A device on the local network
+ * might answer DNS queries for such names, so a server on loopback rejects them.
  */
 final class HostGuard {
-  /** A single label as in Compose, {@code host.docker.internal}, or a Kubernetes service. */
+  /**
+   * Matches a single-label name as used in Docker Compose, a name such as {@code
+   * host.docker.internal}, or a Kubernetes service name.
+   */
   private static final Pattern PRIVATE_NAME =
       Pattern.compile(
           "[\\w-]+|[\\w.-]+\\.(internal|svc|svc\\.cluster\\.local)\\.?", Pattern.CASE_INSENSITIVE);

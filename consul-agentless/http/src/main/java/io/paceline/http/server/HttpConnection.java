@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Serves one client connection, one request at a time. It reads no further requests while a reply
- * is pending or the client is not reading. Pipelined requests wait in a queue, which is bounded by
- * one read or one TLS record. Used on the connection's event loop only.
+ * is pending or the client is not reading. Pipelined requests wait in a queue, which holds at most
+ * the contents of one socket read or one TLS record. Used on the connection's event loop only.
  */
 final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** Asks a connection to close as soon as no reply is pending. */
@@ -159,7 +159,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     reply.whenComplete((made, failure) -> answered(ctx, made, failure, asked));
   }
 
-  /** Replies synchronously if possible, unless more requests are queued: that would recurse. */
+  /**
+   * Sends the reply, synchronously if possible. If more requests are queued, the reply is deferred
+   * to avoid recursion.
+   */
   private void answered(
       ChannelHandlerContext ctx,
       @Nullable HttpReply reply,
@@ -182,7 +185,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  /** A handler must turn every error into a reply, so a failure here is a bug. */
+  /**
+   * Returns the reply, or an error response if the handler failed. Handlers must turn every error
+   * into a reply, so a failure here is a bug.
+   */
   private static HttpReply orFailed(@Nullable HttpReply reply, @Nullable Throwable failure) {
     if (reply != null) {
       return reply;
@@ -217,8 +223,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   }
 
   /**
-   * Discards input briefly before closing. Closing while the client still sends a rejected request
-   * would reset the connection, and the client might never read the reply.
+   * Discards input briefly before closing. Closing while the client is still sending a rejected
+   * request would reset the connection, and the client might never read the reply.
    */
   private void closeAfterRequest(ChannelHandlerContext ctx) {
     if (reader.isInsideRequest()) {

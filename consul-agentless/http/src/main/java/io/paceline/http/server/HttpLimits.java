@@ -6,7 +6,10 @@ import java.time.Duration;
 
 /** The limits on all resources that a client can consume in the HTTP server. */
 final class HttpLimits {
-  /** A registration is a few KiB; anything near this is a mistake or an attack. */
+  /**
+   * The maximum size of a request body. A registration takes only a few KiB, so a body near this
+   * limit is a mistake or an attack.
+   */
   static final int BODY_BYTES_MAX = 1 << 20;
 
   /** The memory budget for in-flight requests. The largest request fits in half of it. */
@@ -41,15 +44,15 @@ final class HttpLimits {
   static final int CONNECTION_BYTES = 5 << 10;
 
   /**
-   * The limit on connections, each of which costs a file descriptor. A small heap allows fewer, and
-   * one source address gets half.
+   * The maximum number of connections, each of which uses a file descriptor. The limit is lower if
+   * the heap is small, and a single source address may use at most half of it.
    */
   static final int CONNECTIONS_MAX = 10_240;
 
   /** The connection limit for the metrics and probes listener. */
   static final int METRICS_CONNECTIONS_MAX = 64;
 
-  /** The timeout for reading a request, from its first byte or from connection setup. */
+  /** The timeout for reading a request, measured from its first byte or from connection setup. */
   static final Duration READ_DEADLINE = Duration.ofSeconds(10);
 
   /** How long a connection may be idle between requests. */

@@ -57,7 +57,10 @@ final class HttpReplyWriter {
     return writer.sent;
   }
 
-  /** Writes a small reply. The socket nearly always takes it at once, so nothing is charged. */
+  /**
+   * Writes a small reply. The socket nearly always takes it at once, in which case nothing is
+   * charged to the memory budget.
+   */
   private static ChannelFuture writeSmall(
       ChannelHandlerContext ctx, ResponseBudget budget, HttpReply reply, boolean keepAlive) {
     HttpResponse response =

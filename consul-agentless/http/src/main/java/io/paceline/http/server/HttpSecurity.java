@@ -7,15 +7,15 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A server's authentication and encryption.
+ * A server's authentication and encryption settings.
  *
  * @param tokens looks up a token by its secret; called for each request
- * @param anonymous the permissions of a request without such a token
+ * @param anonymous the permissions of a request that has no recognized token
  * @param tls the certificate and key for HTTPS
  */
 public record HttpSecurity(
     Function<String, Optional<Identity>> tokens, Permissions anonymous, Optional<PemTls> tls) {
-  /** No token and no TLS, for a server on loopback. */
+  /** The settings for a server on loopback, which uses neither tokens nor TLS. */
   public static final HttpSecurity NONE =
       new HttpSecurity(HttpTokens.NONE::identify, Permissions.OPERATE, Optional.empty());
 

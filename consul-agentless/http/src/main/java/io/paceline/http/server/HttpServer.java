@@ -47,7 +47,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * An HTTP/1.1 server on one address. Handlers run on its single daemon thread. {@link HttpLimits}
- * lists its limits. It sends no CORS headers, so a page of another origin can neither read a
+ * lists its limits. It sends no CORS headers, so a web page from another origin can neither read a
  * response nor send a PUT.
  */
 public final class HttpServer implements AutoCloseable {
@@ -218,7 +218,10 @@ public final class HttpServer implements AutoCloseable {
         .awaitUninterruptibly(CLOSE_MAX.toMillis());
   }
 
-  /** Builds each connection's chain of handlers, or rejects it when there are too many. */
+  /**
+   * Builds the handler pipeline for each new connection, or rejects the connection if too many are
+   * open.
+   */
   private final class Pipeline extends ChannelInitializer<Channel> {
     @Override
     protected void initChannel(Channel channel) {

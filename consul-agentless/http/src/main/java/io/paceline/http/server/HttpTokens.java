@@ -52,7 +52,8 @@ public final class HttpTokens {
   /**
    * Parses a token file, which may be empty.
    *
-   * @throws IllegalArgumentException naming the line, but not its content, which may be a secret
+   * @throws IllegalArgumentException if a line is invalid; the message identifies the line but
+   *     omits its content, which may be a secret
    */
   public static HttpTokens parse(String text) {
     Map<String, Identity> byHash = new HashMap<>();

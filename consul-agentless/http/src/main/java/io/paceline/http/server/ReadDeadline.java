@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Closes a connection that takes too long to send a request, or that is idle too long between
- * requests. In either state, it may be evicted for a new connection. This handler sits before the
- * codec to see raw bytes. Used on the connection's event loop only, except that metrics ask whether
- * it is idle.
+ * requests. In either state, the connection may be evicted to make room for a new one. This handler
+ * sits before the codec to see raw bytes. Used on the connection's event loop only, except when the
+ * metrics check whether the connection is idle.
  */
 final class ReadDeadline extends ChannelInboundHandlerAdapter
     implements ConnectionSlots.Connection {

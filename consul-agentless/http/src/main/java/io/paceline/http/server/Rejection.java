@@ -2,7 +2,7 @@ package io.paceline.http.server;
 
 import io.paceline.http.routing.HttpReply;
 
-/** Why the server rejects a request by itself, before a handler sees it. */
+/** The reasons why the server may reject a request before it reaches a handler. */
 enum Rejection {
   MALFORMED(400, "malformed HTTP request"),
   HOST_COUNT(400, "a request needs one Host header"), // RFC 9112 section 3.2

@@ -27,17 +27,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assembles one connection's requests from the codec's output. A request is admitted or rejected by
- * its headers, before its body is buffered. Bodies count against a budget shared by all connections
- * until {@link #release}. Used on the connection's event loop only.
+ * Assembles one connection's requests from the codec's output. A request is admitted or rejected
+ * based on its headers, before its body is buffered. Bodies count against a budget shared by all
+ * connections until {@link #release} is called. Used on the connection's event loop only.
  */
 final class RequestReader {
   /**
    * A request that was read, or rejected.
    *
-   * @param call without its body if it was rejected
-   * @param rejection why it was rejected, if it was
-   * @param keepAlive whether the client may send another one
+   * @param call the request, which has no body if it was rejected
+   * @param rejection the reason for the rejection, or empty if the request was accepted
+   * @param keepAlive whether the client may send another request on this connection
    * @param tokenIsCurrent whether the client's token still has the same name and permissions
    */
   record Received(
@@ -230,7 +230,8 @@ final class RequestReader {
    * Converts the request target to origin form (RFC 9112 section 3.2).
    *
    * <p>The authority of an absolute target replaces the {@code Host} header, as section 3.2.2
-   * requires. Repeated slashes at the start, from a base URL that ends with one, count as one.
+   * requires. Repeated leading slashes, which occur when a client's base URL ends with a slash, are
+   * collapsed into one.
    */
   private static void normalize(HttpRequest request) {
     String target = request.uri();

@@ -42,7 +42,10 @@ final class ResponseBudget {
 
   private final Map<Channel, Hold> holds = new LinkedHashMap<>(); // the longest wait first
 
-  /** The key is a response body, or a channel if the charge is for its buffers. */
+  /**
+   * The current charges, keyed by response body. A charge for a channel's buffers is keyed by the
+   * channel.
+   */
   private final IdentityHashMap<Object, Charge> charges = new IdentityHashMap<>();
 
   private @Nullable Object beyondBudget;
@@ -54,8 +57,9 @@ final class ResponseBudget {
   }
 
   /**
-   * Charges a connection until {@link #release}, unless it is charged already. Connections whose
-   * clients have stopped reading are closed to make room.
+   * Reserves memory for a connection until {@link #release} is called, unless the connection
+   * already has a reservation. Connections whose clients have stopped reading are closed to make
+   * room.
    *
    * @return false if the budget is exhausted, which is counted as a fault
    */

@@ -75,7 +75,10 @@ final class StreamWriter {
     }
   }
 
-  /** Charges the whole buffer of the stream, which its source fills while the socket is full. */
+  /**
+   * Charges the budget for the stream's entire buffer, because the source keeps filling the buffer
+   * while the socket is full.
+   */
   private boolean chargeBacklog() {
     long bytes = ctx.channel().bytesBeforeWritable() + HttpStream.BYTES_MAX;
     return budget.take(ctx.channel(), Bytes.EMPTY, bytes);

@@ -17,11 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers key/value, sessions, transactions and prepared queries with 501 in an agent without
- * {@code --consul}. A 404 would mean "no such key". Thread-safe.
+ * Responds with 501 to key/value, session, transaction and prepared query requests if the agent
+ * runs without {@code --consul}. Clients would misread a 404 as "no such key". Thread-safe.
  */
 public final class MissingStoreApi {
-  /** The APIs whose state only Consul's servers have. */
+  /** The paths of the APIs whose state is stored only on the Consul servers. */
   public static final List<String> STORE_PATHS =
       List.of("/v1/kv/", "/v1/session/", "/v1/txn", "/v1/query", "/v1/query/");
 
@@ -39,7 +39,10 @@ public final class MissingStoreApi {
     STORE_PATHS.forEach(api -> routes.any(api, Permission.READ, call -> reject(api, call)));
   }
 
-  /** A blocking query is held for its wait time, so that a watcher does not spin. */
+  /**
+   * Rejects a request. A blocking query is first held for its wait time, so that a watcher does not
+   * retry in a tight loop.
+   */
   private CompletionStage<HttpReply> reject(String api, HttpCall call) {
     warn(api);
     Duration wait = BlockingQueries.blockingTime(call);
@@ -53,7 +56,9 @@ public final class MissingStoreApi {
     return reply;
   }
 
-  /** Logs only the API's name, because the rest of the path may have an ID that grants access. */
+  /**
+   * Logs only the API's name, because the rest of the path may contain an ID that grants access.
+   */
   private synchronized void warn(String api) {
     TokenBucket ofApi = warnings.computeIfAbsent(api, key -> TokenBucket.onePer(LOG_INTERVAL));
     if (ofApi.tryTake(System.nanoTime())) {

@@ -14,15 +14,15 @@ import org.springframework.test.context.TestPropertySource;
 
 /**
  * Gives each test in a {@code @SpringBootTest} a {@link TestCluster} as a parameter. The
- * application's node is its first member, {@link TestCluster#application}, so the application finds
- * the stub services that the test starts.
+ * application's node is the cluster's first member, {@link TestCluster#application}, so the
+ * application finds the stub services that the test starts.
  *
- * <p>The context stays in Spring's cache. After each test, its node forgets the other members. If
- * the test has stopped that node, the context is discarded. Classes with this annotation may share
- * a context, so JUnit does not run them in parallel with each other.
+ * <p>The context stays in Spring's cache. After each test, the application's node forgets the other
+ * members. If the test has stopped that node, the context is discarded. Classes with this
+ * annotation may share a context, so JUnit does not run them in parallel with each other.
  *
- * <p>The application's {@code PacelineCustomizer} beans run too. Its seeds, keys, bind address,
- * label and timers are replaced, as {@link TestCluster#isolate} describes.
+ * <p>The application's {@code PacelineCustomizer} beans run too. The node's seeds, keys, bind
+ * address, label and timers are replaced, as {@link TestCluster#isolate} describes.
  */
 @Documented
 @Inherited

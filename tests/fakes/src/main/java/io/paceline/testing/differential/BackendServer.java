@@ -18,8 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ServerSocketFactory;
 
 /**
- * Serves a {@link Backend} over HTTP/1.1. It never closes an idle connection, so no request races
- * with that.
+ * Serves a {@link Backend} over HTTP/1.1. The server never closes idle connections, so a request
+ * cannot race with a close.
  */
 final class BackendServer implements Closeable {
   private final ServerSocket listener;

@@ -3,10 +3,11 @@ package io.paceline.testing.differential;
 import java.time.Duration;
 
 /**
- * How the application has configured its client. A host ignores the settings that it lacks.
+ * How the application has configured its client. A host ignores the settings that it does not
+ * support.
  *
- * @param poolLimit the most connections to one instance
- * @param timeout for the response
+ * @param poolLimit the maximum number of connections per instance
+ * @param timeout the response timeout
  * @param retries whether the host's own retries are on, for idempotent requests
  * @param filter whether a filter rebuilds each request, and adds {@link Order#FILTER_HEADER}
  * @param async whether to use the asynchronous API of a client that has both

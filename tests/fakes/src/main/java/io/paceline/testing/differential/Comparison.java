@@ -4,7 +4,7 @@ import io.paceline.testing.differential.Order.Kind;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The checker: compares the two outcomes of a workload by their counts, never by a time. */
+/** Compares the two outcomes of a workload. It compares only counts, never timings. */
 record Comparison(Workload workload, Outcome plain, Outcome paceline) {
   /** Returns the ways in which Paceline did worse than the plain client, if any. */
   List<String> violations() {
@@ -36,8 +36,8 @@ record Comparison(Workload workload, Outcome plain, Outcome paceline) {
   }
 
   /**
-   * A pool grows to the peak number of concurrent requests, so two runs of the same client differ
-   * too. The margin does not grow with the number of requests.
+   * Adds a margin for noise to a count. A pool grows to the peak number of concurrent requests, so
+   * two runs of the same client differ too. The margin does not grow with the number of requests.
    */
   private long about(long count) {
     return count + count / 2 + workload.concurrency() + 8;
@@ -47,7 +47,7 @@ record Comparison(Workload workload, Outcome plain, Outcome paceline) {
     return outcome.failures().keySet().stream().anyMatch(order -> order.kind() == Kind.OVERDUE);
   }
 
-  /** Each count without and with Paceline. */
+  /** Formats each count, first without and then with Paceline. */
   String summary() {
     return "failures %s -> %s, duplicates %s -> %s, connections %s -> %s, threads %s -> %s"
         .formatted(

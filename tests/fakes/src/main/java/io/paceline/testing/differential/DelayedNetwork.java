@@ -13,8 +13,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A network in which the address of a server selects its round trip. Unlike a proxy, it also delays
- * the TCP handshake; {@code mirror.py} explains how.
+ * A network in which a server's address determines its round-trip time. Unlike a proxy, it also
+ * delays the TCP handshake; {@code mirror.py} explains how.
  */
 final class DelayedNetwork {
   static final String UNREACHABLE = "10.77.255.2";
@@ -42,7 +42,10 @@ final class DelayedNetwork {
     return new InetSocketAddress(roundTripMillis == 0 ? "127.0.0.1" : "10.77.0.1", port);
   }
 
-  /** The kernel's count for this namespace, which includes connections that carried no request. */
+  /**
+   * Returns the kernel's count of accepted connections in this namespace, including connections
+   * that carried no request.
+   */
   static long acceptedConnections() throws IOException {
     List<List<String>> table =
         Files.readAllLines(Path.of("/proc/net/snmp")).stream()

@@ -81,12 +81,12 @@ public final class Deployment implements Closeable {
     return List.copyOf(instances);
   }
 
-  /** Returns a catalog of the instances, from which a drain removes them. */
+  /** Returns a catalog of the instances. Draining an instance removes it from this catalog. */
   public ServiceCatalog catalog() {
     return source.front();
   }
 
-  /** Redirects the drains, for a host that has its own catalog. */
+  /** Replaces the action that drains an instance. Use this if the host has its own catalog. */
   public void onDrain(Consumer<ServiceInstance> action) {
     drainer = action;
   }
@@ -101,7 +101,10 @@ public final class Deployment implements Closeable {
     return scheme() + instance.address().orElseThrow() + ":" + instance.port();
   }
 
-  /** Returns the URL for a client without a balancer: on the plain side, in a round robin. */
+  /**
+   * Returns the URL for a client without a balancer. On the plain side, the URL rotates through the
+   * instances in round-robin order.
+   */
   public String url(Side side, Order order) {
     return (side == Side.PACELINE
             ? url()
@@ -122,7 +125,10 @@ public final class Deployment implements Closeable {
     return keys;
   }
 
-  /** Closes a resource with this deployment, before all earlier ones. */
+  /**
+   * Registers a resource to be closed with this deployment. Resources are closed in reverse order
+   * of registration.
+   */
   public synchronized void closeLater(Closeable resource) {
     resources.add(resource);
   }

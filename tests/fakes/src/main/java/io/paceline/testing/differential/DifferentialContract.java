@@ -26,7 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
 public abstract class DifferentialContract {
   private final List<Class<? extends Host>> hosts;
 
-  /** Each host needs a public constructor without parameters. */
+  /**
+   * Creates the test for the given host classes, each of which needs a public no-argument
+   * constructor.
+   */
   protected DifferentialContract(List<Class<? extends Host>> hosts) {
     this.hosts = hosts;
   }

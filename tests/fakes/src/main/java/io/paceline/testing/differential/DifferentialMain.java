@@ -9,8 +9,8 @@ final class DifferentialMain {
   private DifferentialMain() {}
 
   /**
-   * The arguments are the comma-separated host classes, and then the workloads: near, far or a
-   * seed.
+   * Runs the comparisons. The first argument is a comma-separated list of host classes. Each
+   * further argument names a workload: near, far or a seed.
    */
   public static void main(String[] args) {
     SharedThreads.lease(); // as a running member does

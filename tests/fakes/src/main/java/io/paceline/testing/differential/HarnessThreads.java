@@ -14,7 +14,10 @@ public final class HarnessThreads {
 
   public static final ExecutorService SERVERS = pool(SERVER_NAME);
 
-  /** For the callers, and in place of a client's cached pool, whose size depends on timing. */
+  /**
+   * The pool that runs the callers. It also replaces a client's cached thread pool, whose size
+   * would depend on timing.
+   */
   public static final ExecutorService CLIENTS = pool("caller");
 
   private HarnessThreads() {}

@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Binds one client library or gateway to the differential test. */
 public interface Host {
-  /** Returns a new client for the deployment, which has the same settings on both sides. */
+  /** Returns a new client for the deployment. The client has the same settings on both sides. */
   Client open(Side side, Deployment deployment) throws Exception;
 
-  /** Starts the server of one instance; by default for HTTP/1.1. */
+  /** Starts the server for one instance. The default implementation serves HTTP/1.1. */
   default Closeable serve(InetSocketAddress address, Deployment deployment, Backend backend)
       throws IOException {
     ServerSocketFactory sockets =
@@ -32,7 +32,10 @@ public interface Host {
   /** Sends requests. Thread-safe. */
   @FunctionalInterface
   interface Client {
-    /** Blocks, and returns the body of the response. An error status may throw instead. */
+    /**
+     * Sends the request, blocks, and returns the response body. May throw if the response has an
+     * error status.
+     */
     @Nullable String send(Order order) throws Exception;
   }
 }

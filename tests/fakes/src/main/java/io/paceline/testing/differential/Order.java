@@ -1,10 +1,10 @@
 package io.paceline.testing.differential;
 
 /**
- * One request. Its path tells the server how to treat it, so it is handled the same way on both
+ * One request. Its path tells the server what to do, so the request is handled the same way on both
  * sides.
  *
- * @param body empty if the request has none
+ * @param body the request body, or an empty string if the request has none
  */
 public record Order(int id, Kind kind, String method, String body) {
   /** The header that a client's filter adds, with any value. */
@@ -13,15 +13,15 @@ public record Order(int id, Kind kind, String method, String body) {
   /** What the server does with a request. */
   public enum Kind {
     SHORT,
-    /** Stays in flight while the short requests run. */
+    /** The request stays in flight while the short requests run. */
     LONG,
-    /** Gets its response long after the client's timeout. */
+    /** The response arrives long after the client has timed out. */
     OVERDUE,
-    /** Its instance leaves the catalog while it runs, and then responds. */
+    /** The instance leaves the catalog while handling the request, and then responds. */
     DRAINING,
-    /** Its first attempt gets status 503. */
+    /** The first attempt is rejected with status 503. */
     REJECTED_ONCE,
-    /** Is executed, and then its connection closes without a response. */
+    /** The server executes the request, then closes the connection without responding. */
     DROPPED
   }
 

@@ -13,8 +13,8 @@ import java.util.SplittableRandom;
  * A service, a client's settings and a list of requests. A workload has one kind of fault, so that
  * the requests that have to fail do not depend on timing.
  *
- * @param roundTripMillis a multiple of 10
- * @param concurrency the short requests in flight; the long ones are in addition
+ * @param roundTripMillis the round-trip time, which must be a multiple of 10
+ * @param concurrency the number of short requests in flight, not counting the long requests
  */
 public record Workload(
     long seed,
@@ -32,7 +32,7 @@ public record Workload(
     NONE,
     REFUSING_INSTANCE,
     UNREACHABLE_INSTANCE,
-    /** Responds to every GET with 503. The host's retries are on. */
+    /** One instance responds to every GET with 503. The host's retries are on. */
     REJECTING_INSTANCE,
     REJECTED_REQUESTS,
     DROPPED_REQUESTS,
@@ -69,7 +69,10 @@ public record Workload(
           Fault.REFUSING_INSTANCE,
           new ClientSettings(true, 4, PATIENCE, PATIENCE, true, false, true));
 
-  /** Healthy instances on loopback and a basic client, for a caller that makes its own requests. */
+  /**
+   * Returns a workload with healthy instances on loopback and a basic client, for a caller that
+   * makes its own requests.
+   */
   public static Workload healthy(int instances) {
     return new Workload(
         0,
@@ -83,7 +86,7 @@ public record Workload(
         new ClientSettings(false, UNLIMITED, PATIENCE, PATIENCE, false, false, false));
   }
 
-  /** Generates a workload of a few seconds. Consecutive seeds go through all faults. */
+  /** Generates a workload that lasts a few seconds. Consecutive seeds cycle through all faults. */
   static Workload random(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     Fault fault = Fault.values()[Math.floorMod(seed, Fault.values().length)];
@@ -163,8 +166,9 @@ public record Workload(
   }
 
   /**
-   * The host's retries disturb its round robin, so a random number of requests hit the instance
-   * that is down. In that case, all requests must be retryable.
+   * Creates a request. If an instance is down and the host's retries are on, all requests must be
+   * retryable, because retries disturb the round robin and a random number of requests hit that
+   * instance.
    */
   private Order order(int id, Kind kind, String method, String body) {
     return fault.isInstanceDown() && client.retries()

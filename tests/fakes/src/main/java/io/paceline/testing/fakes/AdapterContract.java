@@ -115,8 +115,8 @@ public abstract class AdapterContract {
   /**
    * A POST with {@link #BODY}, or its counterpart in the client's protocol.
    *
-   * @param path with the query
-   * @param timeout for the whole call
+   * @param path the path, including the query
+   * @param timeout the timeout for the whole call
    */
   public record Request(
       String scheme, String host, String path, Routing routing, Duration timeout) {
@@ -137,14 +137,15 @@ public abstract class AdapterContract {
 
   /**
    * Starts a call through the adapter. The result is the body of a successful response. Any other
-   * response is a failure that has the body in a message. {@code cancel(true)} cancels the call.
+   * response is a failure with the body in one of its exception messages. {@code cancel(true)}
+   * cancels the call.
    */
   protected abstract Future<String> send(Request request);
 
   /**
-   * Starts a server for the client's protocol; by default one for HTTP.
+   * Starts a server for the client's protocol. The default implementation starts an HTTP server.
    *
-   * @param keys null for plain text
+   * @param keys the TLS keys, or null for plaintext
    */
   protected InstanceServer startServer(
       String name, String address, @Nullable KeyManagerFactory keys)
@@ -168,8 +169,8 @@ public abstract class AdapterContract {
   }
 
   /**
-   * Asserts how the client reports a failure of this kind. By default, that is the type of the
-   * first {@link IOException} among the causes.
+   * Asserts how the client reports a failure of this kind. By default, this method checks the type
+   * of the first {@link IOException} among the causes.
    */
   protected void assertKind(Throwable failure, Class<? extends IOException> kind) {
     assertThat(firstIoException(failure)).isInstanceOf(kind);
@@ -201,8 +202,8 @@ public abstract class AdapterContract {
   }
 
   /**
-   * Applies the settings that the tests expect to a chooser. Its clock is fixed far enough in the
-   * future that no adapter timer fires.
+   * Applies the settings that the tests expect to a chooser. The chooser's clock is fixed far
+   * enough in the future that no adapter timer fires.
    */
   public static ServiceChooser.Builder configure(ServiceChooser.Builder chooser) {
     return chooser
@@ -232,7 +233,7 @@ public abstract class AdapterContract {
     }
   }
 
-  /** Returns a client's context with that {@link #trust}. */
+  /** Returns a client TLS context that uses {@link #trust}. */
   public static SSLContext tls() {
     try {
       SSLContext tls = SSLContext.getInstance("TLS");
@@ -693,7 +694,10 @@ public abstract class AdapterContract {
     return new CertificateBuilder().subject("CN=server");
   }
 
-  /** The builder rejects a star, so this encodes the subject alternative name itself (RFC 5280). */
+  /**
+   * Builds a wildcard certificate. The builder rejects an asterisk, so this method encodes the
+   * subject alternative name itself (RFC 5280).
+   */
   private static CertificateBuilder wildcard() {
     byte[] name = ("*." + DOMAIN).getBytes(US_ASCII);
     byte[] header = {0x30, (byte) (name.length + 2), (byte) 0x82, (byte) name.length};
@@ -734,7 +738,10 @@ public abstract class AdapterContract {
     return answers;
   }
 
-  /** A client with persistent connections uses an instance only once it is connected. */
+  /**
+   * Waits until exactly the named instances respond. A client with persistent connections uses an
+   * instance only after connecting to it.
+   */
   private void awaitAnswers(Request request, String... names) {
     until(() -> answers(request).equals(Set.of(names)));
   }

@@ -27,8 +27,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * A local catalog (dc1) and linked datacenters that a test fills. A datacenter's instance of a
- * service is on the node {@code n} at 10.0.0.N for dcN. Only one thread may modify it.
+ * A local catalog (dc1) and linked datacenters that a test fills. In datacenter dcN, instances run
+ * on node {@code n} at 10.0.0.N. Only one thread may modify this object.
  */
 public final class FakeDatacenters implements RemoteCatalogs {
   /** The entry that records a request for all services. */
@@ -141,7 +141,7 @@ public final class FakeDatacenters implements RemoteCatalogs {
     return publish();
   }
 
-  /** Links a datacenter; imports are pending until the test completes the result. */
+  /** Links a datacenter. Imports stay pending until the test completes the returned future. */
   public CompletableFuture<Void> linkSlowly(String datacenter) {
     imports = new CompletableFuture<>();
     var unused = imports.thenRun(() -> listeners.forEach(Runnable::run));

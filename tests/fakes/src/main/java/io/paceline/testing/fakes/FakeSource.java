@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A source that shows what the test puts there, behind the production {@link CatalogFront}. It
- * detects no failure, and records the requests for probes. Thread-safe.
+ * A catalog source that the test populates, exposed through the production {@link CatalogFront}. It
+ * detects no failures, but records probe requests. Thread-safe.
  */
 public final class FakeSource implements CatalogSource {
 
@@ -34,7 +34,7 @@ public final class FakeSource implements CatalogSource {
   private volatile boolean pending;
   private volatile boolean requested;
 
-  /** Returns the catalog that shows this source. */
+  /** Returns the catalog backed by this source. */
   public CatalogFront front() {
     return front;
   }

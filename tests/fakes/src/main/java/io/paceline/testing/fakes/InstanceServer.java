@@ -17,7 +17,10 @@ public interface InstanceServer extends AutoCloseable {
   /** Returns the bodies of the requests so far. */
   List<String> bodies();
 
-  /** Returns how many connections have carried a request. A probe of the host carries none. */
+  /**
+   * Returns how many connections have carried a request. Connections that only probe the host are
+   * not counted.
+   */
   int accepted();
 
   /** Returns the server names (SNI) of the TLS connections that have carried a request. */

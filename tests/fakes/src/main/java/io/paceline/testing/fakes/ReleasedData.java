@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * in {@code src/test/releases/VERSION}, and {@code -Dpaceline.freeze=VERSION} writes that folder.
  *
  * <p>Never change the files or the samples of a published release. To cover a new field or message,
- * append a sample: a file has one line for each sample that existed at its release.
+ * append a sample. Each file has one line for each sample that existed at its release.
  */
 public final class ReleasedData {
   /** An instance in which every field differs from its default. */

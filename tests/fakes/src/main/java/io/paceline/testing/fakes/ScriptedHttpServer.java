@@ -47,7 +47,7 @@ public final class ScriptedHttpServer implements InstanceServer {
     acceptor.start();
   }
 
-  /** A complete response. The status may be followed by header lines. */
+  /** Builds a complete response. The status may be followed by header lines. */
   public static String response(String status, String body) {
     return "HTTP/1.1 " + status + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
   }
@@ -57,7 +57,10 @@ public final class ScriptedHttpServer implements InstanceServer {
     return listener.getLocalPort();
   }
 
-  /** The requests so far. The script's bytes for each of them have been written. */
+  /**
+   * Returns the requests received so far. The scripted response to each of them has already been
+   * written.
+   */
   public synchronized List<Received> received() {
     return List.copyOf(received);
   }
@@ -75,7 +78,10 @@ public final class ScriptedHttpServer implements InstanceServer {
         .toList();
   }
 
-  /** Other connections may stay open: a client's pool can hold more than it has needed at once. */
+  /**
+   * Returns whether all connections with unanswered requests are closed. Other connections may stay
+   * open, because a client's pool can hold spare ones.
+   */
   @Override
   public synchronized boolean isAbandoned() {
     return unanswered.stream().allMatch(Socket::isClosed);
@@ -121,7 +127,10 @@ public final class ScriptedHttpServer implements InstanceServer {
     closeConnections();
   }
 
-  /** A socket stays open until the thread that is blocked on it has returned. */
+  /**
+   * Waits for a thread to exit. A socket stays open until the thread that is blocked on it has
+   * returned.
+   */
   private static void join(Thread thread) {
     try {
       thread.join();

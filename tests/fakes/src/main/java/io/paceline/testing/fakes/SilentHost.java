@@ -18,7 +18,10 @@ public final class SilentHost implements AutoCloseable {
   private final ServerSocket listener;
   private final List<SocketChannel> queued = new ArrayList<>();
 
-  /** Opens a free port. Linux queues two connections for it; the others keep trying. */
+  /**
+   * Opens a free port. Linux queues two connections on the port, and further connection attempts
+   * keep retrying.
+   */
   public SilentHost() throws IOException {
     assumeTrue(
         OS.LINUX.isCurrentOs(), "other systems may refuse a connection if the queue is full");

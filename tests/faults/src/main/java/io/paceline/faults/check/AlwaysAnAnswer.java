@@ -149,7 +149,10 @@ final class AlwaysAnAnswer implements Guarantee {
           .toList();
     }
 
-    /** Rejects an incomplete answer. Remote instances are required only if it has no local one. */
+    /**
+     * Rejects an incomplete answer. Remote instances are required only if the answer contains no
+     * local instance.
+     */
     private void requireComplete(Answered answer, List<Span> due, AnswerTally tally) {
       boolean showsLocal = instances.stream().anyMatch(one -> isLocal(one) && shows(answer, one));
       due.stream()

@@ -16,7 +16,7 @@ public final class Bounds {
   /**
    * The crash bound on simulated links that are too slow for {@link #CRASH_MILLIS}. The closed
    * connection and the watcher's report each travel for half a round trip, and the watcher and the
-   * receiver each check for three.
+   * receiver each spend three round trips on their checks.
    */
   static final long CRASH_ROUND_TRIPS = 7;
 

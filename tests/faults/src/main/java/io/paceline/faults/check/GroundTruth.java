@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /** An indexed history that tells the checkers what was actually running at any time. Immutable. */
 public final class GroundTruth {
-  /** Later than any time of a run, and safe to add a bound to. */
+  /** A time later than any in a run. Adding a bound to it does not overflow. */
   static final long NEVER = Long.MAX_VALUE / 2;
 
   private final List<Fact> history;
@@ -41,7 +41,7 @@ public final class GroundTruth {
   private final Map<String, List<Addressed>> addresses;
 
   /**
-   * @param history in the order of time
+   * @param history the facts in chronological order
    */
   public GroundTruth(List<Fact> history) {
     this.history = history;
@@ -85,7 +85,7 @@ public final class GroundTruth {
     return history.stream().filter(type::isInstance).map(type::cast);
   }
 
-  /** When the phase began, or {@link #NEVER}. */
+  /** Returns the time at which the phase began, or {@link #NEVER} if it has not begun. */
   long startOf(Phase.Kind kind) {
     return phases.stream()
         .filter(phase -> phase.kind() == kind)
@@ -182,7 +182,9 @@ public final class GroundTruth {
         && outage.untilMillis() - outage.atMillis() < Bounds.HARMLESS_PAUSE_MILLIS;
   }
 
-  /** Returns when a bound expires, given that it restarts after each matching outage. */
+  /**
+   * Returns the time at which a bound expires, given that it restarts after each matching outage.
+   */
   long deadline(long fromMillis, long boundMillis, Predicate<Outage> restarts, String... hosts) {
     long startMillis = fromMillis;
     for (Outage outage : outages(hosts)) {

@@ -88,14 +88,20 @@ final class ImpliedOutages {
     return outages.stream().anyMatch(one -> one.host().equals(host) && lasts(one, millis));
   }
 
-  /** For its peers, a member's outage lasts until they have seen it alive again. */
+  /**
+   * Returns whether the outage is in effect at the given time. From the peers' point of view, an
+   * outage lasts until they see the member alive again.
+   */
   private static boolean lasts(Outage outage, long millis) {
     return !GroundTruth.isShortPause(outage)
         && outage.atMillis() <= millis
         && millis < outage.untilMillis() + Bounds.REJOIN_MILLIS;
   }
 
-  /** Returns the periods in which a condition holds. It must depend only on the given outages. */
+  /**
+   * Returns the periods in which a condition holds. The condition must depend only on the given
+   * outages.
+   */
   private static List<Interval> intervals(List<Outage> outages, LongPredicate condition) {
     Set<Long> moments = new TreeSet<>();
     for (Outage outage : outages) {

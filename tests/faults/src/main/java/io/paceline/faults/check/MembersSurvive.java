@@ -4,7 +4,10 @@ import io.paceline.faults.history.Fact.Failed;
 import io.paceline.faults.history.Fact.Injected;
 import java.util.List;
 
-/** No fault makes a process exit, fail to start, or reject an operator's command indefinitely. */
+/**
+ * Checks that no fault makes a process exit, fail to start, or reject an operator's command
+ * indefinitely.
+ */
 final class MembersSurvive implements Guarantee {
   @Override
   public String name() {

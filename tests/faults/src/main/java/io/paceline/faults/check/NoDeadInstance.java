@@ -54,7 +54,10 @@ final class NoDeadInstance implements Guarantee {
     return reply.kind() == Reply.Kind.CURRENT || reply.kind() == Reply.Kind.NEGATIVE;
   }
 
-  /** A draining instance is offered if there is no other, because that is better than none. */
+  /**
+   * Returns whether the answer contains only draining instances. A draining instance may be
+   * returned as a last resort.
+   */
   private static boolean hasOnlyDraining(GroundTruth truth, Answered answer) {
     List<Endpoint> shown = answer.reply().endpoints();
     return !shown.isEmpty()
@@ -88,8 +91,9 @@ final class NoDeadInstance implements Guarantee {
   }
 
   /**
-   * The Consul servers mark a LAN member as alive as soon as it joins. Its previous instances then
-   * appear healthy until it syncs its node. A Consul agent behaves the same way.
+   * Returns whether Consul may briefly show a dead instance as healthy. The Consul servers mark a
+   * LAN member as alive as soon as it joins, so the member's previous instances appear healthy
+   * until it syncs its node. A Consul agent behaves the same way.
    */
   private static boolean mayBeRevived(GroundTruth truth, Instance instance, Answered answer) {
     String owner = instance.owner();
@@ -151,9 +155,9 @@ final class NoDeadInstance implements Guarantee {
     }
 
     /**
-     * Returns when the owner's session must have expired, or 0 if detection does not depend on it.
-     * It does if the owner goes down before it has to report the dead instance. A new Consul leader
-     * resets the TTL of every session.
+     * Returns the time by which the owner's session must have expired, or 0 if detection does not
+     * depend on the session. Detection depends on the session if the owner goes down before it has
+     * to report the dead instance. A new Consul leader resets the TTL of every session.
      */
     private long sessionEnd(long deadMillis, long reportedMillis) {
       return truth.outages(instance.owner()).stream()
@@ -172,8 +176,9 @@ final class NoDeadInstance implements Guarantee {
     }
 
     /**
-     * A member that has lost most of its peers reports none of them to Consul. This affects the
-     * Consul catalog, and any reader that was down and therefore missed the failure.
+     * Returns whether the observer learns of the failure only when the session expires. A member
+     * that has lost most of its peers reports none of them to Consul. This affects the Consul
+     * catalog, and any reader that was down and therefore missed the failure.
      */
     private boolean needsSessionEnd(Outage death) {
       String host = observer.host();

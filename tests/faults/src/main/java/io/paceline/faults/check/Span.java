@@ -4,11 +4,14 @@ import io.paceline.faults.history.Fact.Answered;
 import io.paceline.faults.history.Instance;
 
 /**
- * A period in which a guarantee applies to an instance, and the reason. It is empty if it ends
- * before it starts.
+ * A period in which a guarantee applies to an instance, together with the reason why it applies.
+ * The period is empty if it ends before it starts.
  */
 record Span(long fromMillis, long untilMillis, Instance instance, String reason) {
-  /** A member may have computed its answer at any moment of the query. */
+  /**
+   * Returns whether this period covers the entire query, because the member may have computed its
+   * answer at any point during the query.
+   */
   boolean covers(Answered answer) {
     return fromMillis <= answer.atMillis() && answer.untilMillis() < untilMillis;
   }

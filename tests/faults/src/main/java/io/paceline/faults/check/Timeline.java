@@ -33,8 +33,9 @@ public final class Timeline {
   }
 
   /**
-   * The faults around a series of violations, the changes of its instances, and each answer of the
-   * first observer that differs from its previous one. Violations are marked with an arrow.
+   * Formats the faults around a series of violations, the changes to the affected instances, and
+   * each answer of the first observer that differs from that observer's previous answer. Violations
+   * are marked with an arrow.
    */
   static String of(List<Violation> series, GroundTruth truth) {
     Fact first = series.get(0).evidence();

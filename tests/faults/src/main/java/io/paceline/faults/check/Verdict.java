@@ -23,7 +23,10 @@ public final class Verdict {
   private static final List<Guarantee> OF_PROCESSES =
       List.of(new NoResourceLeaks(), new MembersSurvive());
 
-  /** Wrong answers about one service that are closer than this share a timeline. */
+  /**
+   * Wrong answers about the same service share a timeline if the time between them is shorter than
+   * this.
+   */
   private static final long SERIES_GAP_MILLIS = 10_000;
 
   private final GroundTruth truth;

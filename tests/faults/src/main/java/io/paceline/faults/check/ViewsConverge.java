@@ -36,7 +36,7 @@ public final class ViewsConverge implements Guarantee {
         : between(healedMillis, deadline(truth, healedMillis), truth);
   }
 
-  /** Whether the views are complete for the first time, before any fault. */
+  /** Checks that the views have become complete before any fault is injected. */
   public Findings checkSettled(GroundTruth truth) {
     return between(0, GroundTruth.NEVER, truth);
   }

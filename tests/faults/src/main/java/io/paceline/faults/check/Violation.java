@@ -5,11 +5,11 @@ import io.paceline.faults.history.Instance;
 import java.util.List;
 
 /**
- * A broken promise.
+ * A violation of a guarantee.
  *
- * @param evidence the observation that breaks it
+ * @param evidence the observation that violates the guarantee
  * @param expected what should have been observed, and why
- * @param instances those whose changes belong in the timeline
+ * @param instances the instances whose changes belong in the timeline
  */
 public record Violation(Fact evidence, String expected, List<Instance> instances) {
   Violation(Fact evidence, String expected) {

@@ -9,7 +9,7 @@ import java.util.List;
 public sealed interface Fact {
   long atMillis();
 
-  /** A line for the timeline. */
+  /** Describes this fact as one line of the timeline. */
   String describe();
 
   /** The nemesis began a fault. */
@@ -83,17 +83,19 @@ public sealed interface Fact {
       STARTING,
       /** The agent was restarting with {@code --restart-grace}, and was not responding yet. */
       RESTARTING,
-      /** Its process was stopped by a signal, or the kernel reports that it got no CPU time. */
+      /** The process was stopped by a signal, or the kernel reports that it got no CPU time. */
       PAUSED,
-      /** All its packets were dropped, in one direction or in both. */
+      /** All of the host's packets were dropped, in one direction or in both. */
       PARTITIONED,
-      /** Some of its packets were dropped. */
+      /** Some of the host's packets were dropped. */
       LOSSY,
       /** The member's services exceeded its peers' memory limit. */
       OVERFULL,
       /** The member had lost most of its peers, so it could not rule out being isolated. */
       OUTNUMBERED,
-      /** Its peers may have been unable to reach it for another reason, such as a restart. */
+      /**
+       * The member's peers may have been unable to reach it for another reason, such as a restart.
+       */
       UNREACHABLE,
       /** One datacenter may have been missing from the other's datacenter list. */
       UNLINKING,
@@ -119,13 +121,18 @@ public sealed interface Fact {
   record Changed(long atMillis, Instance instance, State state, Notice notice, String cause)
       implements Fact {
     public enum State {
-      /** A request that changes it is under way, or its outcome is unknown. */
+      /** A request that changes the instance is in flight, or the request's outcome is unknown. */
       UNCERTAIN,
-      /** It is registered, and passes its checks. */
+      /** The instance is registered, and passes its checks. */
       HEALTHY,
-      /** It is draining, so it may be offered only if its service has no other instance. */
+      /**
+       * The instance is draining, so it may be offered only if its service has no other instance.
+       */
       DRAINING,
-      /** It fails its check, was deregistered, or has lost the tag or port that clients use. */
+      /**
+       * The instance fails its check, was deregistered, or has lost the tag or port that clients
+       * use.
+       */
       DEAD
     }
 
@@ -165,7 +172,7 @@ public sealed interface Fact {
     }
   }
 
-  /** Something failed that no fault explains: a process ended, or did not start. */
+  /** A failure that no injected fault explains: a process exited or failed to start. */
   record Failed(long atMillis, String host, String problem) implements Fact {
     @Override
     public String describe() {

@@ -6,17 +6,17 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The result of a query, in the same terms for every API.
+ * The result of a query, in an API-independent form.
  *
- * @param endpoints ordered by port; empty unless the kind is {@link Kind#CURRENT} or {@link
- *     Kind#STALE}
- * @param detail the API's own words, such as a response code
+ * @param endpoints the endpoints, ordered by port. The list is empty unless the kind is {@link
+ *     Kind#CURRENT} or {@link Kind#STALE}
+ * @param detail API-specific information, such as a response code
  */
 public record Reply(Kind kind, List<Endpoint> endpoints, String detail) {
   public enum Kind {
-    /** Healthy instances. */
+    /** The reply lists healthy instances. */
     CURRENT,
-    /** Healthy instances, marked as stale. */
+    /** The reply lists healthy instances, but is marked as stale. */
     STALE,
     /** The service has no healthy instance: NXDOMAIN, no records, or an empty list. */
     NEGATIVE,
@@ -28,7 +28,7 @@ public record Reply(Kind kind, List<Endpoint> endpoints, String detail) {
 
   /** Where a client would connect. */
   public record Endpoint(String address, int port) {
-    /** Writes an IPv6 address without abbreviations, because the APIs differ in these. */
+    /** Expands an abbreviated IPv6 address, because the APIs abbreviate addresses differently. */
     public Endpoint {
       if (address.contains("::")) {
         try {

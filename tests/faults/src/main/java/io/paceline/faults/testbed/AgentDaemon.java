@@ -20,7 +20,7 @@ final class AgentDaemon implements MemberDaemon {
   private volatile List<String> addedOptions = List.of();
 
   /**
-   * @param options called for each start
+   * @param options supplies the agent's options each time it starts
    */
   AgentDaemon(Machine machine, Path jar, int heapMib, Machine.Io<List<String>> options) {
     this.jar = jar;
@@ -95,7 +95,10 @@ final class AgentDaemon implements MemberDaemon {
         "Checks", checks);
   }
 
-  /** Status 504 means that the instance is draining, but not all members have acknowledged it. */
+  /**
+   * Drains the instance. Status 504 means that the instance is draining, but not all members have
+   * acknowledged the drain.
+   */
   @Override
   public void drain(Deployment deployment) throws IOException {
     LocalHttp.Response response = http.send("PUT", "/v1/paceline/drain/" + deployment.id(), null);
@@ -122,7 +125,7 @@ final class AgentDaemon implements MemberDaemon {
     }
   }
 
-  /** The last word of the class histogram is the sum of all bytes. */
+  /** Returns the live heap size, which is the total at the end of the class histogram. */
   @Override
   public long heapKib() throws IOException {
     String histogram = asOwner().get("/debug/heap").ok().strip();
@@ -144,7 +147,7 @@ final class AgentDaemon implements MemberDaemon {
     return JsonParser.parseString(json).getAsJsonObject().get(name).getAsString();
   }
 
-  /** Returns whether it knows at least this many members, and all of them are alive. */
+  /** Returns whether the agent knows at least this many members, and all of them are alive. */
   boolean seesAllAlive(int count) throws IOException {
     List<JsonElement> members =
         JsonParser.parseString(http.get("/v1/agent/members").ok()).getAsJsonArray().asList();

@@ -35,7 +35,7 @@ public final class Applications {
   public enum Withdrawal {
     FAILING_CHECK,
     DRAIN,
-    /** It is registered again without the tag that its clients require. */
+    /** The instance is registered again without the tag that its clients require. */
     OTHER_TAG
   }
 
@@ -105,7 +105,10 @@ public final class Applications {
     return "http://127.0.0.1:" + serverPort + "/" + instancePort;
   }
 
-  /** Sends the requests that are due. After a failure, the rest waits for the next call. */
+  /**
+   * Sends the requests that are due. After a failure, the remaining requests wait for the next
+   * call.
+   */
   synchronized void reconcile() {
     try {
       for (Running instance : List.copyOf(instances)) {
@@ -150,7 +153,7 @@ public final class Applications {
     }
   }
 
-  /** Registers the ID of an instance again with another port. */
+  /** Re-registers an instance with the same ID and a different port. */
   public synchronized void changePort() {
     Running old = tagged();
     instances.remove(old);
@@ -166,7 +169,7 @@ public final class Applications {
         .orElseThrow();
   }
 
-  /** Deregisters every instance, and starts a successor. */
+  /** Deregisters every instance, and starts a replacement for each. */
   public synchronized void redeploy() {
     alive().forEach(one -> replace(one, false));
   }
@@ -210,7 +213,7 @@ public final class Applications {
     private long heartbeatMillis; // when the last successful one was sent
     private long deregisterAtMillis;
 
-    /** The instance that had this one's ID, and whose registration this one replaces. */
+    /** The earlier instance with the same ID, whose registration this instance replaces. */
     private final @Nullable Running predecessor;
 
     private @Nullable Withdrawal wanted;
@@ -296,7 +299,7 @@ public final class Applications {
       applied = how;
     }
 
-    /** If heartbeats have failed for a whole TTL, the check may have expired. */
+    /** Records that the check may have expired if heartbeats have failed for a whole TTL. */
     void noticeLapse() {
       long expiryMillis = heartbeatMillis + Deployment.TTL.toMillis();
       if (deployment.hasTtl()

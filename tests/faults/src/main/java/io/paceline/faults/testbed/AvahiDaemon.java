@@ -52,7 +52,10 @@ final class AvahiDaemon implements Machine.Daemon, Registrar {
     Files.deleteIfExists(file(deployment));
   }
 
-  /** A goodbye takes effect after a second (RFC 6762 section 10.1); the rest is for the import. */
+  /**
+   * Allows one second for a goodbye packet to take effect (RFC 6762 section 10.1), and the
+   * remaining time for the import.
+   */
   @Override
   public Notice notice() {
     return Notice.after(10_000);

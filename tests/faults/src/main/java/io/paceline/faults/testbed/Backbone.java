@@ -27,7 +27,7 @@ public final class Backbone {
         });
   }
 
-  /** Records that a fault has the link in this state while a step runs. */
+  /** Records a link outage of the given kind for as long as the step runs. */
   public void during(Outage.Kind kind, Machine.Step step) throws IOException {
     OpenOutage outage = recorder.begin(Outage.WAN, kind);
     try {

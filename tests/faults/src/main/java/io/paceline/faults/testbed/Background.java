@@ -10,15 +10,15 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Threads that each repeat a step until they are stopped together. None is interrupted, so a fault
- * always ends completely. If a step throws, all threads stop.
+ * Threads that each repeat a step until they are stopped together. The threads are never
+ * interrupted, so a fault always runs to completion. If a step throws, all threads stop.
  */
 public final class Background {
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final List<Thread> threads = new ArrayList<>();
   private final AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
 
-  /** Starts a thread that waits for the pause before each step. */
+  /** Starts a thread that runs the step repeatedly, pausing before each run. */
   public void repeat(String name, Duration pause, Machine.Step step) {
     Thread thread = new Thread(() -> loop(name, pause, step), name);
     thread.setDaemon(true);

@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The clients that record answers. Each member has two that poll, and one that subscribes.
+ * The clients that record answers. Each member has two polling clients and one subscribing client.
  *
  * <p>A member loads some services only on demand, so one client could hide a fault from another.
  * Therefore one service of each datacenter is only polled, and one is only subscribed to.
  *
- * @param threads those that poll
+ * @param threads the threads that poll
  * @param subscribers the threads that wait in blocking queries
  */
 record Clients(Recorder recorder, Background threads, Background subscribers) {

@@ -16,12 +16,12 @@ import java.util.Set;
 import java.util.function.ToIntFunction;
 
 /**
- * Real Consul servers with data directories and default-deny ACLs. As a registrar it writes to the
- * catalog directly, as for a managed database: such a service exists only in Consul. One fault at a
- * time may use it.
+ * Real Consul servers with data directories and default-deny ACLs. As a registrar, this class
+ * writes directly to the catalog, as an operator would for a managed database. Such a service
+ * exists only in Consul. Only one fault at a time may use the cluster.
  */
 public final class ConsulCluster implements Registrar, Lookup {
-  /** A fault of some servers. */
+  /** A fault that affects some of the servers. */
   public interface Disturbance {
     void run(List<Machine> leaderFirst) throws IOException;
   }
@@ -67,7 +67,8 @@ public final class ConsulCluster implements Registrar, Lookup {
   /**
    * Creates a cluster that is not started yet.
    *
-   * @param pool the members that use it. The servers share their gossip key with them
+   * @param pool the members that use the cluster. The servers share their gossip key with these
+   *     members
    */
   ConsulCluster(
       List<Machine> servers, GossipPool pool, Set<Mode> modes, Path directory, Recorder recorder)
@@ -161,7 +162,9 @@ public final class ConsulCluster implements Registrar, Lookup {
     return command;
   }
 
-  /** Asks one server. After a failure, the next call goes to another one. */
+  /**
+   * Sends a request to one server. After a failure, the next request goes to a different server.
+   */
   private <T> T call(Call<T> call) throws IOException {
     int index = preferred;
     try {
@@ -202,7 +205,7 @@ public final class ConsulCluster implements Registrar, Lookup {
     }
   }
 
-  /** Creates the members' token unless it exists, which needs a leader. */
+  /** Creates the members' token if it does not exist. Requires a Consul leader. */
   void grantToken() throws IOException {
     Map<String, Object> token =
         Map.of(
@@ -221,7 +224,10 @@ public final class ConsulCluster implements Registrar, Lookup {
         });
   }
 
-  /** For use within {@link #disturb}, which creates the token again. */
+  /**
+   * Deletes the members' token. Call this only within {@link #disturb}, which creates the token
+   * again.
+   */
   public void revokeToken() throws IOException {
     Retry.untilDone(
         "the members' token is deleted",
@@ -242,7 +248,10 @@ public final class ConsulCluster implements Registrar, Lookup {
     return call(server -> new HealthQuery(server).findConsistent(service));
   }
 
-  /** A paused server applies a write when it resumes. That must not undo a deregistration. */
+  /**
+   * Registers the instance. A paused server applies a write when it resumes, and such a late write
+   * must not undo a deregistration.
+   */
   @Override
   public void register(Deployment deployment) throws IOException {
     Map<String, Object> service =

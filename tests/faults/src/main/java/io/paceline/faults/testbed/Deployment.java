@@ -8,7 +8,7 @@ import java.util.Map;
 /**
  * What an application registers.
  *
- * @param checkUrls each gets an HTTP check
+ * @param checkUrls the URLs to check, each of which gets an HTTP check
  */
 record Deployment(
     String id,
@@ -45,7 +45,7 @@ record Deployment(
     return new Deployment(id, service, port, tags, checkUrls, hasTtl, value);
   }
 
-  /** How long its checks may take to notice that it has crashed. */
+  /** Returns how long the checks may take to detect that the instance has crashed. */
   Notice notice() {
     return hasTtl
         ? Notice.after(TTL.toMillis())

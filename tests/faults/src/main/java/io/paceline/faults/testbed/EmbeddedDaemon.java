@@ -22,8 +22,9 @@ final class EmbeddedDaemon implements MemberDaemon {
   private final Set<String> drained = ConcurrentHashMap.newKeySet();
 
   /**
-   * @param jar the agent's, which contains all libraries
-   * @param options as for an agent, each with a value; called for each start
+   * @param jar the agent jar, which contains all libraries
+   * @param options supplies the options at each start. They are the same as an agent's, but each
+   *     must have a value
    */
   EmbeddedDaemon(Machine machine, Path jar, Machine.Io<List<String>> options) {
     this.jar = jar;

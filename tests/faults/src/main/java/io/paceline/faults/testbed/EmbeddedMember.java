@@ -36,7 +36,10 @@ import org.jspecify.annotations.Nullable;
 public final class EmbeddedMember {
   private static final Gson JSON = new Gson();
 
-  /** Longer than any fault, so that a drain ends only when the application ends it. */
+  /**
+   * The drain duration. It is longer than any fault, so that a drain ends only when the application
+   * ends it.
+   */
   private static final Duration DRAIN_TIME = Duration.ofMinutes(10);
 
   /**

@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
-/** The members of one datacenter, and their gossip key. One fault at a time may rotate it. */
+/**
+ * The members of one datacenter, and their gossip key. Only one fault at a time may rotate the key.
+ */
 public final class GossipPool {
   private final String datacenter;
   private final Path keyFile;
@@ -69,7 +71,8 @@ public final class GossipPool {
   }
 
   /**
-   * Runs a keyring operation until it succeeds with all members alive, since it skips the others.
+   * Runs a keyring operation until it succeeds with all members alive, because the operation skips
+   * members that are not alive.
    */
   private void onAllMembers(String method, String roundKey) throws IOException {
     AgentDaemon agent = (AgentDaemon) member(MemberHost.Role.SEED).daemon();

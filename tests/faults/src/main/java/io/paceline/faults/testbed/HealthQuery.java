@@ -9,7 +9,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Asks Consul's HTTP API, of an agent or of Consul itself, for the passing instances. */
+/**
+ * Queries the Consul HTTP API for passing instances. The server may be a Paceline agent or Consul
+ * itself.
+ */
 record HealthQuery(LocalHttp http) implements Lookup {
   @Override
   public Reply find(String service) throws IOException {

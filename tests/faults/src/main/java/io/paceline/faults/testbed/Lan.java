@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The network of one datacenter: a bridge, so that multicast DNS works, on the host that routes
- * between the datacenters. Thread-safe.
+ * The network of one datacenter. It is a bridge, so that multicast DNS works. The bridge is on the
+ * host that routes between the datacenters. Thread-safe.
  */
 final class Lan {
   private static final int DELAYED_ROUND_TRIP_MILLIS = 100;
@@ -47,7 +47,7 @@ final class Lan {
     return address(0, 1);
   }
 
-  /** Returns an address in the form of {@link java.net.InetAddress#getHostAddress}. */
+  /** Returns an address in the format used by {@link java.net.InetAddress#getHostAddress}. */
   String address(int machine, int generation) {
     return (isIpv6 ? "fd00:%s:0:0:0:0:%s:%s" : "10.%s.%s.%s")
         .formatted(number, machine, generation);
@@ -105,7 +105,10 @@ final class Lan {
     connect(link);
   }
 
-  /** The VDE programs exit at the end of their standard input. */
+  /**
+   * Starts a program and keeps its standard input open, because the VDE programs exit when their
+   * input ends.
+   */
   private void startWithOpenInput(String... command) throws IOException {
     router.start(
         new ProcessBuilder(command)
@@ -122,7 +125,10 @@ final class Lan {
     blackhole(verb, "iif " + datacenter);
   }
 
-  /** Adds or deletes the rules by which the router silently drops the packets of an address. */
+  /**
+   * Adds or deletes the rules by which the router silently drops the packets to and from an
+   * address.
+   */
   void firewall(String verb, String address) throws IOException {
     blackhole(verb, "from " + address);
     blackhole(verb, "to " + address);

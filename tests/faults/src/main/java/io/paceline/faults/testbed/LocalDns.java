@@ -71,7 +71,10 @@ record LocalDns(Machine machine) implements Lookup {
     return endpoints;
   }
 
-  /** Each exchange has its own socket, so a late response is never taken for the next one. */
+  /**
+   * Sends a query on a new socket, so that a late response is never mistaken for the response to
+   * the next query.
+   */
   private Message exchange(Message request) throws IOException {
     try (DatagramSocket socket = machine.inside(DatagramSocket::new)) {
       socket.setSoTimeout((int) LocalHttp.TIMEOUT.toMillis());

@@ -16,13 +16,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Calls the HTTP server on a machine's loopback interface. Thread-safe.
  *
- * @param headers sent with each request
- * @param timeout for the connection, and for each read
+ * @param headers the headers to send with each request
+ * @param timeout the timeout for connecting and for each read
  */
 record LocalHttp(Machine machine, Map<String, String> headers, Duration timeout) {
   static final Gson JSON = new Gson();
 
-  /** A slower response counts as no answer, unless the member is starved of CPU. */
+  /**
+   * The response timeout. A slower response counts as no answer, unless the member is starved of
+   * CPU.
+   */
   static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   LocalHttp(Machine machine, Map<String, String> headers) {
@@ -30,7 +33,7 @@ record LocalHttp(Machine machine, Map<String, String> headers, Duration timeout)
   }
 
   /**
-   * @param header returns the value of a header, or an empty text
+   * @param header returns the value of a header, or an empty string if the header is absent
    */
   record Response(int status, String body, UnaryOperator<String> header) {
     /** The body of a successful response. */
@@ -57,7 +60,10 @@ record LocalHttp(Machine machine, Map<String, String> headers, Duration timeout)
     return send("PUT", path, body);
   }
 
-  /** Unlike the JDK's newer client, this one opens its sockets on the calling thread. */
+  /**
+   * Sends a request with the JDK's older HTTP client, which, unlike the newer one, opens its
+   * sockets on the calling thread.
+   */
   Response send(String method, String path, @Nullable Object body) throws IOException {
     URI uri = URI.create("http://127.0.0.1:" + port() + path);
     HttpURLConnection call = (HttpURLConnection) uri.toURL().openConnection();

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An {@link IsolatedHost} with one network interface, one small disk and one daemon. Each method
- * that disturbs it records the outage. Its process, its network, its disk and its clock may each
- * have one fault at a time.
+ * that disrupts the machine records the outage. The process, network, disk and clock may each have
+ * one fault at a time.
  */
 public final class Machine {
   static final String DISK = "/run/disk";
@@ -46,12 +46,12 @@ public final class Machine {
     int close(int descriptor);
   }
 
-  /** The program of a machine. */
+  /** The program that a machine runs. */
   interface Daemon {
-    /** Called for each start. */
+    /** Returns the command line. Called each time the daemon starts. */
     List<String> command() throws IOException;
 
-    /** Whether it has started. It need not have reached any peer. */
+    /** Returns whether the daemon has started. It need not have reached any peer. */
     boolean responds() throws IOException;
   }
 
@@ -79,7 +79,7 @@ public final class Machine {
   private volatile @Nullable ChildProcess process; // null while it is meant to be down
 
   /**
-   * @param number unique among all machines, 1 to 12
+   * @param number a number from 1 to 12 that is unique among all machines
    */
   Machine(String name, int number, Lan lan, Recorder recorder, Path directory) throws IOException {
     this.name = name;
@@ -92,7 +92,7 @@ public final class Machine {
     shell("mkdir " + DISK + " && mount -t tmpfs -o size=128m,mode=700 tmpfs " + DISK);
   }
 
-  /** Also the name of its network interface. */
+  /** Returns the machine's name, which is also the name of its network interface. */
   public String name() {
     return name;
   }
@@ -136,13 +136,13 @@ public final class Machine {
     return host.run("cat", file);
   }
 
-  /** Adds a line to the log of its daemon. */
+  /** Adds a line to the daemon's log. */
   void note(String text) throws IOException {
     String line = "=== at %.2f s of the run: %s\n".formatted(recorder.nowMillis() / 1e3, text);
     Files.writeString(log, line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }
 
-  /** Gives the daemon a clock that can jump, from its next start on. */
+  /** Gives the daemon a clock that can jump. Takes effect the next time the daemon starts. */
   void useFakeClock() throws IOException {
     shell("mount -t tmpfs tmpfs /dev/shm"); // where libfaketime leaves files after a SIGKILL
     clock = new WallClock(log.resolveSibling(name + ".clock"));
@@ -193,7 +193,10 @@ public final class Machine {
     stopped(signal, Outage.Kind.UNREACHABLE, meanwhile);
   }
 
-  /** Records the whole time from the signal to the first response as an outage of this kind. */
+  /**
+   * Stops and restarts the daemon, and records the whole time from the signal to the first response
+   * as an outage of this kind.
+   */
   void stopped(String signal, Outage.Kind kind, Step meanwhile) throws IOException {
     during(
         kind,
@@ -239,7 +242,7 @@ public final class Machine {
         });
   }
 
-  /** Drops all its packets at the switch. Its interface stays up. */
+  /** Drops all of the machine's packets at the switch. The network interface stays up. */
   public void partitioned(Step meanwhile) throws IOException {
     during(
         Outage.Kind.PARTITIONED,
@@ -260,7 +263,7 @@ public final class Machine {
     during(Outage.Kind.PARTITIONED, () -> dropping("OUTPUT -o " + name, meanwhile));
   }
 
-  /** Drops this share of its packets in each direction. */
+  /** Drops the given fraction of the machine's packets in each direction. */
   public void lossy(double share, Step meanwhile) throws IOException {
     String some = name + " -m statistic --mode random --probability " + share;
     during(
@@ -276,7 +279,7 @@ public final class Machine {
     shell(iptables + " -D " + packets + " -j DROP");
   }
 
-  /** Drops its packets to and from other datacenters at the router. */
+  /** Drops the machine's packets to and from other datacenters at the router. */
   public void firewalled(Step meanwhile) throws IOException {
     OpenOutage partition = recorder.begin(Outage.linkOf(name), Outage.Kind.PARTITIONED);
     lan.firewall("add", address());
@@ -304,7 +307,7 @@ public final class Machine {
     shell("rm -r " + DATA);
   }
 
-  /** Replaces its address with one that was never used. */
+  /** Replaces the machine's address with one that was never used. */
   public void move() throws IOException {
     OpenOutage unreachable = recorder.begin(name, Outage.Kind.UNREACHABLE);
     host.ip("address delete " + lan.withPrefix(address()) + " dev " + name);
@@ -337,7 +340,7 @@ public final class Machine {
     }
   }
 
-  /** Kills its processes, which removes the host. */
+  /** Kills the machine's processes, which removes the host. */
   void close() {
     process = null;
     host.close();

@@ -16,11 +16,14 @@ public final class MemberHost {
     SEED,
     /** An agent and gateway candidate that announces its restarts. */
     AGENT,
-    /** An application with the library. */
+    /** An application that embeds the library. */
     EMBEDDED
   }
 
-  /** More large instances than the largest member of the testbed accepts. */
+  /**
+   * The maximum number of large instances to register, which is more than any testbed member
+   * accepts.
+   */
   private static final int BULK_MAX = 1_000;
 
   private final Role role;
@@ -95,7 +98,8 @@ public final class MemberHost {
   }
 
   /**
-   * The result includes the instance whose request has failed, because it may have had an effect.
+   * Registers large instances until a request fails. The result includes the instance from the
+   * failed request, because that request may still have taken effect.
    */
   private List<Deployment> fill() throws IOException {
     List<Deployment> bulk = new ArrayList<>();
@@ -121,7 +125,10 @@ public final class MemberHost {
     machine.stopped("INT", kind, meanwhile);
   }
 
-  /** Restarts an agent with another value of an option, and afterwards with the usual one. */
+  /**
+   * Restarts an agent with a different value for one option, runs the step, and restarts the agent
+   * with the usual value.
+   */
   public void withOption(String option, Machine.Step meanwhile) throws IOException {
     AgentDaemon agent = (AgentDaemon) daemon;
     restarted(() -> agent.startWith(List.of(option)));

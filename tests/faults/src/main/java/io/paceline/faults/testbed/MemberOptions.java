@@ -53,7 +53,9 @@ record MemberOptions(
     return options;
   }
 
-  /** Returns the options that the twin has copied from the agents of Berlin. It has no seeds. */
+  /**
+   * Returns the options that the twin has copied from the agents of Berlin. The twin has no seeds.
+   */
   List<String> ofTwin(Machine machine) {
     List<String> options = ofPool(berlin, machine);
     options.addAll(ofGateway(berlin, machine));

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** A way to set up the members that differs from the defaults. Each run has some of them. */
+/** A non-default way to configure the members. Each run combines some of these modes. */
 public enum Mode {
   /** Changes nothing. */
   DEFAULTS,
@@ -49,7 +49,7 @@ public enum Mode {
           Set.of(SOURCE_CONSUL, MDNS_SEED, DELAY),
           Set.of(ONE_DATACENTER));
 
-  /** Returns the modes of a seed. Any six consecutive seeds have all modes between them. */
+  /** Returns the modes for a seed. Any six consecutive seeds cover all modes. */
   public static Set<Mode> of(long seed) {
     return SETS.get(Math.floorMod(seed, SETS.size()));
   }

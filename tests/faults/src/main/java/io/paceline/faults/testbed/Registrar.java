@@ -12,7 +12,7 @@ interface Registrar {
 
   void deregister(Deployment deployment) throws IOException;
 
-  /** Reports to the instance's TTL check. */
+  /** Sends a heartbeat to the instance's TTL check. */
   default void heartbeat(Deployment deployment) throws IOException {
     throw new UnsupportedOperationException("no TTL checks");
   }
@@ -22,7 +22,7 @@ interface Registrar {
     throw new UnsupportedOperationException("no drains");
   }
 
-  /** How long after {@link #deregister} has returned the owner may still show the instance. */
+  /** Returns how long the owner may still show the instance after {@link #deregister} returns. */
   default Notice notice() {
     return Notice.AT_ONCE;
   }

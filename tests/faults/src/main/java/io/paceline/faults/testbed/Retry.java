@@ -7,7 +7,8 @@ import java.util.concurrent.locks.LockSupport;
 /** Retries a step until it succeeds, as an operator would. */
 final class Retry {
   /**
-   * Generous, because no guarantee depends on it: a JVM took 2 minutes to start at a load of 50.
+   * The retry timeout. No guarantee depends on it, so it is generous. A JVM once took 2 minutes to
+   * start at a load average of 50.
    */
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
@@ -26,7 +27,7 @@ final class Retry {
   }
 
   /**
-   * @throws IOException naming the goal, if the step did not return true in time
+   * @throws IOException if the step does not return true in time. The message names the goal
    */
   static void until(String goal, Machine.Io<Boolean> step) throws IOException {
     long startNanos = System.nanoTime();

@@ -14,7 +14,9 @@ import java.util.List;
  * guarantees.
  */
 record Starvation(Recorder recorder, Background threads) {
-  /** Half of the shortest time in which a member is declared dead. */
+  /**
+   * The measurement window, which is half the minimum time that it takes to declare a member dead.
+   */
   private static final Duration WINDOW = Duration.ofSeconds(2);
 
   private static final double STARVED_SHARE = 0.75;
@@ -22,7 +24,8 @@ record Starvation(Recorder recorder, Background threads) {
   /**
    * Starts a thread that watches one process.
    *
-   * @param procFolder returns its folder in {@code /proc}, and throws while it is down
+   * @param procFolder returns the process's directory in {@code /proc}, and throws while the
+   *     process is down
    */
   void watch(String host, Machine.Io<Path> procFolder) {
     threads.repeat(

@@ -25,8 +25,8 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /**
- * Two linked datacenters with all features on; the module's README has a picture. Its namespaces
- * have no names, so any number of testbeds can run at once. Needs root.
+ * Two linked datacenters with all features enabled. The module's README has a diagram. The
+ * namespaces have no names, so any number of testbeds can run at once. Needs root.
  */
 public final class Testbed implements AutoCloseable {
   /** The datacenter with Consul. */
@@ -69,10 +69,11 @@ public final class Testbed implements AutoCloseable {
   private final Twin twin;
 
   /**
-   * Creates the hosts. Nothing runs on them yet, so they end with this JVM if this fails.
+   * Creates the hosts. Nothing runs on them yet, so if the constructor fails, they disappear when
+   * this JVM exits.
    *
    * @param jar the agent under test; embedded members take their libraries from it
-   * @param directory an empty one, for logs and secrets
+   * @param directory an empty directory for logs and secrets
    */
   public Testbed(Path jar, Set<Mode> modes, Path directory, Recorder recorder) throws IOException {
     this.jar = jar;

@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * A pool of one agent that was set up from a copy of another datacenter's configuration: the same
- * name, certificate and services. Its instances are not in the history, so an answer that has one
- * is a violation.
+ * A pool of one agent that was set up from a copy of another datacenter's configuration, so it has
+ * the same name, certificate and services. Its instances are not in the history, so an answer that
+ * contains one of them is a violation.
  */
 public final class Twin {
   private final Machine machine;
@@ -19,7 +19,7 @@ public final class Twin {
     this.services = services;
   }
 
-  /** Starts it as a new pool, and kills it afterwards. */
+  /** Starts the twin as a new pool, runs the step, and then kills the twin. */
   public void running(Machine.Step meanwhile) throws IOException {
     machine.launch(daemon);
     machine.awaitStart();

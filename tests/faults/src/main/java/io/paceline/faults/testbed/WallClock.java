@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The time of day of one process. Linux has no namespace for it, so libfaketime adds an offset that
- * it reads from a file. The monotonic clock stays right, as it does when NTP steps a real clock.
+ * The wall clock of one process. Linux has no namespace for the wall clock, so libfaketime adds an
+ * offset that it reads from a file. The monotonic clock is unaffected, just as when NTP steps a
+ * real clock.
  */
 record WallClock(Path file) {
   /** Returns the arguments of {@code env} that make a program use this clock. */

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The files of mutual TLS between the gateways. Not thread-safe. */
+/** The certificate and key files for mutual TLS between the gateways. Not thread-safe. */
 public final class WanCertificates {
   private final Path directory;
   private final List<String> datacenters;

@@ -14,7 +14,10 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import javax.net.ssl.SSLContext;
 
-/** An application with an untrusted certificate, and checks that need the rarer parts of a JDK. */
+/**
+ * An application with an untrusted certificate. Its health checks exercise rarely used parts of the
+ * JDK.
+ */
 public final class CheckedApplication implements AutoCloseable {
   private final InetSocketAddress anyPort =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);

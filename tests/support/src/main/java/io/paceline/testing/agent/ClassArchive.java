@@ -15,7 +15,10 @@ import java.util.List;
 
 /** A class data archive for the packaged jar, recorded from one agent at first use. */
 final class ClassArchive {
-  /** The JVM option that uses the archive. It extends the JDK's own, which some JDKs lack. */
+  /**
+   * The JVM option that uses the archive. The archive extends the JDK's default archive, which some
+   * JDKs lack.
+   */
   static final String OPTION =
       System.getProperty("java.vm.info").contains("sharing")
           ? "-XX:SharedArchiveFile=" + archive()

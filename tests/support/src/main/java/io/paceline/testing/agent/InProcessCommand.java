@@ -12,7 +12,10 @@ import java.util.List;
  * It redirects standard output, so only one command runs at a time.
  */
 final class InProcessCommand {
-  /** Loaded by name, because the sidecar's own tests depend on this module. */
+  /**
+   * The CLI's main class. It is loaded by name, because the sidecar's own tests depend on this
+   * module.
+   */
   private static final String COMMAND = "io.paceline.sidecar.cli.PacelineCommand";
 
   private InProcessCommand() {}

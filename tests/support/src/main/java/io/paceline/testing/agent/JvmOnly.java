@@ -4,7 +4,10 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
-/** Marks a test of the jar or of its Java runtime, which says nothing about the native agent. */
+/**
+ * Marks a test that covers the jar or its Java runtime, and therefore does not apply to the native
+ * agent.
+ */
 @Retention(RetentionPolicy.RUNTIME)
 @DisabledIfSystemProperty(named = PacelineJar.NATIVE_PROPERTY, matches = ".+")
 public @interface JvmOnly {}

@@ -19,19 +19,24 @@ public final class PacelineJar {
   public static final String JAVA =
       Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
-  /** Maven's profile {@code native} sets this property to the path of the native agent. */
+  /** The {@code native} Maven profile sets this property to the path of the native agent. */
   public static final String NATIVE_PROPERTY = "paceline.native";
 
   /** Whether the tests start the native agent in place of the jar. */
   public static final boolean IS_NATIVE = System.getProperty(NATIVE_PROPERTY) != null;
 
-  /** The option with which JaCoCo measures this JVM, if it does. The jar then gets it too. */
+  /**
+   * This JVM's JaCoCo option, if coverage is enabled. The option is also passed to the JVM that
+   * runs the jar.
+   */
   static final Optional<String> COVERAGE_OPTION =
       ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
           .filter(option -> option.startsWith("-javaagent:") && option.contains("jacoco"))
           .findFirst();
 
-  /** Building the launcher takes minutes if other tests share the processors. */
+  /**
+   * The command timeout. Building the launcher takes minutes if other tests share the processors.
+   */
   private static final long COMMAND_SECONDS_MAX = 600;
 
   private static final List<String> JVM_OPTION_VARIABLES =
@@ -58,8 +63,8 @@ public final class PacelineJar {
   }
 
   /**
-   * Builds a process without the environment variables that a JVM echoes to standard error, which
-   * tests compare.
+   * Builds a process without the environment variables that a JVM echoes to standard error, because
+   * tests assert on that output.
    */
   public static ProcessBuilder process(List<String> command) {
     ProcessBuilder process = new ProcessBuilder(command);

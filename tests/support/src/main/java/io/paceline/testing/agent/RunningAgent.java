@@ -71,7 +71,10 @@ public final class RunningAgent implements AutoCloseable {
     return banner;
   }
 
-  /** The caller has no agent to close yet, so a wait that fails must end the process. */
+  /**
+   * Waits for a condition, and kills the process if the wait fails, because the caller has no agent
+   * to close yet.
+   */
   private static void awaitOrKill(
       ChildProcess process, String what, ChildProcess.Condition condition) {
     try {
@@ -114,7 +117,10 @@ public final class RunningAgent implements AutoCloseable {
     return banner.group("wan");
   }
 
-  /** The agent writes its log in the background, so a line may arrive after a response. */
+  /**
+   * Waits for a log line that matches the regex. The agent writes its log in the background, so a
+   * line may arrive after a response.
+   */
   public void awaitLog(String regex) {
     Pattern line = Pattern.compile(regex);
     process.await("the log line " + regex, () -> line.matcher(log()).find());
@@ -130,7 +136,8 @@ public final class RunningAgent implements AutoCloseable {
   }
 
   /**
-   * Runs a command against this agent. It runs in this JVM, which is much faster than a new one.
+   * Runs a command against this agent. The command runs in this JVM, which is much faster than
+   * starting a new one.
    */
   public Result cli(String... words) {
     List<String> command = withAddress(words);
@@ -148,7 +155,9 @@ public final class RunningAgent implements AutoCloseable {
     return all;
   }
 
-  /** Stops it gracefully, starts it again, and waits until it is ready. Needs fixed ports. */
+  /**
+   * Stops the agent gracefully, starts it again, and waits until it is ready. Needs fixed ports.
+   */
   public void restart() throws IOException {
     terminate();
     awaitEnd();
@@ -172,7 +181,8 @@ public final class RunningAgent implements AutoCloseable {
   }
 
   /**
-   * Waits for the process to exit, because Windows cannot delete the files of a running process.
+   * Stops the process and waits for it to exit, because Windows cannot delete the files of a
+   * running process.
    */
   @Override
   public void close() {

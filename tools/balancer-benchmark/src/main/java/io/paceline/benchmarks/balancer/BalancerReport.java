@@ -24,7 +24,10 @@ public final class BalancerReport {
     this.quick = quick;
   }
 
-  /** The arguments are {@code --quick} and the names of tables; all are optional. */
+  /**
+   * Runs the benchmarks. The optional arguments are {@code --quick} and the names of the tables to
+   * print.
+   */
   public static void main(String[] args) throws RunnerException {
     List<String> tables = new ArrayList<>(List.of(args));
     BalancerReport report = new BalancerReport(tables.remove("--quick"));

@@ -7,7 +7,10 @@ import java.util.stream.IntStream;
 
 /** The instances that the pick benchmarks choose from. */
 final class Instances {
-  /** No instance is ever idle, so a least-loaded pick cannot stop at its first candidate. */
+  /**
+   * The number of in-flight requests per instance. No instance is ever idle, so a least-loaded pick
+   * cannot stop at its first candidate.
+   */
   static final int IN_FLIGHT_EACH = 2;
 
   /** A tag that two thirds of the instances have. */

@@ -35,9 +35,9 @@ import org.openjdk.jmh.annotations.Warmup;
 import org.openjdk.jmh.infra.Blackhole;
 
 /**
- * Measures the CPU time of a pick at 2,000 instances against 3. Each Paceline pick also starts a
- * request and completes the oldest one, which keeps the load steady. The two sizes alternate and
- * warm up as in {@link RequestBenchmark}.
+ * Compares the CPU time of a pick among 2,000 instances with that of a pick among 3. Each Paceline
+ * pick also starts a request and completes the oldest one, which keeps the load steady. The two
+ * sizes alternate and warm up as in {@link RequestBenchmark}.
  */
 @BenchmarkMode(Mode.SingleShotTime)
 @Warmup(iterations = 3)
@@ -77,7 +77,10 @@ public class PickBenchmark {
     return THREADS.getCurrentThreadCpuTime() - before;
   }
 
-  /** The routing is built for each request, as in an application. */
+  /**
+   * Returns the pick function to measure. The routing is built for each request, as in an
+   * application.
+   */
   private Function<String, Object> picker(int instances) {
     return switch (pick) {
       case "underLoad" -> paceline(instances, key -> Routing.DEFAULT);
@@ -89,7 +92,7 @@ public class PickBenchmark {
     };
   }
 
-  /** A chooser with its default settings. */
+  /** Returns a pick function backed by a chooser with default settings. */
   private static Function<String, Object> paceline(
       int instances, Function<String, Routing> routing) {
     FakeSource source = new FakeSource();

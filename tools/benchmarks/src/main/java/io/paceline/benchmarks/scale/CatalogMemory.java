@@ -24,7 +24,7 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
-/** Measures a real agent with the instances of 1,000 nodes. */
+/** Measures the memory use of a real agent whose catalog holds the instances of 1,000 nodes. */
 final class CatalogMemory {
   static final int OWNERS = 1_000;
   static final String IP = "127.127.0.1";

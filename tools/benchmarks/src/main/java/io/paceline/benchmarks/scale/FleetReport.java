@@ -7,13 +7,16 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.OptionalLong;
 
-/** Prints the figures of docs/explanation/scale.md. See {@code tools/benchmarks/scale/fleet}. */
+/**
+ * Prints the measurements quoted in docs/explanation/scale.md. See {@code
+ * tools/benchmarks/scale/fleet}.
+ */
 public final class FleetReport {
   private static final long SEED = 1;
 
   private FleetReport() {}
 
-  /** Arguments: parts such as {@code drain=1000}. */
+  /** Runs the report sections named by the arguments, such as {@code drain=1000}. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     for (String part : arguments) {
       if (!part.matches("[a-z]+=[1-9]\\d+")) {

@@ -76,7 +76,8 @@ final class LargeService {
   }
 
   /**
-   * Returns the server's CPU time for a query. The client's constant cost would mask its growth.
+   * Returns the server's CPU time for a query. The client's constant cost would mask the growth of
+   * the server's cost.
    */
   private static long serverNanos(DatagramSocket client, int type) throws IOException {
     Record question = Record.newRecord(Name.fromString("web.service.consul."), type, DClass.IN);

@@ -11,7 +11,10 @@ public final class MemoryBenchmark {
 
   private MemoryBenchmark() {}
 
-  /** Takes {@code paceline} or {@code consul}, followed by instance counts in ascending order. */
+  /**
+   * Runs the benchmark. The arguments are {@code paceline} or {@code consul}, followed by instance
+   * counts in ascending order.
+   */
   public static void main(String[] args)
       throws IOException, InterruptedException, WireFormatException {
     List<Integer> sizes = Stream.of(args).skip(1).map(Integer::valueOf).toList();

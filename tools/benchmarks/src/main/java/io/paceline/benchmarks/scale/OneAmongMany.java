@@ -32,7 +32,10 @@ public final class OneAmongMany {
     this.agent = agent;
   }
 
-  /** Arguments: the cluster size, the seconds of a phase, and the command that starts the agent. */
+  /**
+   * Runs the benchmark. The arguments are the cluster size, the phase duration in seconds, and the
+   * command that starts the agent.
+   */
   public static void main(String[] arguments)
       throws IOException, WireFormatException, InterruptedException {
     int members = Integer.parseInt(arguments[0]);
@@ -84,7 +87,10 @@ public final class OneAmongMany {
         standIns.pushPulls() - pushPulls);
   }
 
-  /** Sends the agent its share of the cluster's traffic; returns how many members it sees alive. */
+  /**
+   * Sends the agent its share of the cluster's traffic, and returns how many members the agent
+   * considers alive.
+   */
   private long run(int seconds, boolean churn) throws IOException, WireFormatException {
     long baseNanos = SwimConfig.lan().pushPull().interval().toNanos();
     long pushPullSeconds = SwimMath.pushPullIntervalNanos(baseNanos, members) / SECOND_NANOS;

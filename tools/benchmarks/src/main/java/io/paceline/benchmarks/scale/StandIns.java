@@ -46,9 +46,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The peers of one agent, each with its own loopback address, but without an engine. They ack its
- * pings, answer its push/pulls, refute its suspicions, and ignore its other broadcasts. Not
- * thread-safe.
+ * Simulates the peers of one agent. Each stand-in has its own loopback address but no engine. The
+ * stand-ins ack the agent's pings, answer its push/pulls, refute its suspicions, and ignore its
+ * other broadcasts. Not thread-safe.
  */
 final class StandIns implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 30_000;
@@ -111,7 +111,7 @@ final class StandIns implements AutoCloseable {
     catalog = receiver;
   }
 
-  /** Sends the agent a catalog message, by stream if it must be reliable. */
+  /** Sends the agent a catalog message, over a stream if delivery must be reliable. */
   void sendCatalog(Bytes body, boolean reliable) {
     Message message = new Message.UserMessage(body);
     try {
@@ -148,7 +148,7 @@ final class StandIns implements AutoCloseable {
         new Ping(from, agentName, members.get(from).name(), members.get(from).address()));
   }
 
-  /** A stand-in is suspected and declared dead, and a new one takes its address. */
+  /** Has one stand-in suspected and declared dead, and gives its address to a new stand-in. */
   void replaceOne() throws IOException {
     int index = named % members.size();
     PushPullNode old = members.get(index);

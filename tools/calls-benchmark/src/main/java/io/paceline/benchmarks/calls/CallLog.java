@@ -17,8 +17,8 @@ final class CallLog implements Predicate<String> {
   /**
    * How a call ended.
    *
-   * @param ports the instances that it was sent to, as far as the client shows them
-   * @param error empty if it succeeded
+   * @param ports the ports of the instances that the call is known to have been sent to
+   * @param error the error, or an empty string if the call succeeded
    */
   record Result(String client, List<Integer> ports, String error) {}
 

@@ -7,7 +7,8 @@ import java.util.function.ObjDoubleConsumer;
 import java.util.function.Predicate;
 
 /**
- * Makes one instance slow, and then makes it reject requests, while it passes its health checks.
+ * Makes one instance respond slowly and then reject requests. The instance passes its health checks
+ * throughout.
  *
  * @param duration how long each of the two phases lasts
  */

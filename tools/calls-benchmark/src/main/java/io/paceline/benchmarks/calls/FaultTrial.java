@@ -33,7 +33,7 @@ final class FaultTrial {
     SHUTDOWN,
     HANG,
     UNREACHABLE,
-    /** Only the caller cannot reach the instance. Its peers and the registry can. */
+    /** The caller cannot reach the instance, but the instance's peers and the registry can. */
     PARTITION,
     /** Two or three instances fail at once, each with one of the single-instance faults. */
     SEVERAL,
@@ -74,7 +74,7 @@ final class FaultTrial {
   private final Random random;
   private final CallerProcess caller;
 
-  /** The same seed gives each system the same faults. */
+  /** Creates a trial. The same seed gives each system the same faults. */
   FaultTrial(OrdersDeployment deployment, RoutedNetwork network, int rate, long seed)
       throws Exception {
     this.deployment = deployment;

@@ -65,7 +65,10 @@ final class ProcessGroup implements AutoCloseable {
     return start(name, command, line -> false);
   }
 
-  /** See {@link ChildProcess#start(ProcessBuilder, Path, Predicate)} for the reader. */
+  /**
+   * Starts a process. See {@link ChildProcess#start(ProcessBuilder, Path, Predicate)} for how the
+   * reader is used.
+   */
   ChildProcess start(String name, List<String> command, Predicate<String> reader)
       throws IOException {
     ChildProcess process =
@@ -74,7 +77,10 @@ final class ProcessGroup implements AutoCloseable {
     return process;
   }
 
-  /** Starts a process on a host whose working directory is the root, so paths must be absolute. */
+  /**
+   * Starts a process on the given host. The working directory is the root directory, so paths must
+   * be absolute.
+   */
   ChildProcess start(IsolatedHost host, String name, List<String> command, Predicate<String> reader)
       throws IOException {
     ChildProcess process = host.start(command, file(name + ".log"), reader);

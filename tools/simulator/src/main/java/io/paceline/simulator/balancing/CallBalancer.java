@@ -10,7 +10,7 @@ interface CallBalancer {
     int instance();
 
     /**
-     * Reports an HTTP status, or one of those in {@link SimulatedInstance}.
+     * Reports an HTTP status, or one of the special statuses defined in {@link SimulatedInstance}.
      *
      * @return the next attempt, if the call was refused and is retried
      */

@@ -4,11 +4,12 @@ package io.paceline.simulator.balancing;
  * What the callers saw in one run.
  *
  * @param failed the calls that did not get the answer of a healthy instance, or got a 500
- * @param p99 the seconds within which 99 % of the calls succeeded. A failed call counts with the
+ * @param p99 the 99th percentile latency in seconds. A failed call counts as taking the full
  *     timeout, because otherwise a balancer could improve its p99 by failing calls quickly
- * @param p99Max the upper end of its confidence interval, by three standard deviations
+ * @param p99Max the upper end of the p99 confidence interval (three standard deviations)
  * @param sentToFaulty the attempts that went to an instance during its fault
- * @param imbalance the calls of the busiest instance without a fault, divided by the mean of those
+ * @param imbalance the call count of the busiest healthy instance, divided by the mean across
+ *     healthy instances
  */
 record CallResults(
     int calls, int failed, double p99, double p99Max, int sentToFaulty, double imbalance) {

@@ -3,10 +3,10 @@ package io.paceline.simulator.balancing;
 import java.util.random.RandomGenerator;
 
 /**
- * What is wrong with an instance, and when. The catalog never notices it, so each balancer has only
- * its own calls to learn from.
+ * What is wrong with an instance, and when. The catalog never reflects the fault, so each balancer
+ * has only its own calls to learn from.
  *
- * @param severity see each kind
+ * @param severity a value whose meaning depends on the kind of fault
  * @param from the start, in seconds
  * @param until the end, in seconds; may be infinite
  */
@@ -21,7 +21,10 @@ record InstanceFault(Kind kind, double severity, double from, double until) {
     HUNG,
     /** Each call takes {@code severity} times as long. */
     SLOW,
-    /** The first call takes {@code severity} times as long, and each further one a bit less. */
+    /**
+     * The first call takes {@code severity} times as long, and the slowdown shrinks with each later
+     * call.
+     */
     COLD,
     /** A fraction of the requests, given by {@code severity}, fail with status 500. */
     FAILING,

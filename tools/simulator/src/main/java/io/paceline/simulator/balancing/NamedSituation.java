@@ -45,8 +45,9 @@ enum NamedSituation {
   }
 
   /**
-   * Returns how many calls go to the faulty instances during the fault, on average over some runs.
-   * The seed of a run picks the mean duration of a call, from 2 to 50 ms, and its distribution.
+   * Returns how many calls go to the faulty instances during the fault, averaged over several runs.
+   * The seed of a run picks the mean duration of a call, from 2 to 50 ms, and the distribution of
+   * the durations.
    */
   double meanSentToFaulty(Contender contender, long firstSeed, int runs) {
     return LongStream.range(firstSeed, firstSeed + runs)

@@ -6,9 +6,10 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * A round robin with Envoy's outlier detection and its default values. Five 5xx, timeouts or
- * connect failures in a row eject an instance, and so does a success rate far below the others'. At
- * most a tenth of the instances are ejected, but one always may be ({@code always_eject_one_host}).
+ * Round robin with Envoy's outlier detection and its default values. Five 5xx, timeouts or connect
+ * failures in a row eject an instance, and so does a success rate far below the others'. At most a
+ * tenth of the instances are ejected, but ejecting one is always allowed ({@code
+ * always_eject_one_host}).
  */
 final class OutlierDetectionBalancer extends ReferenceBalancer {
   private static final int CONSECUTIVE_5XX = 5;

@@ -4,9 +4,9 @@ import java.util.BitSet;
 import java.util.random.RandomGenerator;
 
 /**
- * Finagle's and Linkerd's peak EWMA: the cheaper of two random instances. The cost is a moving
- * average of the latency, times the outstanding calls plus one. The average jumps to each peak, and
- * decays towards 0 while there are no responses.
+ * Finagle's and Linkerd's peak EWMA balancer, which picks the cheaper of two random instances. The
+ * cost is a moving average of the latency, times the outstanding calls plus one. The average jumps
+ * to each peak, and decays towards 0 while there are no responses.
  */
 final class PeakEwmaBalancer extends ReferenceBalancer {
   private static final double DECAY_SECONDS = 10;

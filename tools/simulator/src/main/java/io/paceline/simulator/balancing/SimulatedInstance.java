@@ -19,10 +19,10 @@ final class SimulatedInstance {
   /**
    * A call, which is the same for every balancer.
    *
-   * @param start in seconds
-   * @param work the seconds that it takes at a healthy instance
-   * @param status what a healthy instance responds
-   * @param luck from 0 to 1; decides whether a partly failing instance fails it
+   * @param start the start time in seconds
+   * @param work the processing time at a healthy instance, in seconds
+   * @param status the status that a healthy instance returns
+   * @param luck a value from 0 to 1 that decides whether a partly failing instance fails this call
    */
   record Request(int caller, double start, double work, int status, double luck) {}
 

@@ -13,18 +13,19 @@ import java.util.stream.Collectors;
 /**
  * A service, its callers and its faults. All times are in seconds.
  *
- * @param seed determines the calls: when they arrive, at which caller, and how much work they are
+ * @param seed determines the calls: when they arrive, at which caller, and how much work they need
  * @param calls how many calls all callers make together
- * @param rate their calls per second. They arrive at random, whether or not earlier ones have ended
+ * @param rate the total number of calls per second. Calls arrive at random, whether or not earlier
+ *     ones have ended
  * @param work how the durations of the calls vary
  * @param meanWork the mean duration of a call at a healthy instance that has a free worker
  * @param workers how many calls an instance works on at once
- * @param maxWait an instance rejects a call with 503 if it would wait longer for a worker; infinite
- *     for an instance that never sheds load
- * @param timeout when a caller gives up
+ * @param maxWait the longest that a call may wait for a worker without being rejected with 503;
+ *     infinite for an instance that never sheds load
+ * @param timeout how long a caller waits for a response
  * @param notFoundShare the share of the calls whose right answer is 404, at every instance
  * @param errorShare the share of the calls that fail with 500, at every instance
- * @param faults one for each instance
+ * @param faults the fault of each instance
  */
 record Situation(
     long seed,
@@ -66,7 +67,10 @@ record Situation(
       };
     }
 
-    /** The Box-Muller transform, because the JDK's method may differ between releases. */
+    /**
+     * Generates a normally distributed value with the Box-Muller transform, because the JDK's
+     * method may differ between releases.
+     */
     private static double gaussian(double first, double second) {
       return Math.sqrt(-2 * StrictMath.log(1 - first)) * StrictMath.cos(2 * Math.PI * second);
     }

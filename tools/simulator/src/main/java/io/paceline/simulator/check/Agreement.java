@@ -20,7 +20,8 @@ import java.util.Set;
 /**
  * Checks convergence. Every running node must see exactly the running nodes as alive, with their
  * current incarnation and tags, and exactly the services that they registered. Its catalog must be
- * current, unless half of the nodes are down: the rest may then suspect their own network.
+ * current, unless half of the nodes are down, because the remaining nodes may then suspect their
+ * own network.
  */
 public final class Agreement {
   private static final Comparator<ServiceInstance> BY_OWNER_AND_ID =

@@ -18,14 +18,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * No node sends a broadcast more often than the retransmit limit for the members that it knows. The
- * limit applies separately to alive members and to dead ones, which need the broadcast to refute.
+ * Checks that no node sends a broadcast more often than the retransmit limit for the members that
+ * it knows. The limit applies separately to alive members and to dead ones, which need the
+ * broadcast to refute.
  *
  * <p>A broadcast is one message object. An equal message created later, for example for a new
  * suspicion, is another broadcast. Without the codec, a peer may return the same object, which is
  * broadcast again if the member was purged or has rejoined. The count for a member is therefore
- * reset when the node's view of it changes. That can happen within the same input, so a violation
- * is reported only after the input.
+ * reset when the node's view of that member changes. That can happen within the same input, so a
+ * violation is reported only after the input.
  */
 public final class BroadcastsStop implements Checker {
   private static final Set<MessageType> BROADCAST_TYPES =

@@ -14,9 +14,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first node to declare an incarnation dead must have suspected it for at least the minimum
- * suspicion timeout, by its own clock. Other nodes may accept that declaration sooner. A member is
- * reported as left only if it was ordered to leave.
+ * Checks that suspicion precedes death. The first node to declare an incarnation dead must have
+ * suspected it for at least the minimum suspicion timeout, by its own clock. Other nodes may accept
+ * that declaration sooner. A member may be reported as left only if it was ordered to leave.
  */
 public final class DeathNeedsSuspicion implements Checker {
   private record Verdict(String member, long incarnation) {}

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Replaying a node's membership events yields {@code members()}. Each event is a valid transition,
- * and every change has an event.
+ * Checks that replaying a node's membership events yields {@code members()}. Each event must be a
+ * valid transition, and every change must have an event.
  */
 public final class EventsMatchMembers implements Checker {
   /** The member state that events report. It omits the incarnation, which can change silently. */

@@ -18,8 +18,8 @@ import java.util.Set;
 
 /**
  * Checks that forged messages leave no trace after a minute. All members must agree on the truth,
- * and no counter may be stuck: each must still be able to change its tags and services, and to
- * reach all others with an event and a key operation.
+ * and no counter may be stuck. Each member must still be able to change its tags and services, and
+ * to reach all others with an event and a key operation.
  */
 public final class ForgeriesHeal implements Checker {
   private static final Duration HEALING = Duration.ofMinutes(1);
@@ -28,8 +28,9 @@ public final class ForgeriesHeal implements Checker {
   private static final Duration SPREADING = Duration.ofSeconds(7);
 
   /**
-   * One of this many broadcasts must reach each member. Among nine healthy members, about one
-   * broadcast in twenty misses one of them, and no push/pull repairs a query.
+   * The number of broadcasts to try, at least one of which must reach each member. Among nine
+   * healthy members, about one broadcast in twenty misses a member, and no push/pull repairs a
+   * query.
    */
   private static final int ATTEMPTS = 3;
 

@@ -9,8 +9,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * No view of a member returns to an older incarnation or exceeds the member's own highest
- * incarnation. A member that was purged may start over.
+ * Checks that no view of a member returns to an older incarnation or exceeds the member's own
+ * highest incarnation. A member that was purged may start over.
  */
 public final class IncarnationsNeverDecrease implements Checker {
   private record Known(long incarnation, boolean down, long sinceNanos) {}

@@ -7,7 +7,7 @@ import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
 import java.util.List;
 
-/** Every packet stays within the budget of a datagram, compound header included. */
+/** Checks that every packet, including its compound header, fits in a datagram. */
 public final class PacketsFit implements Checker {
   private static final int COMPOUND_BYTES = 2;
   private static final int PART_BYTES = 2;

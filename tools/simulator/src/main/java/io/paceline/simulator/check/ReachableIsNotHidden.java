@@ -17,10 +17,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * No node hides the instances of a member that it can reach (rule S1). The member must be
- * {@linkplain Simulation#isReachable unreachable} at that moment, or have been so when the node
- * pinged it. All of its instances must be hidden, and its services must no longer be current, to
- * avoid a false negative.
+ * Checks that no node hides the instances of a member that it can reach (rule S1). A hidden member
+ * must be {@linkplain Simulation#isReachable unreachable} at that moment, or have been so when the
+ * node pinged it. All of its instances must be hidden, and its services must no longer be current,
+ * to avoid a false negative.
  */
 public final class ReachableIsNotHidden implements Checker {
   private final Simulation simulation;

@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * An instance stays in its owner's catalog until it is deregistered, and replicas never regress.
- * Each registration and deregistration is numbered, and the number that a replica shows never
- * decreases.
+ * Checks that an instance stays in its owner's catalog until it is deregistered, and that replicas
+ * never regress. Each registration and deregistration is numbered, and the number that a replica
+ * shows never decreases.
  *
  * <p>An owner without a data directory loses its epoch on restart. A replica shows the previous run
  * until the owner learns of the higher epoch, so history is then compared within one run only.
@@ -113,7 +113,10 @@ public final class ServicesNeverRegress implements Checker {
     }
   }
 
-  /** A catalog replaces the view of a service when, and only when, that service changed. */
+  /**
+   * Returns whether the service has changed. Comparing references is enough, because a catalog
+   * replaces a service's view if and only if the service changes.
+   */
   @SuppressWarnings("ReferenceEquality")
   private static boolean isNew(ServiceView view, CatalogSnapshot other) {
     return view != other.service(view.service());
@@ -129,7 +132,10 @@ public final class ServicesNeverRegress implements Checker {
     }
   }
 
-  /** The same record may have been registered in several runs. */
+  /**
+   * Returns whether the record may come from a purged log. The same record may have been registered
+   * in several runs.
+   */
   private boolean mayBeFromPurgedLog(Key key, ServiceInstance instance) {
     long lastForgotten = forgotten.getOrDefault(key.owner, 0L);
     return history.getOrDefault(key, List.of()).stream()
@@ -147,7 +153,10 @@ public final class ServicesNeverRegress implements Checker {
     throw simulation.broken(node, "shows an instance that was never registered: " + instance);
   }
 
-  /** An instance that vanished while its owner was up was deregistered: it must not come back. */
+  /**
+   * Records a removal. An instance that vanished while its owner was up has been deregistered, so
+   * it must not come back.
+   */
   private void recordRemoval(VirtualNode node, ServiceInstance instance, CatalogSnapshot after) {
     Key key = new Key(instance.node().orElseThrow(), instance.id());
     boolean shown =

@@ -6,7 +6,10 @@ import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
 import java.util.List;
 
-/** The packet rate of each node is bounded. A broadcast storm would overload a real network. */
+/**
+ * Checks that the packet rate of each node is bounded. A broadcast storm would overload a real
+ * network.
+ */
 public final class TrafficIsBounded implements Checker {
   /**
    * A limit well above normal probe, gossip and catalog traffic, but well below a broadcast storm.

@@ -11,8 +11,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * No node delivers a user event twice between restarts, or one that was never fired. Events are
- * identified by name and payload, so a test must not fire duplicates.
+ * Checks that no node delivers a user event twice between restarts, or one that was never fired.
+ * Events are identified by name and payload, so a test must not fire duplicates.
  */
 public final class UserEventsArriveOnce implements Checker {
   private record Key(String name, Bytes payload) {}

@@ -296,7 +296,7 @@ public final class SimulatorMain implements Callable<Integer> {
     }
   }
 
-  /** The option of the experiments that draw charts. */
+  /** The command-line option shared by the experiments that draw charts. */
   static final class Charts {
     @Option(
         names = "--charts",

@@ -62,7 +62,7 @@ final class Experiment {
     return counts(arm, anomaly).stream().mapToDouble(metric).sum();
   }
 
-  /** The mean over all trials with the paper's anomaly. */
+  /** Returns the mean of a metric over all trials that use the paper's anomaly. */
   double mean(Arm arm, ToDoubleFunction<Trial.Counts> metric) {
     return Samples.of(counts(arm, Anomaly.BLOCKED).stream().mapToDouble(metric)).mean();
   }

@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * The values that an experiment combines. A round runs each pair of D and I with one C. The next
- * round takes another C, so that as many rounds as there are values of C cover the grid.
+ * round uses a different C, so covering the grid takes one round per value of C.
  *
  * @param members the size of the cluster
  * @param concurrent C: how many members have anomalies, all at the same times

@@ -22,7 +22,10 @@ import java.util.function.ToDoubleFunction;
 
 /** The {@code lifeguard} command, which runs all experiments, prints tables and writes charts. */
 public final class LifeguardReport {
-  /** From the paper's tables IV to VI: medians in seconds, all else in % of SWIM. */
+  /**
+   * The results from the paper's tables IV to VI. Medians are in seconds, and all other values are
+   * percentages of the SWIM result.
+   */
   private record Published(
       double falsePositives,
       double atHealthy,
@@ -50,7 +53,7 @@ public final class LifeguardReport {
   }
 
   /**
-   * A report with one round for each seed.
+   * Creates a report with one round for each seed.
    *
    * @param onlyReduced whether the reduced grid replaces the paper's
    */
@@ -119,8 +122,9 @@ public final class LifeguardReport {
   }
 
   /**
-   * Compares arms under all anomalies. The earliest detection is the longest pause that all slow
-   * members survive. False positives and messages take long to measure, and use the reduced grid.
+   * Compares arms under all anomalies. The earliest detection time equals the longest pause that
+   * all slow members survive. False positives and messages are slow to measure, so they use the
+   * reduced grid.
    */
   private MarkdownTable additions() {
     MarkdownTable table =

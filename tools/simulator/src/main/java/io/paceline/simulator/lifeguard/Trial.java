@@ -26,9 +26,9 @@ final class Trial implements Checker {
    * The result of the Interval experiment.
    *
    * @param falsePositives failure events about healthy members, at any member (the paper's FP)
-   * @param atHealthy those at healthy members (FP-)
-   * @param messages sent per member and second
-   * @param bytes sent per member and second
+   * @param atHealthy the false positives reported by healthy members (FP-)
+   * @param messages the messages sent per member per second
+   * @param bytes the bytes sent per member per second
    */
   record Counts(Grid.Cell cell, int falsePositives, int atHealthy, double messages, double bytes) {}
 
@@ -36,8 +36,8 @@ final class Trial implements Checker {
    * The detection times for one slow member in the Threshold experiment, in seconds. They are
    * capped at the duration of the anomaly.
    *
-   * @param first until a healthy member declares it dead
-   * @param full until all healthy members have
+   * @param first the time until a healthy member declares the slow member dead
+   * @param full the time until all healthy members have declared it dead
    */
   record Detection(double first, double full) {}
 

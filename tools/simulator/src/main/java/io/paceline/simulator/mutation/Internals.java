@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  * Reflective access to the private members of one of the engine's objects. Every method throws
  * {@link LinkageError} if the engine no longer has the member.
  *
- * @param value the object, or a {@link Class} for its constructor and its static members
+ * @param value the object, or a {@link Class} to access its constructor and its static members
  */
 public record Internals(Object value) {
-  /** Returns a class by its name below {@code io.paceline.gossip}. */
+  /** Returns a class by its name relative to {@code io.paceline.gossip}. */
   public static Internals ofClass(String name) {
     try {
       return new Internals(Class.forName("io.paceline.gossip." + name));
@@ -42,7 +42,7 @@ public record Internals(Object value) {
     }
   }
 
-  /** Calls a method, and returns its result. A void method returns this object. */
+  /** Calls a method, and returns its result. If the method is void, returns this object. */
   public Internals call(String name, @Nullable Object... arguments) {
     return call(method(name), arguments);
   }

@@ -14,16 +14,21 @@ import org.objectweb.asm.tree.MethodNode;
 
 /**
  * An addition to SWIM that an experiment can remove from the engine, to measure its effect. A real
- * node uses all of them. With only the first three, the engine follows memberlist's rules.
+ * node uses all mechanisms. With only the first three, the engine follows memberlist's rules.
  */
 public enum Mechanism {
   /** Lifeguard section IV-A: nacks, and probes that last longer while local health is degraded. */
   LHA_PROBE,
-  /** Lifeguard section IV-B: a suspicion starts long, and confirmations shorten it. */
+  /**
+   * Lifeguard section IV-B: a suspicion starts with a long timeout, which confirmations shorten.
+   */
   LHA_SUSPICION,
   /** Lifeguard section IV-C: a ping to a suspect carries the suspicion. */
   BUDDY_SYSTEM,
-  /** Rule M4: suspicions are resent before they expire, and stale ones get the refutation. */
+  /**
+   * Rule M4: suspicions are resent before they expire, and stale ones are answered with the
+   * refutation.
+   */
   SUSPICION_REMINDERS,
   /** Rule M4: a suspect is probed out of turn. */
   EARLY_PROBES,
@@ -46,7 +51,8 @@ public enum Mechanism {
   /** Rule S1: members watch each other through idle connections, and report crashes. */
   CRASH_WATCHES,
   /**
-   * Rule M6: an unexpected dead message leaves time to refute it, and isolated members send none.
+   * Rule M6: a member is given time to refute an unexpected dead message, and isolated members send
+   * no dead messages.
    */
   REFUTABLE_DEATHS;
 

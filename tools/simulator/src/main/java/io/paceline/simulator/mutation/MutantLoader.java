@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Loads Paceline's own classes once more, with mutations, and runs simulations on that copy.
+ * Loads a second, mutated copy of Paceline's classes, and runs simulations on that copy.
  * Thread-safe.
  */
 public final class MutantLoader extends ClassLoader {
@@ -31,7 +31,7 @@ public final class MutantLoader extends ClassLoader {
 
   /**
    * Runs a task on the mutated classes. The task and its result are copied between the class
-   * loaders, so they must consist of records, enums, lists and values of the JDK, without nulls.
+   * loaders, so they must consist of records, enums, lists and JDK value types, without nulls.
    */
   @SuppressWarnings("unchecked") // the copy of the result has the caller's classes again
   public <T> T run(Supplier<T> task) {

@@ -21,10 +21,10 @@ import org.objectweb.asm.tree.VarInsnNode;
  * A bytecode change to one method of the production engine. A missing target method is an error, so
  * that a refactoring cannot silently disable a mutation.
  *
- * @param effect what it makes the engine do
+ * @param effect what the mutation makes the engine do
  * @param className the class, for instance {@code io.paceline.gossip.swim.Membership}
  * @param method the method, which must not be overloaded
- * @param change what is done to its code
+ * @param change the transformation to apply to the method's code
  */
 record Mutation(String effect, String className, String method, Consumer<MethodNode> change) {
 
@@ -84,8 +84,8 @@ record Mutation(String effect, String className, String method, Consumer<MethodN
   }
 
   /**
-   * An instance method is replaced by a public static method with the same name, whose additional
-   * first parameter is the instance as an {@code Object}.
+   * Replaces an instance method with a public static method of the same name. The static method
+   * receives the instance as its first parameter, typed as an {@code Object}.
    */
   static Consumer<MethodNode> delegatesTo(Class<?> substitute) {
     return method -> {

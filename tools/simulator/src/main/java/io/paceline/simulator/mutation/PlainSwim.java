@@ -7,13 +7,13 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * The behavior of memberlist or plain SWIM, where a {@link Mechanism} has replaced it. Only mutated
- * engines call these methods, in place of their own methods with the same names.
+ * Restores the memberlist or plain SWIM behavior that a {@link Mechanism} has replaced. Only
+ * mutated engines call these methods, in place of their own methods with the same names.
  */
 public final class PlainSwim {
   private PlainSwim() {}
 
-  /** A round of probing lasts one interval, regardless of the local health. */
+  /** Returns the length of a probe round, which is one interval regardless of local health. */
   public static long roundNanos(Object probeCycle) {
     return intervalNanos(probeCycle);
   }
@@ -26,7 +26,7 @@ public final class PlainSwim {
     return expected > 0 ? Math.max(0, expected - received) : 1;
   }
 
-  /** Gossip follows a ticker with a random phase. */
+  /** Starts gossiping on a ticker with a random phase. */
   public static void start(Object dissemination, long nowNanos) {
     Internals gossip = new Internals(dissemination);
     RandomGenerator random = (RandomGenerator) gossip.get("core").get("random").value();
@@ -38,14 +38,16 @@ public final class PlainSwim {
     return intervalNanos(dissemination);
   }
 
-  /** A broadcast waits for the ticker, even after an idle interval. */
+  /**
+   * Returns the time of the next tick. A broadcast waits for that tick even after an idle interval.
+   */
   public static long dueNanos(Object dissemination, long nowNanos) {
     long waitNanos = (long) new Internals(dissemination).get("nextTickNanos").value() - nowNanos;
     return nowNanos
         + (waitNanos > 0 ? waitNanos : Math.floorMod(waitNanos, intervalNanos(dissemination)));
   }
 
-  /** Members that have died recently are targets of gossip like any other. */
+  /** Gossips to peers, treating recently dead members like any other target. */
   public static void gossipToPeers(Object dissemination, long nowNanos) {
     Internals gossip = new Internals(dissemination);
     Internals core = gossip.get("core");

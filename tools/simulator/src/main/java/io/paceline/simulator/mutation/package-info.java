@@ -1,6 +1,7 @@
 /**
- * Changes the production engine from the outside, so that it needs no switches for the simulator:
- * deliberate bugs, experiments that remove a mechanism, and access to private state.
+ * Changes the production engine from the outside, so that the engine needs no simulator-specific
+ * switches. This package injects deliberate bugs, removes mechanisms for experiments, and gives
+ * access to private state.
  */
 @NullMarked
 package io.paceline.simulator.mutation;

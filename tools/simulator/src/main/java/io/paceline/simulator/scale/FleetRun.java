@@ -44,8 +44,9 @@ public final class FleetRun {
    * @param failed the members that any peer has reported as failed
    * @param slowestStop the longest drain and leave
    * @param converged the time until all views had exactly the new members and their instances
-   * @param bytesPerMember what was sent in the {@link #WINDOW}, divided by the cluster's size
-   * @param compressedBytesPerMember the same after compression, estimated from every tenth member
+   * @param bytesPerMember the bytes sent during the {@link #WINDOW}, divided by the cluster's size
+   * @param compressedBytesPerMember the bytes per member after compression, estimated from every
+   *     tenth member
    */
   public record Rollout(
       int failed,
@@ -68,7 +69,10 @@ public final class FleetRun {
     simulation.watch(new Deliveries());
   }
 
-  /** Replaces a tenth of the members at once. Only they and their successors own instances. */
+  /**
+   * Replaces a tenth of the members at once. Only the replaced members and their successors own
+   * instances.
+   */
   public Rollout rollout(int instancesEach) {
     List<VirtualNode> old = first.subList(0, first.size() / 10);
     old.forEach(node -> register(node, instancesEach));
@@ -127,7 +131,9 @@ public final class FleetRun {
     return traffic.bytes();
   }
 
-  /** Returns the factor by which idle traffic has grown, 15 minutes after members came and left. */
+  /**
+   * Returns the factor by which idle traffic has grown, 15 minutes after members joined and left.
+   */
   public double idleGrowth(int formerMembers) {
     long before = idleBytes();
     for (int i = 0; i < formerMembers; i++) {

@@ -35,14 +35,17 @@ final class ScaleRun implements Checker {
   private static final Duration CHURN_INTERVAL = Duration.ofSeconds(5);
 
   /**
-   * A replacement among 10,000 members takes about a million packets, so large clusters get few.
+   * The size above which a cluster gets fewer replacements, because one replacement among 10,000
+   * members takes about a million packets.
    */
   private static final int LARGE_ABOVE = 1_000;
 
   private static final int REPLACEMENTS = 15;
   private static final int REPLACEMENTS_IF_LARGE = 3;
 
-  /** Longer than two push/pull intervals of 10,000 members. */
+  /**
+   * The convergence timeout, which exceeds two push/pull intervals in a cluster of 10,000 members.
+   */
   private static final Duration BOUND = Duration.ofMinutes(15);
 
   /** The convergence times in seconds for each kind of change, and the per-member cost. */
@@ -51,9 +54,10 @@ final class ScaleRun implements Checker {
   /**
    * The results for one cluster size.
    *
-   * @param quiet times of replacements that do not overlap, and the cost without any change
+   * @param quiet the convergence times for non-overlapping replacements, and the idle cost
    * @param churn times and cost with overlapping replacements
-   * @param falseFailures reports of a running member as failed, summed over all members
+   * @param falseFailures the number of times that a running member was reported as failed, summed
+   *     over all members
    */
   record Result(int members, Phase quiet, Phase churn, long falseFailures) {}
 
@@ -182,17 +186,20 @@ final class ScaleRun implements Checker {
   /**
    * What one member sends and computes in one virtual second, on average.
    *
-   * @param bytes without compression, but with the headers of IPv4, UDP and TCP
-   * @param cpuMicros of the simulation's thread: with the virtual network, without garbage
-   *     collection
+   * @param bytes the uncompressed bytes sent, including IPv4, UDP and TCP headers
+   * @param cpuMicros the CPU time of the simulation thread, including the virtual network but
+   *     excluding garbage collection
    */
   record Cost(double packets, double bytes, double cpuMicros) {
     private static final int PACKET_HEADER_BYTES = 28;
 
-    /** TCP segments without payload: handshake, teardown and acknowledgements. */
+    /**
+     * The overhead of the TCP segments that carry no payload: handshake, teardown and
+     * acknowledgements.
+     */
     private static final int STREAM_MESSAGE_HEADER_BYTES = 8 * 40;
 
-    /** Runs the simulation for the duration. */
+    /** Runs the simulation for the given duration and returns the cost per member. */
     static Cost measure(Simulation simulation, Traffic traffic, int members, Duration duration) {
       Cost before = total(traffic);
       simulation.run(duration);
@@ -217,7 +224,7 @@ final class ScaleRun implements Checker {
 
   /**
    * Measures how long changes of one kind take to reach the last member. It waits for the members
-   * that ran when the change was made and still do.
+   * that have been running since the change was made.
    */
   private static final class Convergence {
     private static final Duration RESOLUTION = Duration.ofMillis(10);

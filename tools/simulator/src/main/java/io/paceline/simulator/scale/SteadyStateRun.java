@@ -80,7 +80,10 @@ public final class SteadyStateRun {
     return agreement.holds();
   }
 
-  /** The CPU time of this thread, which is meaningful on a shared machine. */
+  /**
+   * Returns this thread's CPU time. Unlike elapsed time, CPU time is meaningful on a shared
+   * machine.
+   */
   private static long cpuNanos() {
     return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
   }

@@ -78,9 +78,9 @@ public final class Scenario {
   }
 
   /**
-   * A cluster with custom settings.
+   * Creates a cluster with custom settings.
    *
-   * @param out gets a line for each step
+   * @param out receives a line for each step
    */
   public static Scenario cluster(
       List<String> names, long seed, SimulationOptions options, Consumer<String> out) {
@@ -154,7 +154,7 @@ public final class Scenario {
     return this;
   }
 
-  /** A firewall drops one protocol between a member and all others. */
+  /** Drops one protocol between a member and all its peers, as a firewall would. */
   public Scenario drop(Transport transport, String name) {
     step("drop " + transport + " of " + name);
     VirtualNode one = node(name);
@@ -251,7 +251,7 @@ public final class Scenario {
     return this;
   }
 
-  /** The member leaves gracefully; its process ends after the leave broadcast. */
+  /** Makes the member leave gracefully. Its process exits after the leave broadcast. */
   public Scenario leave(String name) {
     step("leave " + name);
     node(name).command(new Command.Leave());

@@ -112,8 +112,8 @@ public final class Swarm implements SeedRun {
   }
 
   /**
-   * Delayed broadcasts can make the views diverge again, so only the final convergence counts. It
-   * must happen within the bound.
+   * Waits for the views to converge within the bound. Only the final convergence counts, because
+   * delayed broadcasts can make the views diverge again.
    */
   private Duration agree(Simulation simulation, SwarmPlan plan, FaultInjector faults) {
     Agreement agreement = new Agreement(simulation);

@@ -20,7 +20,7 @@ import java.util.Locale;
  * @param options the simulation's settings
  * @param faults the enabled faults
  * @param faultEvery the mean time between two faults
- * @param workEvery the mean time between two changes that users make; zero for none
+ * @param workEvery the mean time between two user operations, or zero to disable them
  */
 record SwarmPlan(
     String profile,

@@ -1,6 +1,6 @@
 /**
  * Swarm testing: every seed draws its own settings, faults and workload, and all invariants must
- * hold in all of them (Groce et al., "Swarm Testing", ISSTA 2012).
+ * hold for every seed (Groce et al., "Swarm Testing", ISSTA 2012).
  */
 @NullMarked
 package io.paceline.simulator.swarm;

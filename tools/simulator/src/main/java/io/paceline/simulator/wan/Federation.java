@@ -114,7 +114,7 @@ final class Federation {
     return simulation.node(member.name);
   }
 
-  /** What the running members of a site have registered. */
+  /** Returns the instances registered by a site's running members. */
   Stream<ServiceInstance> registered(Site site) {
     return members(site).stream()
         .filter(WanMember::isRunning)

@@ -15,7 +15,7 @@ final class LocalFirst implements WanChecker {
   private final Federation federation;
   private final List<String> services;
 
-  /** The services must be exported and imported everywhere. */
+  /** Creates a checker for the given services, which must be exported and imported everywhere. */
   LocalFirst(Federation federation, List<String> services) {
     this.federation = federation;
     this.services = services;

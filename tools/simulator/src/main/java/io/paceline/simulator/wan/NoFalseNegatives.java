@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks that a member never forgets a linked datacenter, however long a partition lasts. It also
- * must not report a remote service as nonexistent once all gateway candidates there have known it
- * for a while.
+ * Checks that a member never forgets a linked datacenter, however long a partition lasts. A member
+ * also must not report a remote service as nonexistent once all gateway candidates in that
+ * datacenter have known the service for a while.
  */
 final class NoFalseNegatives implements WanChecker {
   /** The time to detect a partition, which is the sum of the link timeouts along the route. */

@@ -17,9 +17,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance appears only under its own datacenter, and never among that datacenter's imports.
- * Once a member has seen its removal, it returns only if the origin had it afterwards. It does not
- * outlive its source by more than the stale time. Ids must be unique in the simulation.
+ * Checks that removed instances do not return. An instance may appear only under its own
+ * datacenter, and never among that datacenter's imports. Once a member has seen an instance
+ * removed, the instance may return only if its origin had it after the removal. An instance must
+ * not outlive its source by more than the stale time. Instance IDs must be unique in the
+ * simulation.
  */
 final class NothingReturns implements WanChecker {
   /**

@@ -118,7 +118,8 @@ final class WanMember implements WanOutbox {
   }
 
   /**
-   * Schedules the engine's timer. If the local clock is slow, it fires early and is rescheduled.
+   * Schedules the engine's timer. If the local clock is slow, the timer fires early and is
+   * rescheduled.
    */
   private void arm(long deadlineNanos) {
     OptionalLong deadline = OptionalLong.of(deadlineNanos);

@@ -30,7 +30,7 @@ final class WanNetwork {
   private static final Duration RETRANSMIT = Duration.ofMillis(400);
   private static final Duration IN_POOL = Duration.ofNanos(300_000);
 
-  /** One-way trips for TCP and TLS before the first message. */
+  /** The number of one-way trips that the TCP and TLS handshakes take before the first message. */
   private static final int HANDSHAKE_TRIPS = 4;
 
   private static final int SEGMENT_BYTES = 1_448;

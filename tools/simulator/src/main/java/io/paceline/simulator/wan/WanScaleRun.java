@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * change per second. Members of {@code dc1} import from {@code dc2}, and the stand-ins import
  * everything.
  *
- * <p>The stand-in is checked in the same run: {@code dc2} must get the same from the stand-in
+ * <p>The stand-in is checked in the same run: {@code dc2} must get the same data from the stand-in
  * {@code dc3} as from the full pool. The other stand-ins also change their size every second.
  */
 public final class WanScaleRun {
@@ -47,9 +47,10 @@ public final class WanScaleRun {
   private int changes;
 
   /**
-   * The figures of one run; traffic is in bytes per second.
+   * The results of one run. Traffic is in bytes per second.
    *
-   * @param equal whether all members have the imported service, and the stand-in matches
+   * @param equal whether all members have the imported service, and the stand-in matches the full
+   *     pool
    */
   private record Result(
       int datacenters,
@@ -71,7 +72,7 @@ public final class WanScaleRun {
   }
 
   /**
-   * Runs with three and with this many datacenters, and prints a table.
+   * Runs once with three datacenters and once with the given number, and prints a table.
    *
    * @return whether a member's traffic has not grown, and the stand-in matches the full pool
    */

@@ -34,7 +34,7 @@ public final class WanSwarm implements SeedRun {
   /** The deadline for recovery after the repair, including convergence within each pool. */
   private static final Duration HEAL_BOUND = Duration.ofMinutes(2);
 
-  /** How long views must stay equal; round trips are measured again meanwhile. */
+  /** How long the views must stay equal. Round-trip times are measured again during this period. */
   private static final Duration STABLE = Duration.ofSeconds(25);
 
   /** A permanent change that is never repaired. Removals always target the last datacenter. */
@@ -104,7 +104,7 @@ public final class WanSwarm implements SeedRun {
   /**
    * Creates a run without starting it.
    *
-   * @param nodes in each datacenter, at least 2
+   * @param nodes the number of nodes per datacenter, at least 2
    * @param duration how long faults are injected
    * @param trace receives one line per event, or null to disable tracing
    */
@@ -191,7 +191,10 @@ public final class WanSwarm implements SeedRun {
     }
   }
 
-  /** Rolls out a list without the last datacenter, at random times within the given period. */
+  /**
+   * Rolls out a datacenter list that omits the last datacenter, at random times within the given
+   * period.
+   */
   private void unlist(Site last, Duration period) {
     for (WanMember member : federation.members()) {
       if (member.config.isCandidate() && !last.has(member)) {
@@ -247,7 +250,10 @@ public final class WanSwarm implements SeedRun {
     return plan.event() == Event.SHUT_DOWN || plan.event() == Event.FIREWALL;
   }
 
-  /** Each pool joins the one before it. Distances double, so that the nearest is unambiguous. */
+  /**
+   * Adds the pools, each of which joins the previous one. The distance doubles with each pool, so
+   * that the nearest pool is unambiguous.
+   */
   private void addPools() {
     List<String> join = List.of();
     for (int i = 0; i < datacenters; i++) {

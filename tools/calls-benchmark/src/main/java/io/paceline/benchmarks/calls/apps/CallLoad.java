@@ -63,7 +63,10 @@ public final class CallLoad {
     this.out = out;
   }
 
-  /** Runs on the standard streams, with the properties {@code load.rate} and {@code .threads}. */
+  /**
+   * Runs the load generator on the standard streams, configured by the system properties {@code
+   * load.rate} and {@code .threads}.
+   */
   static void runProcess(Map<String, Client> clients) throws IOException, InterruptedException {
     new CallLoad(Integer.getInteger("load.rate"), Integer.getInteger("load.threads"), System.out)
         .run(clients, System.in);

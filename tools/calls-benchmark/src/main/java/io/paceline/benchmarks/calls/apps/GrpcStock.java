@@ -66,7 +66,7 @@ public final class GrpcStock {
         .build();
   }
 
-  /** Strings as messages, so that the build needs no protobuf compiler. */
+  /** Uses strings as messages, so that the build needs no protobuf compiler. */
   private static final class Text implements MethodDescriptor.Marshaller<String> {
     @Override
     public InputStream stream(String text) {

@@ -96,8 +96,9 @@ public final class SpringCaller {
   }
 
   /**
-   * The arguments are Spring's properties; {@link CallLoad} describes the output. The process stays
-   * after its last call, so that its idle traffic can be measured.
+   * Runs the caller. The arguments are Spring properties, and {@link CallLoad} describes the
+   * output. The process keeps running after its last call, so that its idle traffic can be
+   * measured.
    */
   public static void main(String[] args) throws Exception {
     CallLoad.runProcess(Map.of("Spring", client(SpringApplication.run(SpringCaller.class, args))));

@@ -86,7 +86,7 @@ public final class SpringOrders {
     }
   }
 
-  /** The arguments are Spring's properties. */
+  /** Starts the application. The arguments are Spring properties. */
   public static void main(String[] args) {
     SpringApplication.run(SpringOrders.class, args);
     System.out.println("ready for calls");
