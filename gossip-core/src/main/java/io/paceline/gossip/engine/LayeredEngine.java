@@ -624,6 +624,11 @@ public final class LayeredEngine implements GossipEngine {
     }
 
     @Override
+    public void ownerIsUnknown(long nowNanos, String owner) {
+      swim.onUnknownMember(nowNanos, owner);
+    }
+
+    @Override
     public void afterDelivery(Runnable step) {
       if (!deliveries.add(step)) {
         out.fault(

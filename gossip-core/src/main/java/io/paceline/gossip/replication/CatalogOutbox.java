@@ -41,6 +41,9 @@ public interface CatalogOutbox {
    */
   default void ownerMayHaveRestarted(long nowNanos, String owner) {}
 
+  /** Reports that a catch-up is waiting for an owner that only a peer considers alive. */
+  default void ownerIsUnknown(long nowNanos, String owner) {}
+
   /** Logs that a limit was reached in an exchange that concerns the given member. */
   default void limitReached(CatalogPeer peer, String detail) {}
 

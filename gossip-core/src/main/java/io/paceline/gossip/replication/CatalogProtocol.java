@@ -86,6 +86,7 @@ public final class CatalogProtocol {
   public static final int FIRST_BYTE = 0xC0;
 
   private final String localName;
+  private final CatalogOutbox outbox;
 
   private final Counters<CatalogCounter> counters = new Counters<>(CatalogCounter.class);
   private final CatalogView view;
@@ -116,6 +117,7 @@ public final class CatalogProtocol {
       CatalogOutbox outbox,
       HeapBudget heap) {
     this.localName = localName;
+    this.outbox = outbox;
     peers = new PeerTable(random);
     CatalogTransmitter transmitter = new CatalogTransmitter(outbox, counters);
 
@@ -464,6 +466,7 @@ public final class CatalogProtocol {
       returned.onCatchUp(nowNanos, summary);
     }
     catchUp.onSummary(nowNanos, summary, requested);
+    catchUp.unknownOwner().ifPresent(owner -> outbox.ownerIsUnknown(nowNanos, owner));
   }
 
   /**

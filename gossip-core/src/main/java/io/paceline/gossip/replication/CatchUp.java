@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -37,9 +38,8 @@ final class CatchUp {
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   /**
-   * How long to wait for an owner that only the peer considers alive. After a partition ends, the
-   * owner may not reappear until the next push/pull. An owner that the join policy rejects never
-   * reappears.
+   * How long to wait for an owner that only the peer considers alive. An early push/pull usually
+   * finds the owner (rule M8), but not if the join policy rejects it.
    */
   private static final long OWNER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(40);
 
@@ -105,6 +105,15 @@ final class CatchUp {
   /** Returns whether one of the next pages will bring this owner's log. */
   boolean isFetching(String owner) {
     return isFetching() && target != null && target.missing.containsKey(owner);
+  }
+
+  /** Returns one of the awaited owners that this node does not know to be alive. */
+  Optional<String> unknownOwner() {
+    return target == null
+        ? Optional.empty()
+        : target.missing.keySet().stream()
+            .filter(owner -> peers.capable(owner) == null)
+            .findFirst();
   }
 
   /**

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
  * happens to about one member in ten when a partition heals. There are two signs:
  *
  * <ul>
- *   <li>a member that is not known to be alive pings the local one by its name (rule M8);
+ *   <li>a member that is not known to be alive pings the local one by its name, or appears in a
+ *       peer's catalog (rule M8);
  *   <li>several members join at once, so that their broadcasts crowd each other out (rule M8).
  * </ul>
  *
@@ -33,10 +34,8 @@ final class EarlyPushPulls {
   private int joins;
   private long lastJoinNanos;
 
-  /**
-   * The member whose ping triggered the latest push/pull, or null if a burst of joins triggered it.
-   */
-  private @Nullable String pinger;
+  /** The member that triggered the latest push/pull, or null if a burst of joins triggered it. */
+  private @Nullable String unknownMember;
 
   private boolean scheduled;
   private long lastPushPullNanos;
@@ -53,10 +52,10 @@ final class EarlyPushPulls {
     this.burstNanos = BURST_GOSSIP_INTERVALS * intervalNanos;
   }
 
-  void onUnknownPinger(long nowNanos, String name) {
+  void onUnknownMember(long nowNanos, String name) {
     if (!scheduled) {
       schedule(nowNanos, graceNanos);
-      pinger = name;
+      unknownMember = name;
     }
   }
 
@@ -64,7 +63,7 @@ final class EarlyPushPulls {
     joins = nowNanos - lastJoinNanos > burstNanos ? 1 : joins + 1;
     lastJoinNanos = nowNanos;
     if (joins >= Math.max(2, core.clusterSize() / MEMBERS_PER_JOIN)) {
-      pinger = null;
+      unknownMember = null;
       if (!scheduled) { // jittered, because all members see the same burst
         schedule(nowNanos, burstNanos / 2 + core.random.nextLong(burstNanos));
       }
@@ -73,7 +72,7 @@ final class EarlyPushPulls {
 
   private void schedule(long nowNanos, long waitNanos) {
     long restNanos = pauseNanos == 0 ? 0 : lastPushPullNanos + pauseNanos - nowNanos;
-    if (restNanos <= 0 && !isPingerUnknown()) {
+    if (restNanos <= 0 && !isStillUnknown()) {
       pauseNanos = 0;
     }
     scheduled = true;
@@ -97,9 +96,9 @@ final class EarlyPushPulls {
       return;
     }
     scheduled = false;
-    if (pinger == null) {
+    if (unknownMember == null) {
       lastJoinNanos = nowNanos; // joins that this push/pull reveals continue the burst
-    } else if (!isPingerUnknown()) {
+    } else if (!isStillUnknown()) {
       return; // its broadcast has arrived
     }
     long intervalNanos = core.config.pushPull().interval().toNanos();
@@ -109,7 +108,7 @@ final class EarlyPushPulls {
     pushPull.run(nowNanos);
   }
 
-  private boolean isPingerUnknown() {
-    return pinger != null && !core.table.isUp(pinger);
+  private boolean isStillUnknown() {
+    return unknownMember != null && !core.table.isUp(unknownMember);
   }
 }

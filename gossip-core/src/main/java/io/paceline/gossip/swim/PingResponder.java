@@ -101,7 +101,7 @@ final class PingResponder {
     if (former != null && former.address().equals(from) && deadMessages.tryTake(nowNanos)) {
       core.out.packet(from, List.of(former.suspectOrDeadMessage(core.localName)), false);
     }
-    earlyPushPulls.onUnknownPinger(nowNanos, name);
+    earlyPushPulls.onUnknownMember(nowNanos, name);
   }
 
   /** Acks a ping on a stream that a peer has opened. */

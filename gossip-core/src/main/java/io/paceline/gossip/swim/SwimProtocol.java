@@ -273,6 +273,11 @@ public final class SwimProtocol implements SwimView {
     probes.onRequest(nowNanos, name);
   }
 
+  /** Handles a sign from the layer above that a member is alive, although it is not listed. */
+  public void onUnknownMember(long nowNanos, String name) {
+    earlyPushPulls.onUnknownMember(nowNanos, name);
+  }
+
   /** Handles a sign from the layer above that a peer may have restarted. */
   public void onPossibleRestart(long nowNanos, String name) {
     watches.onPossibleRestart(nowNanos, name);

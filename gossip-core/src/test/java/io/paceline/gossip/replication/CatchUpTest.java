@@ -52,6 +52,23 @@ class CatchUpTest {
   }
 
   @Test
+  void an_owner_that_only_a_peer_knows_is_reported_to_the_membership_layer() {
+    Node peer = cluster.start("peer", 0);
+    cluster.start("missed", 0).register(ServiceInstance.builder("db").port(80).build());
+    cluster.running().forEach(cluster::announce);
+    cluster.runFor(Duration.ofSeconds(10));
+
+    Node joiner = cluster.start("joiner", 0);
+    cluster.notifyUp(joiner, peer, /* suspect= */ false);
+    cluster.notifyUp(peer, joiner, /* suspect= */ false);
+    joiner.catalog.catchUp(cluster.now());
+    cluster.runFor(Duration.ofSeconds(2));
+
+    assertThat(joiner.catalog.isCatchingUp()).isTrue();
+    assertThat(joiner.unknownOwners).containsOnly("missed");
+  }
+
+  @Test
   void a_lost_page_is_requested_again() {
     Node joiner = join();
     cluster.runUntil(unused -> joiner.showing() > 0, LONG);

@@ -45,6 +45,7 @@ final class VirtualCatalogs {
     final HeapBudget heap = new HeapBudget();
     final CatalogProtocol catalog;
     final List<Long> epochs = new ArrayList<>();
+    final List<String> unknownOwners = new ArrayList<>();
     final List<Bytes> received = new ArrayList<>();
     final long bootId = random.nextLong();
     boolean running = true;
@@ -236,6 +237,11 @@ final class VirtualCatalogs {
     @Override
     public void epochChosen(long epoch) {
       from.epochs.add(epoch);
+    }
+
+    @Override
+    public void ownerIsUnknown(long nowNanos, String owner) {
+      from.unknownOwners.add(owner);
     }
   }
 
