@@ -97,8 +97,8 @@ public interface Freshness {
 
   /**
    * Returns the freshness of a result that depends on two sources, which is the worse of the two.
-   * If both are stale, a freshness that is not partial counts as worse than a partial one;
-   * otherwise the older one is worse.
+   * If both are stale, a freshness that is not partial counts as worse than a partial one. If that
+   * is a tie, the older one is worse.
    */
   Freshness and(Freshness other);
 }

@@ -58,7 +58,7 @@ public interface CatalogSource extends AutoCloseable {
   Optional<ForwardedLookups> forwardedLookups();
 
   /**
-   * Asks gossip to probe the member that owns an instance immediately, because a call to the
+   * Asks gossip to immediately probe the member that owns an instance, because a call to the
    * instance could not connect or timed out. Only a failed probe makes the member suspect. Requests
    * are coalesced and start about one probe per second. Nothing happens if the instance's node is
    * not a gossip peer.

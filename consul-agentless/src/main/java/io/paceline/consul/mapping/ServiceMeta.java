@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * paceline-zone       eu-1a
  * paceline-draining   epoch milliseconds
  * paceline-warm-up    PT30S
- * paceline-txt-0 …    the strings of the TXT record, in order, if they are text
+ * paceline-txt-0 …    the strings of the TXT record, in order, decoded as UTF-8
  * </pre>
  */
 public final class ServiceMeta {

@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Remembers the earlier address of each member, and whether it has ever registered in Consul.
  * Either can mean that the member's node in Consul is outdated. One thread updates the history, and
- * any thread may read it may read.
+ * any thread may read it.
  */
 final class MemberHistory {
   private final Map<String, String> address = new HashMap<>();

@@ -61,7 +61,7 @@ public final class ResponseWriter {
    * omitted.
    *
    * @param out holds a header and a question
-   * @param start the offset of the header, which offsets within the message are relative to
+   * @param start the offset of the header. Offsets within the message are relative to this position
    * @param bytesMax the size limit for the header, question and sections
    * @param answersMax the maximum number of answers
    * @param serial the serial number for the SOA record, if there is one

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param entries the instances, regardless of health
  * @param context the client, as seen from the datacenter of the instances
- * @param distance 0 for the local datacenter, or a linked datacenter's 1-based position in the
- *     failover order
+ * @param distance the linked datacenter's 1-based position in the failover order, or 0 if the
+ *     lookup did not fail over
  * @param dependency the catalog data behind the entries; null if they must not be cached
  */
 record Candidates(

@@ -146,8 +146,8 @@ final class LogPublisher {
   // Changes.
 
   /**
-   * Sends a change to the published log. The change goes out immediately, unless another one was
-   * just sent.
+   * Broadcasts a change that was made to the published log. The change goes out immediately, unless
+   * another one was just sent.
    */
   void onLocalChange(long nowNanos) {
     if (!local.isPublished() || flush != null) {

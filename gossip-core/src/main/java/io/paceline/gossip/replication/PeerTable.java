@@ -28,8 +28,8 @@ final class PeerTable {
     }
 
     /**
-     * Returns a copy with the given peer added, whose name must be new. A suspect does not displace
-     * a later member at the same address.
+     * Returns a copy with the given peer added. The peer's name must be new. A suspect does not
+     * displace a later member at the same address.
      */
     Index with(CatalogPeer peer) {
       boolean owns = peer.suspicion() == Suspicion.NONE || byAddress.get(peer.address()) == null;

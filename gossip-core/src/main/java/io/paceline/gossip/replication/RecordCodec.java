@@ -25,8 +25,8 @@ import java.util.Map;
 /**
  * Encodes a service instance as a msgpack map with single-letter keys; see docs/reference/wire.md.
  * Parts that have their default value are left out. The node and the ID are omitted because they
- * come from the enclosing log; only an external node is encoded. Unknown keys are skipped, and
- * survive because a replica stores and forwards the original bytes.
+ * come from the enclosing log. The node is included only if it is an external node. Unknown keys
+ * are skipped, and survive because a replica stores and forwards the original bytes.
  */
 public final class RecordCodec {
   private static final List<HealthStatus> STATUS_CODES =

@@ -77,7 +77,8 @@ public final class BroadcastQueue {
   /**
    * Queues a message.
    *
-   * @param key the message's key, or null; a queued message with the same key is replaced
+   * @param key the message's key. A queued message with the same key is replaced, unless the key is
+   *     null
    * @throws IllegalArgumentException if the message could never fit into a packet; nothing is
    *     queued
    */

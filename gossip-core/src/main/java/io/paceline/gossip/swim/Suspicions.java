@@ -25,8 +25,8 @@ final class Suspicions {
   static final int REMINDERS = 10;
 
   /**
-   * The minimum number of reminders before a suspicion expires, even after a late confirmation or a
-   * peer's dead message.
+   * The minimum time that a suspect gets to refute a suspicion, in reminder intervals. It applies
+   * even after a late confirmation or a peer's dead message.
    */
   private static final int REMINDERS_MIN = 5;
 

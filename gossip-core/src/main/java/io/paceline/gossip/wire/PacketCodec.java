@@ -186,8 +186,8 @@ public final class PacketCodec {
     }
 
     /**
-     * Returns all messages of the datagram. Throws if an error occurs before any message has been
-     * read.
+     * Returns all messages of the datagram. Throws only if no message could be read and the error
+     * is not confined to one part of a compound.
      */
     List<Message> read(byte[] in, int offset, int length) throws WireFormatException {
       try {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>version 1 | nonce 12 | cipher text | tag 16</pre>
  */
 final class SealedBlock {
-  /** The number of version 1, which uses no padding. */
+  /** The version number of the format without padding. */
   static final int VERSION = 1;
 
   static final int VERSION_PADDED = 0;

@@ -39,8 +39,8 @@ public final class Traffic {
   }
 
   /**
-   * Starts counting traffic after the default compression, which is much slower than counting
-   * uncompressed traffic.
+   * Counts the bytes that remain after the default compression. This is much slower than counting
+   * uncompressed bytes.
    */
   public static Traffic compressed(Simulation simulation, Predicate<VirtualNode> senders) {
     return attach(simulation, new Traffic(senders, true));

@@ -6,7 +6,8 @@ import io.paceline.wan.config.WanLimits;
 /**
  * Holds an engine's timers and the time of its current input. The parts of the engine set no timers
  * of their own. They call {@link #hasPassed}, and the engine runs a <em>review</em> of all parts as
- * soon as one of those periods ends. An engine with no pending timeout therefore never wakes up.
+ * soon as one of those calls would return a different result. An engine with no pending timeout
+ * therefore never wakes up.
  */
 final class EngineClock {
   private final DeadlineQueue timers = new DeadlineQueue();

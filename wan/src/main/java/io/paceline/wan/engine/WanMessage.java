@@ -131,7 +131,8 @@ sealed interface WanMessage {
   /**
    * The response to a request, or a later change.
    *
-   * @param serial the serial number of the last request that this update answers
+   * @param serial the serial number of the last request that is answered once this update has taken
+   *     effect
    * @param whole whether the entries replace the copy
    * @param more whether further parts follow; all parts take effect together
    * @param complete see {@link Copy#complete}

@@ -299,7 +299,7 @@ public final class Applications {
       applied = how;
     }
 
-    /** Records that the check may have expired if heartbeats have failed for a whole TTL. */
+    /** If heartbeats have failed for a whole TTL, records that the check may have expired. */
     void noticeLapse() {
       long expiryMillis = heartbeatMillis + Deployment.TTL.toMillis();
       if (deployment.hasTtl()

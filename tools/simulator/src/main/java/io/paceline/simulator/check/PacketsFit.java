@@ -7,7 +7,7 @@ import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
 import java.util.List;
 
-/** Checks that every packet, including its compound header, fits in a datagram. */
+/** Checks that every packet, including its compound header, stays within the datagram budget. */
 public final class PacketsFit implements Checker {
   private static final int COMPOUND_BYTES = 2;
   private static final int PART_BYTES = 2;
