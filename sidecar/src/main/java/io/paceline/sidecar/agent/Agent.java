@@ -144,7 +144,10 @@ public final class Agent implements AutoCloseable {
                   ListenException.Protocol.HTTP,
                   checked.httpBind(),
                   options.httpPortCount(),
-                  address -> serveHttp(address, security)));
+                  address -> {
+                    checked.requireNotConsul(address);
+                    return serveHttp(address, security);
+                  }));
       listening.complete(http);
       owner.publishEarly(http.address());
       serveMoreAddresses(checked, owner);

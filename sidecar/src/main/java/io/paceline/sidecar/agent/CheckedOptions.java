@@ -1,5 +1,9 @@
 package io.paceline.sidecar.agent;
 
+import io.netty.util.NetUtil;
+import io.paceline.catalog.Transport;
+import io.paceline.catalog.server.ListenException;
+import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.settings.ConsulToken;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.server.HttpSecurity;
@@ -7,6 +11,8 @@ import io.paceline.kubernetes.PodsConfig;
 import io.paceline.settings.MemberConfig;
 import io.paceline.sidecar.options.AgentOptions;
 import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +25,7 @@ import java.util.Optional;
  */
 record CheckedOptions(
     MemberConfig member,
+    List<ConsulAddress> givenServers,
     InetSocketAddress httpBind,
     HttpSecurity httpSecurity,
     Map<InetSocketAddress, HttpSecurity> moreHttp,
@@ -32,16 +39,54 @@ record CheckedOptions(
     MemberConfig member = options.member();
     InetSocketAddress http = options.httpAddress();
     HttpSecurity security = options.httpSecurity(http.getAddress());
-    return new CheckedOptions(
-        member,
-        http,
-        security,
-        options.moreHttpListeners(security),
-        options.moreDnsAddresses(),
-        options.metricsAddress(),
-        options.checkTargets(),
-        options.defaultToken(),
-        options.restartGrace(),
-        options.pods());
+    CheckedOptions checked =
+        new CheckedOptions(
+            member,
+            member
+                .consul()
+                .filter(consul -> !options.guessesServers())
+                .map(consul -> consul.servers().servers())
+                .orElse(List.of()),
+            http,
+            security,
+            options.moreHttpListeners(security),
+            options.moreDnsAddresses(),
+            options.metricsAddress(),
+            options.checkTargets(),
+            options.defaultToken(),
+            options.restartGrace(),
+            options.pods());
+    if (options.httpPortCount() == 1) { // otherwise, the agent takes the next port
+      checked.requireNotConsul(http);
+    }
+    for (InetSocketAddress more : checked.moreHttp().keySet()) {
+      checked.requireNotConsul(more);
+    }
+    return checked;
+  }
+
+  /** Rejects an HTTP address at which the agent would receive its own requests to Consul. */
+  void requireNotConsul(InetSocketAddress listener) throws ListenException {
+    if (givenServers.stream().anyMatch(server -> reaches(server, listener))) {
+      throw new ListenException(
+          ListenException.Protocol.HTTP,
+          Transport.TCP,
+          listener,
+          new BindException(
+              "--consul expects a Consul server there, so the agent would call itself"));
+    }
+  }
+
+  /** Compares the addresses without a DNS lookup, which could delay the start during an outage. */
+  private static boolean reaches(ConsulAddress server, InetSocketAddress listener) {
+    InetAddress ip =
+        server.host().equalsIgnoreCase("localhost")
+            ? InetAddress.getLoopbackAddress()
+            : NetUtil.createInetAddressFromIpAddressString(server.host());
+    if (ip == null || server.port() != listener.getPort()) {
+      return false;
+    }
+    InetAddress own = listener.getAddress();
+    return own.isAnyLocalAddress() ? CheckTargets.THIS_HOST.admits(ip) : own.equals(ip);
   }
 }

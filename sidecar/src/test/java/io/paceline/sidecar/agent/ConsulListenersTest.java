@@ -1,6 +1,7 @@
 package io.paceline.sidecar.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.common.tls.PemTls;
@@ -64,6 +65,25 @@ class ConsulListenersTest {
       assertThat(Agents.error(3, "--http 0 --consul-config-dir " + files))
           .contains("with --consul");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--consul localhost",
+        "--consul 192.0.2.1,http://127.0.0.1:9500 --http 9500",
+        "--consul 127.0.0.1 --http 0.0.0.0 --http-anonymous read"
+      })
+  void an_agent_cannot_be_its_own_consul_server(String flags) {
+    assertThat(Agents.error(3, "--node a " + flags))
+        .endsWith("the agent would call itself; choose another address with --http");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"localhost --http 8501", "localhost --join localhost", "127.0.0.2"})
+  void consul_may_run_on_the_same_host(String flags) {
+    assertThatCode(() -> Agent.check(Agents.options("--node a --consul " + flags)))
+        .doesNotThrowAnyException();
   }
 
   @ParameterizedTest
