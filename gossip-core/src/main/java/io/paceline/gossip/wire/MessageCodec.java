@@ -36,6 +36,9 @@ public final class MessageCodec {
    * @throws IllegalArgumentException for messages that only streams carry
    */
   public static int encodedBytes(Message message) {
+    if (message instanceof UserMessage user) { // its body is already encoded, and may be large
+      return 1 + user.body().size();
+    }
     MsgpackWriter out = new MsgpackWriter();
     write(out, message);
     return out.size();
