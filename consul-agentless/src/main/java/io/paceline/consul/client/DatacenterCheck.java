@@ -1,7 +1,5 @@
 package io.paceline.consul.client;
 
-import static java.util.Objects.requireNonNull;
-
 import com.google.gson.JsonArray;
 import com.google.gson.JsonPrimitive;
 import io.paceline.common.validation.Names;
@@ -10,9 +8,7 @@ import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -35,7 +31,7 @@ public final class DatacenterCheck {
    */
   private record Key(ConsulAddress server, Duration deadline) {}
 
-  private final Map<Key, List<Pending<Done>>> waiting = new HashMap<>();
+  private final Map<Key, Pending<Done>> running = new HashMap<>();
   private final String expected;
   private final Consumer<String> onMismatch;
   private boolean done;
@@ -104,17 +100,13 @@ public final class DatacenterCheck {
   }
 
   private Pending<Done> check(Key key, Function<ConsulRequest, Pending<ConsulResponse>> send) {
-    Pending<Done> checked = new Pending<>();
-    List<Pending<Done>> sharing = waiting.computeIfAbsent(key, absent -> new ArrayList<>());
-    sharing.add(checked);
-    if (sharing.size() == 1) {
-      send.apply(request(key.deadline()))
-          .map(this::verify)
-          .onResult(
-              passed -> requireNonNull(waiting.remove(key)).forEach(one -> one.complete(passed)),
-              e -> requireNonNull(waiting.remove(key)).forEach(one -> one.fail(e)));
+    Pending<Done> check = running.get(key);
+    if (check == null) {
+      check = send.apply(request(key.deadline())).map(this::verify);
+      running.put(key, check);
+      check.onResult(passed -> running.remove(key), e -> running.remove(key));
     }
-    return checked;
+    return check.fork();
   }
 
   private Done verify(ConsulResponse response) throws ConsulException {

@@ -2,7 +2,9 @@ package io.paceline.consul.client;
 
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -11,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The future result of a request, or of several requests in a row, on the thread of a {@link
  * ConsulDriver}. It has one consumer: call one of {@link #then}, {@link #map}, {@link #recover} or
- * {@link #onResult}, once. Not thread-safe.
+ * {@link #onResult}, once. Use {@link #fork} to share a result. Not thread-safe.
  *
  * <p>Unlike with a {@code CompletableFuture}, canceling the end of a chain aborts the request that
  * is in progress, and none of the remaining steps runs. A failure is always a {@link
@@ -45,6 +47,7 @@ public final class Pending<T> {
     void run() throws ConsulException;
   }
 
+  private final List<Pending<T>> forks = new ArrayList<>();
   private @Nullable T value;
   private @Nullable ConsulException failure;
   private @Nullable Runnable consumer;
@@ -139,6 +142,20 @@ public final class Pending<T> {
     return value == null && failure == null && !cancelled;
   }
 
+  /**
+   * Returns a copy of this result for one more consumer. Canceling the copy does not abort the
+   * work. Copies complete in the order of their creation, after this result's own consumer has run.
+   */
+  public Pending<T> fork() {
+    Pending<T> fork = new Pending<>();
+    if (isOpen()) {
+      forks.add(fork);
+    } else {
+      passTo(fork::complete, fork::fail);
+    }
+    return fork;
+  }
+
   /** Continues with further requests after a success. */
   public <R> Pending<R> then(Step<T, Pending<R>> next) {
     return handle(next, Pending::failed);
@@ -198,20 +215,22 @@ public final class Pending<T> {
     if (consumer != null) {
       throw new IllegalStateException("a pending result has only one consumer");
     }
-    consumer =
-        () -> {
-          if (value != null) {
-            onSuccess.accept(value);
-          } else if (failure != null) {
-            onFailure.accept(failure);
-          }
-        };
+    consumer = () -> passTo(onSuccess, onFailure);
     deliver();
+  }
+
+  private void passTo(Consumer<T> onSuccess, Consumer<ConsulException> onFailure) {
+    if (value != null) {
+      onSuccess.accept(value);
+    } else if (failure != null) {
+      onFailure.accept(failure);
+    }
   }
 
   private void deliver() {
     if (consumer != null) {
       consumer.run();
     }
+    forks.forEach(fork -> passTo(fork::complete, fork::fail));
   }
 }

@@ -7,10 +7,8 @@ import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.Pending;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.ServerKind;
-import io.paceline.consul.settings.ConsulAddress;
+import io.paceline.consul.read.ServerMonitor.Epoch;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -38,12 +36,10 @@ final class CatchUpCheck {
   private final ServerMonitor monitor;
   private final Alarm timeout;
   private final Alarm poll;
-  private final List<Pending<Status>> waiting = new ArrayList<>();
+  private Pending<Status> check = Pending.none();
   private Pending<ConsulResponse> leaderRead = Pending.none();
   private Pending<ConsulResponse> serverRead = Pending.none();
-  private ConsulAddress server;
-  private int failuresAtStart = -1; // before the first check
-  private boolean running;
+  private Epoch epoch;
   private long leaderIndex;
   private long serverIndex;
   private Status status = Status.UNKNOWN;
@@ -51,7 +47,7 @@ final class CatchUpCheck {
   CatchUpCheck(ServerGroup servers, ServerMonitor monitor) {
     this.servers = servers;
     this.monitor = monitor;
-    this.server = monitor.server();
+    this.epoch = new Epoch(monitor.server(), -1); // obsolete, so the first check is due
     this.timeout = new Alarm(servers.driver(), this::finish);
     this.poll = new Alarm(servers.driver(), this::readServerIndex);
   }
@@ -67,12 +63,7 @@ final class CatchUpCheck {
     if (isObsolete()) {
       start();
     }
-    if (!running) {
-      return Pending.of(status);
-    }
-    Pending<Status> result = new Pending<>();
-    waiting.add(result);
-    return result;
+    return check.isOpen() ? check.fork() : Pending.of(status);
   }
 
   /**
@@ -86,20 +77,23 @@ final class CatchUpCheck {
   }
 
   private boolean isObsolete() {
-    return !server.equals(monitor.server()) || failuresAtStart != monitor.failures();
+    return !epoch.equals(monitor.epoch());
   }
 
   private void start() {
-    if (servers.kind() == ServerKind.AGENT || (running && server.equals(monitor.server()))) {
+    if (servers.kind() == ServerKind.AGENT
+        || (check.isOpen() && epoch.server().equals(monitor.server()))) {
       return;
     }
     close();
-    running = true;
+    if (!check.isOpen()) { // otherwise, its callers now wait for the new server
+      check = new Pending<>();
+    }
     status = Status.UNKNOWN;
-    server = monitor.server();
-    failuresAtStart = monitor.failures();
+    epoch = monitor.epoch();
     leaderRead =
-        servers.sendTo(server, CatalogActivity.leaderIndexRequest(servers.requestDeadline()));
+        servers.sendTo(
+            epoch.server(), CatalogActivity.leaderIndexRequest(servers.requestDeadline()));
     readServerIndex();
     compareAfter(leaderRead, headers -> leaderIndex = headers.index().orElse(0));
   }
@@ -107,7 +101,7 @@ final class CatchUpCheck {
   private void readServerIndex() {
     long sentAt = servers.nanoTime();
     ConsulRequest request = CatalogActivity.indexRequest(servers.requestDeadline());
-    serverRead = servers.sendTo(server, request);
+    serverRead = servers.sendTo(epoch.server(), request);
     compareAfter(
         serverRead,
         headers -> {
@@ -142,15 +136,11 @@ final class CatchUpCheck {
 
   private void finish() {
     close();
-    Status found = isObsolete() ? Status.UNKNOWN : status;
-    List<Pending<Status>> released = List.copyOf(waiting);
-    waiting.clear();
-    released.forEach(one -> one.complete(found));
+    check.complete(isObsolete() ? Status.UNKNOWN : status);
   }
 
   /** Aborts the check in progress. An aborted check does not count as a server failure. */
   void close() {
-    running = false;
     leaderRead.cancel();
     serverRead.cancel();
     timeout.cancel();

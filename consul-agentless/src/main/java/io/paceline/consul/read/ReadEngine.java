@@ -294,7 +294,7 @@ final class ReadEngine {
   private void end(String name) {
     QueryFollower query = requireNonNull(running.remove(name));
     query.close();
-    sessions.track(name, List.of());
+    sessions.track(name, List.of(), /* resultIndex= */ 0);
     publisher.forget(name);
     if (name.equals(ALL)) {
       running.forEach(this::show);
@@ -308,7 +308,7 @@ final class ReadEngine {
       publisher.forget(name);
     } else if (result == null
         || result == publisher.result(name)
-        || sessions.track(name, result.entries())) {
+        || sessions.track(name, result.entries(), result.headers().index().orElse(0))) {
       publisher.show(name, result, query.freshness());
     }
   }

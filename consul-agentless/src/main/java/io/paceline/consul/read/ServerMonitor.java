@@ -35,6 +35,12 @@ public final class ServerMonitor {
   private static final Duration INTERVAL_MAX = Duration.ofSeconds(10);
   private static final Duration BACKOFF_FIRST = Duration.ofMillis(250);
 
+  /**
+   * A period in which one server stays selected and no server fails or restarts. What is known
+   * about a server's indexes is valid for only one epoch.
+   */
+  record Epoch(ConsulAddress server, int failures) {}
+
   private final ServerGroup servers;
   private final Runnable onProbed;
 
@@ -129,9 +135,8 @@ public final class ServerMonitor {
         : ": " + DisplayText.excerpt(String.valueOf(e.getMessage()));
   }
 
-  /** Returns how many times a selected server has failed or restarted. */
-  int failures() {
-    return failures;
+  Epoch epoch() {
+    return new Epoch(selected, failures);
   }
 
   /**

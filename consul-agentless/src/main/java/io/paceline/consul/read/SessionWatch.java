@@ -9,6 +9,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.common.validation.Names;
 import io.paceline.consul.client.Alarm;
+import io.paceline.consul.client.CatalogActivity;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.Pending;
@@ -18,6 +19,7 @@ import io.paceline.consul.client.WireRequest.Reuse;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.json.SessionJson;
 import io.paceline.consul.mapping.NodeIdentity;
+import io.paceline.consul.settings.ConsulAddress;
 import io.paceline.consul.settings.ConsulToken;
 import io.paceline.consul.status.ConsulException;
 import java.time.Duration;
@@ -78,6 +80,9 @@ final class SessionWatch {
     final Set<String> queries = new TreeSet<>();
     Verdict verdict = Verdict.NONE;
 
+    /** The index of the last result that showed the node as passing. */
+    long seenAtIndex;
+
     Owner(Key key, NodeEntry node) {
       this.key = key;
       this.node = node;
@@ -100,7 +105,7 @@ final class SessionWatch {
   private @Nullable Set<Key> listed;
 
   private BlockingQuery.ConsulIndex index = BlockingQuery.ConsulIndex.START;
-  private int serverFailures;
+  private ServerMonitor.Epoch epoch;
 
   /**
    * Creates a watch that sends no request until it is needed.
@@ -114,6 +119,7 @@ final class SessionWatch {
       Consumer<String> onVerdict) {
     this.servers = servers;
     this.monitor = monitor;
+    this.epoch = monitor.epoch();
     this.catchUp = catchUp;
     this.onVerdict = onVerdict;
     // An agent has already checked the sessions, using its own token and gossip.
@@ -129,9 +135,10 @@ final class SessionWatch {
   /**
    * Sets the instances that a query has found.
    *
+   * @param resultIndex the Consul index of the query's result, or 0 if there is none
    * @return true if the state of every instance's session is known
    */
-  boolean track(String query, List<ServiceEntry> entries) {
+  boolean track(String query, List<ServiceEntry> entries, long resultIndex) {
     Set<Owner> now = new LinkedHashSet<>();
     for (ServiceEntry entry : entries) {
       if (unbackedLiveness(entry).isPresent()) {
@@ -146,6 +153,7 @@ final class SessionWatch {
       }
     }
     for (Owner owner : now) {
+      owner.seenAtIndex = resultIndex;
       if (owner.verdict == Verdict.NONE) {
         review(owner);
       }
@@ -186,8 +194,8 @@ final class SessionWatch {
 
   /** Handles membership changes and server switches. Call it after each round of probes. */
   void onProbed() {
-    if (serverFailures != monitor.failures()) { // the query may wait for an index that never comes
-      serverFailures = monitor.failures();
+    if (!epoch.equals(monitor.epoch())) { // the query may wait for an index that never comes
+      epoch = monitor.epoch();
       index = BlockingQuery.ConsulIndex.START;
       if (listed != null && listRead.isOpen()) {
         listRead.cancel();
@@ -284,12 +292,33 @@ final class SessionWatch {
     if (!OneService.canRead(owner.node.name())) {
       return Pending.of(true);
     }
+    ConsulAddress server = monitor.server();
     // A server that is behind may not have the session of a node that the leader has reported.
-    ReadConsistency mode =
-        status == CatchUpCheck.Status.BEHIND ? ReadConsistency.CONSISTENT : ReadConsistency.STALE;
-    return servers
-        .sendTo(monitor.server(), get("session", "node", owner.node.name()).with(mode))
+    Pending<ReadConsistency> consistency =
+        switch (status) {
+          case CAUGHT_UP -> Pending.of(ReadConsistency.STALE);
+          case BEHIND -> Pending.of(ReadConsistency.CONSISTENT);
+          case UNKNOWN ->
+              requireIndex(server, owner.seenAtIndex).map(reached -> ReadConsistency.STALE);
+        };
+    return consistency
+        .then(mode -> servers.sendTo(server, get("session", "node", owner.node.name()).with(mode)))
         .map(response -> servers.mayHide(response.headers()) || hasSession(response, owner));
+  }
+
+  /** Fails unless the server's catalog has reached the given index. This needs no leader. */
+  private Pending<Pending.Done> requireIndex(ConsulAddress server, long required) {
+    return servers
+        .sendTo(server, CatalogActivity.indexRequest(servers.requestDeadline()))
+        .map(
+            response -> {
+              if (response.headers().index().orElse(0) < required) {
+                throw new ConsulException(
+                    ConsulException.Kind.SERVER_ERROR,
+                    server + " has not reached index " + required);
+              }
+              return Pending.Done.DONE;
+            });
   }
 
   private static boolean hasSession(ConsulResponse response, Owner owner) throws ConsulException {

@@ -21,6 +21,20 @@ final class PendingTest {
   }
 
   @Test
+  void forks_share_a_result_and_are_canceled_independently() {
+    Pending<Done> shared = new Pending<>();
+    Pending<Done> canceled = shared.fork();
+    end(canceled);
+    end(shared.fork());
+
+    canceled.cancel();
+    shared.complete(Done.DONE);
+    end(shared.fork());
+
+    assertThat(events).containsExactly("done", "done");
+  }
+
+  @Test
   void cancelling_a_chain_aborts_its_current_request_and_runs_no_further_step() {
     Pending<String> first = new Pending<>();
     Pending<String> second = new Pending<>();

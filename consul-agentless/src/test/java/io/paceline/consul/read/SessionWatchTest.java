@@ -8,7 +8,9 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.ServerKind;
 import io.paceline.consul.model.ConsulModel;
+import io.paceline.consul.model.ModelServer;
 import io.paceline.consul.model.VirtualDriver;
+import io.paceline.consul.settings.ClientConfig;
 import io.paceline.consul.settings.ConsulCatalogConfig;
 import io.paceline.consul.settings.ConsulToken;
 import io.paceline.testing.Promise;
@@ -100,6 +102,42 @@ final class SessionWatchTest {
     openSession("b", 600);
 
     assertThat(offers(reader.current("db"))).isTrue();
+  }
+
+  @Test
+  @Promise("A6")
+  void lagging_server_without_a_leader_does_not_end_a_session_that_it_has_not_seen() {
+    ModelServer leader = consul.leader().orElseThrow();
+    ModelServer follower =
+        consul.servers().stream().filter(one -> !one.equals(leader)).findFirst().orElseThrow();
+    follower.setLag(Duration.ofMinutes(10));
+    putOfMember(consul, "a", "web");
+    openSession("a", 600);
+    ReadingProcess reader =
+        new ReadingProcess(
+            consul, ClientConfig.of(follower.address()), ConsulCatalogConfig.DEFAULT);
+    assertThat(offers(reader.current("web"))).isTrue();
+
+    follower.setIsolated(true);
+    reader.pass(60);
+
+    assertThat(offers(reader.shown("web"))).isTrue();
+  }
+
+  @Test
+  void list_of_sessions_follows_a_server_name_that_moves() {
+    putOfMember(consul, "a", "web");
+    openSession("a", 600);
+    ModelServer before = consul.servers().get(0);
+    ReadingProcess reader =
+        new ReadingProcess(consul, ClientConfig.of("consul"), ConsulCatalogConfig.DEFAULT);
+    reader.driver.dns.put("consul", List.of(before.address()));
+    reader.current("web");
+    reader.pass(5);
+
+    reader.driver.dns.put("consul", List.of(consul.servers().get(1).address()));
+
+    reader.within(90, () -> before.openRequests() == 0);
   }
 
   @Test
