@@ -102,7 +102,8 @@ public final class Settings {
               "tag",
               pairs("KEY=VALUE", "", value -> value),
               "tag of this member, which all members can read")
-          .details("Tags are limited to 512 bytes in total.")
+          .details(
+              "Tags are limited to 512 bytes in total, including the built-in tags and 14 bytes that an agent reserves.")
           .sets((to, tags) -> tags.forEach(to.gossip::tag));
 
   public static final Setting<String> DC =
