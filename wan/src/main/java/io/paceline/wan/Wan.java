@@ -186,7 +186,9 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
       joined = true;
       running.input((engine, now) -> engine.onJoined(now, !wasUnlinked));
     }
-    CatalogSnapshot exported = exported();
+    // The catalog must be from the same state as the members. If the engine saw the stale catalog
+    // of a leave before the leave itself, it would keep exporting the last instances.
+    CatalogSnapshot exported = exported(state);
     if (exported != null && exported != catalog) {
       catalog = exported;
       running.input((engine, now) -> engine.onCatalog(now, exported));
@@ -206,11 +208,11 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
   }
 
   /** Returns the catalog to export, or null while this node could not serve as a gateway. */
-  private @Nullable CatalogSnapshot exported() {
+  private @Nullable CatalogSnapshot exported(NodeState state) {
     if (!config.isCandidate() || (config.externalSource() && source == null)) {
       return null;
     }
-    CatalogSnapshot local = local();
+    CatalogSnapshot local = local(state);
     boolean loaded = isJoined() && !local.freshness().isUnknown();
     return loaded || catalog != null ? local : null;
   }
@@ -219,9 +221,9 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
     return !node().events().state().catalog().freshness().isUnknown();
   }
 
-  private CatalogSnapshot local() {
+  private CatalogSnapshot local(NodeState state) {
     CatalogSource external = source;
-    return external == null ? node().events().state().catalog() : external.snapshot();
+    return external == null ? state.catalog() : external.snapshot();
   }
 
   private void publish(WanEngine engine) {
