@@ -140,8 +140,10 @@ class CatalogEpochTest {
     cluster.loss = 0;
     cluster.inject(n2, cluster.node("n1").address, broadcast(later.block(1, 2)));
     cluster.runFor(Duration.ofMillis(3));
-    assertThat(cluster.node("n1").received.subList(before, before + 1))
-        .containsExactly(CatalogCodec.encode(new Request("n2", List.of(LogState.none("n1")))));
+    // A periodic digest may arrive before the request.
+    assertThat(cluster.node("n1").received.stream().skip(before))
+        .as("seed %s", seed)
+        .contains(CatalogCodec.encode(new Request("n2", List.of(LogState.none("n1")))));
     cluster.inject(n2, cluster.node("n1").address, broadcast(later.wholeBlock()));
     assertThat(n2.shown()).containsExactly("web/n1/w1:80", "web/n1/w3:80");
   }
