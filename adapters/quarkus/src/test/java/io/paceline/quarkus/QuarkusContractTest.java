@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.X509TrustManager;
 import org.jboss.resteasy.reactive.client.api.QuarkusRestClientProperties;
 import org.jboss.resteasy.reactive.client.impl.UniInvoker;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,12 +27,20 @@ import org.junit.jupiter.api.BeforeAll;
 class QuarkusContractTest extends AdapterContract {
   private final CalledServices services =
       new CalledServices(new ServiceChoosers(this::chooser), HOSTS);
-  private final Client client =
-      ClientBuilder.newBuilder()
-          .trustStore(trustStore())
-          .connectTimeout(1, TimeUnit.SECONDS)
-          .build()
-          .register(new ChooserFilter(() -> services), ChooserFilter.PRIORITY);
+  private @Nullable Client client;
+
+  /** Builds the client on first use, after the test has chosen its connect timeout. */
+  private synchronized Client client() {
+    if (client == null) {
+      client =
+          ClientBuilder.newBuilder()
+              .trustStore(trustStore())
+              .connectTimeout(connectTimeout.toMillis(), TimeUnit.MILLISECONDS)
+              .build()
+              .register(new ChooserFilter(() -> services), ChooserFilter.PRIORITY);
+    }
+    return client;
+  }
 
   @BeforeAll
   static void startStork() {
@@ -45,7 +54,7 @@ class QuarkusContractTest extends AdapterContract {
 
   @AfterEach
   void closeClient() {
-    client.close();
+    client().close();
   }
 
   @Override
@@ -53,7 +62,7 @@ class QuarkusContractTest extends AdapterContract {
     String url =
         request.host().contains(":") ? request.url() : request.url().replaceFirst("http", "stork");
     ClientRequestFilter routing = it -> it.setProperty(Routing.class.getName(), request.routing());
-    return client
+    return client()
         .target(URI.create(url))
         .register(routing, 0)
         .property(QuarkusRestClientProperties.READ_TIMEOUT, request.timeout().toMillis())

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -82,10 +83,12 @@ import org.springframework.web.reactive.function.client.WebClient;
 @SuppressWarnings("removal") // RestTemplate, on Spring Boot 4
 class LoadBalancerTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+  private static final int PATIENCE_MILLIS = 60_000;
 
   /** The port of each attempt, as the application's transformers see it. */
   private static final List<Integer> attempts = new CopyOnWriteArrayList<>();
 
+  private static final AtomicInteger serials = new AtomicInteger();
   private static volatile IntConsumer beforeSending = port -> {};
   private static ConfigurableApplicationContext caller;
   private static HttpServer echo;
@@ -242,6 +245,7 @@ class LoadBalancerTest {
   }
 
   @BeforeAll
+  @Timeout(180)
   static void start() throws IOException {
     echo = HttpServer.create(new InetSocketAddress(LOOPBACK, 0), 0);
     echo.createContext(
@@ -272,6 +276,7 @@ class LoadBalancerTest {
   }
 
   @AfterAll
+  @Timeout(180)
   static void stop() {
     caller.close();
     echo.stop(0);
@@ -358,10 +363,10 @@ class LoadBalancerTest {
   void a_post_is_not_retried_if_its_instance_stops_after_it_arrived(
       SpringClient client, @Nullable String body, String response) throws Exception {
     ServerSocket listener = new ServerSocket(0, 50, LOOPBACK);
-    String service = "stopped" + listener.getLocalPort();
+    String service = "stopped" + serials.incrementAndGet();
     registerAndAddEchoOnceChosen(service, listener.getLocalPort());
     FutureTask<?> call = inBackground(() -> client.post(service, body));
-    try (Socket connection = acceptRequest(listener)) {
+    try (Socket connection = acceptRequest(listener, call)) {
       listener.close(); // first, so that no second connection is accepted
       connection.getOutputStream().write(response.getBytes(US_ASCII));
       connection.shutdownOutput();
@@ -406,7 +411,6 @@ class LoadBalancerTest {
 
   @Test
   void a_service_of_another_discovery_client_is_still_found() {
-    paceline().catalog().ready().join(); // another test may just have restarted the context
     assertThat(chosenPorts("static")).containsExactly(2);
   }
 
@@ -488,10 +492,18 @@ class LoadBalancerTest {
     return task;
   }
 
-  private static Socket acceptRequest(ServerSocket listener) throws IOException {
-    Socket connection = listener.accept();
-    assertThat(connection.getInputStream().read(new byte[4096])).isPositive();
-    return connection;
+  /** Waits for the call's request. Sockets ignore JUnit's interrupt, so they need a timeout. */
+  private static Socket acceptRequest(ServerSocket listener, FutureTask<?> call)
+      throws IOException {
+    listener.setSoTimeout(PATIENCE_MILLIS);
+    try {
+      Socket connection = listener.accept();
+      connection.setSoTimeout(PATIENCE_MILLIS);
+      assertThat(connection.getInputStream().read(new byte[4096])).isPositive();
+      return connection;
+    } catch (SocketTimeoutException e) {
+      throw new AssertionError("no request arrived from " + call + ", which tried " + attempts, e);
+    }
   }
 
   private static Set<Integer> chosenPorts(String service) {

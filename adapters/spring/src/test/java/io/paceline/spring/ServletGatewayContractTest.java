@@ -176,7 +176,7 @@ class ServletGatewayContractTest extends ForwardingContract {
 
   @Test
   void a_get_is_retried_if_its_empty_stream_is_unfinished_until_read() throws Exception {
-    nearHttp("a").close();
+    nearRefusing("a");
     far("b");
     HandlerFilterFunction<ServerResponse, ServerResponse> asOnJetty =
         HandlerFilterFunction.ofRequestProcessor(

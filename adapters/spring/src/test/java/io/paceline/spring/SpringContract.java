@@ -145,7 +145,7 @@ abstract class SpringContract extends AdapterContract {
     nearHttp("a");
     nearHttp("b");
     InstanceServer canary = far("c");
-    far("d").close();
+    farRefusing("d");
     setMeta("a", "hint", "default");
     setMeta("c", "hint", "canary");
     setMeta("d", "hint", "broken");
@@ -170,7 +170,7 @@ abstract class SpringContract extends AdapterContract {
   @Test
   void a_retry_uses_the_scheme_of_its_own_instance() throws Exception {
     far("b");
-    nearHttp("a").close();
+    nearRefusing("a");
     setMeta("a", "secure", "true");
     assertThat(call()).isEqualTo("b");
   }

@@ -255,6 +255,16 @@ public abstract class AdapterContract {
     return instance(name, FAR);
   }
 
+  /** Registers a near instance at a closed port that no concurrent test can take. */
+  protected final void nearRefusing(String name) {
+    put(name, draft(NEAR, Ports.free()));
+  }
+
+  /** Like {@link #nearRefusing}, for a far instance. */
+  protected final void farRefusing(String name) {
+    put(name, draft(FAR, Ports.free()));
+  }
+
   /** Returns the names of this test's instances that were ejected. */
   protected final List<String> ejected() {
     return registered.keySet().stream().filter(name -> ejectedIds.contains(idOf(name))).toList();
