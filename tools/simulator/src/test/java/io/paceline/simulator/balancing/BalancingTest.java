@@ -24,8 +24,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The goals of the default balancer. {@code -Dpaceline.seed=N} replays a run. */
 class BalancingTest {
+  /** The limits are statistical, so only the extended suite tries new seeds. */
   private static final long SEED =
-      Long.getLong("paceline.seed", ThreadLocalRandom.current().nextLong(1_000_000_000));
+      Long.getLong(
+          "paceline.seed",
+          Suite.EXTENDED.isRunning() ? ThreadLocalRandom.current().nextLong(1_000_000_000) : 1);
 
   private static final InstanceFault HEALTHY = InstanceFault.NONE;
 
