@@ -1,8 +1,9 @@
 /**
- * The model of services and nodes, the read side of a catalog, the registry of local services, and
- * the selection of an instance. Start with {@link io.paceline.catalog.ServiceCatalog}.
+ * Defines the service and node model, catalog lookups, the local service registry and instance
+ * selection. Start with {@link io.paceline.catalog.ServiceCatalog}.
  */
-// Our other modules are compiled later. Micrometer has no module descriptor.
+// The qualified exports name modules that are not compiled yet, and Micrometer is an automatic
+// module.
 @SuppressWarnings({"module", "requires-automatic"})
 module io.paceline.catalog {
   requires static java.compiler; // for @Generated
@@ -16,7 +17,7 @@ module io.paceline.catalog {
   exports io.paceline.catalog.registry;
   exports io.paceline.catalog.balancer;
 
-  // Not API.
+  // Internal packages, exported only to other Paceline modules.
   exports io.paceline.catalog.balancer.adapter to
       io.paceline.httpclient,
       io.paceline.okhttp,

@@ -1,5 +1,6 @@
 /** General utilities for Paceline's other modules. This module has no API. */
-@SuppressWarnings("module") // Our other modules are compiled later.
+// The modules we export to are compiled after this one, so javac cannot find them.
+@SuppressWarnings("module")
 module io.paceline.common {
   requires transitive org.jspecify;
   requires org.slf4j;

@@ -1,5 +1,6 @@
 /** Runs network health checks for Paceline's other modules. This module has no public API. */
-@SuppressWarnings("module") // Our other modules are compiled later.
+// The qualified export names modules that are compiled later.
+@SuppressWarnings("module")
 module io.paceline.probes {
   requires io.paceline.common;
   requires io.paceline.catalog;

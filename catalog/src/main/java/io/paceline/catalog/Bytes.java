@@ -9,7 +9,7 @@ import java.util.Arrays;
  * #toString}, since it may carry keys or user payloads. Thread-safe.
  */
 public final class Bytes {
-  /** The empty sequence. On the wire it stands for both an absent and an empty value. */
+  /** The empty sequence. On the wire, it represents both absent and empty values. */
   public static final Bytes EMPTY = new Bytes(new byte[0]);
 
   private final byte[] value;
@@ -44,7 +44,7 @@ public final class Bytes {
     return value.length == 0;
   }
 
-  /** Returns the unsigned byte at an index, from 0 to 255. */
+  /** Returns the byte at {@code index} as an unsigned value from 0 to 255. */
   public int at(int index) {
     return value[index] & 0xff;
   }

@@ -44,7 +44,7 @@ public sealed interface CatalogEvent {
     }
   }
 
-  /** An instance's record, node or suspicion has changed. */
+  /** An instance's record, node or suspicion level has changed. */
   @AutoValue
   abstract non-sealed class Updated extends Change {
     Updated() {}

@@ -9,17 +9,18 @@ import java.util.Optional;
  * An immutable, consistent point-in-time view of a whole catalog. Names are compared ignoring ASCII
  * case, as in DNS and Consul.
  *
- * <p>Each part has its own {@link Freshness}, because some sources send only what is requested:
+ * <p>Each part has its own {@link Freshness}, because some sources send data only on request:
  *
  * <ul>
- *   <li>the lists of services and nodes: {@link #freshness()};
+ *   <li>the service and node lists: {@link #freshness()};
  *   <li>one service: {@link ServiceView#freshness()}, or {@link #freshness(String)} to include the
  *       failover datacenters;
  *   <li>one node: {@link #nodeFreshness};
  *   <li>connectivity to the sources, for readiness and monitoring: {@link #sourceFreshness}.
  * </ul>
  *
- * <p>Only {@link #remotes}, {@link #remote} and {@link #failoverOrder} show linked datacenters.
+ * <p>Linked datacenters are exposed only through {@link #remotes}, {@link #remote} and {@link
+ * #failoverOrder}.
  */
 public interface CatalogSnapshot {
   /**
@@ -29,15 +30,15 @@ public interface CatalogSnapshot {
   long version();
 
   /**
-   * Returns the freshness of {@link #services} and {@link #nodes}. Unless these lists are current,
-   * a name that is missing from them may still exist.
+   * Returns the freshness of {@link #services} and {@link #nodes}. If it is not current, the lists
+   * may be incomplete.
    */
   Freshness freshness();
 
   /**
-   * Returns the combined freshness of all sources that could have a service, including the failover
-   * datacenters. A reader may conclude that the service has no instance anywhere only if this is
-   * current.
+   * Returns the combined freshness of all sources that could provide the service, including
+   * failover datacenters. Callers should not conclude that the service has no instances anywhere
+   * unless the result is current.
    */
   default Freshness freshness(String service) {
     return service(service).freshness();
@@ -70,7 +71,8 @@ public interface CatalogSnapshot {
 
   /**
    * Returns the services that are known by name and may have instances, but are missing from {@link
-   * #services}. They are ordered by name. Their views are unknown, even if the catalog is current.
+   * #services}. The result is ordered by name. Their views are unknown even if the catalog is
+   * current.
    */
   default Collection<ServiceView> unknownServices() {
     return List.of();

@@ -7,18 +7,18 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * The last known result of one health check of an instance. The check itself runs in the owner's
- * process.
+ * The last known result of one of an instance's health checks. The check itself runs in the process
+ * that owns the instance.
  */
 @AutoValue
 public abstract class CheckReport {
   /**
-   * The size limit of an output. Longer outputs are truncated, because each record is replicated to
-   * every peer.
+   * The maximum size of a check's output. Longer output is truncated, because each record is
+   * replicated to every peer.
    */
   public static final int OUTPUT_BYTES_MAX = 512;
 
-  /** The prefix of a node check's type; see {@link #isNodeCheck}. */
+  /** The type prefix that identifies a node check; see {@link #isNodeCheck}. */
   public static final String NODE_TYPE_PREFIX = "node/";
 
   private static final String MAINTENANCE = "maintenance";
@@ -71,8 +71,8 @@ public abstract class CheckReport {
   public abstract Optional<String> definition();
 
   /**
-   * Returns whether this is a node check. Gossip replicates only services, so a node check is
-   * copied into each service of its node, with the type prefix {@code node/}.
+   * Returns whether this is a node check. Gossip replicates only services, so node checks are
+   * copied to every service on the node, with {@code node/} prepended to their type.
    */
   public boolean isNodeCheck() {
     return type().startsWith(NODE_TYPE_PREFIX);
@@ -83,7 +83,7 @@ public abstract class CheckReport {
     return type().equals(MAINTENANCE) || type().equals(NODE_TYPE_PREFIX + MAINTENANCE);
   }
 
-  /** Truncates at a code point, so that the text stays valid UTF-8. */
+  /** Truncates at a code point boundary, so that the text remains valid UTF-8. */
   private static String truncate(String text) {
     byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
     if (utf8.length <= OUTPUT_BYTES_MAX) {

@@ -3,14 +3,14 @@ package io.paceline.catalog;
 import java.time.Duration;
 
 /**
- * Indicates whether a catalog's data is current, stale or unknown. Every source of a catalog
- * reports its freshness, and every {@link ServiceView} carries one. Only a current catalog can say
- * that a name does not exist.
+ * Indicates whether a catalog's data is current, stale or unknown. Every catalog source and every
+ * {@link ServiceView} reports its freshness. A negative lookup result is authoritative only if the
+ * catalog is current.
  *
  * <p>Instances are immutable values. Only Paceline implements this interface.
  */
 public interface Freshness {
-  /** The freshness of data that is complete, and whose source is reachable. */
+  /** Indicates that the data is complete and its source is reachable. */
   Freshness CURRENT =
       new Freshness() {
         @Override
@@ -46,9 +46,9 @@ public interface Freshness {
 
   /** The three states, from best to worst. */
   enum State {
-    /** Changes are arriving, so an instance that is not shown does not exist. */
+    /** The data is up to date. If an instance is not listed, it does not exist. */
     CURRENT,
-    /** The data is usable, but some or all changes do not arrive. */
+    /** The data is usable, but some or all updates are not being received. */
     STALE,
     /**
      * The data was never fully loaded, or has been discarded. The instance list may be incomplete.
@@ -67,8 +67,8 @@ public interface Freshness {
   String reason();
 
   /**
-   * Returns whether the data is stale only because the changes of some members are missing. The
-   * other members' changes still arrive, so partial data does not expire as it ages.
+   * Returns whether the data is stale only because updates from some members are missing. Partial
+   * data does not expire with age, because updates from the other members are still being received.
    */
   boolean isPartial();
 
@@ -87,7 +87,7 @@ public interface Freshness {
     return state() == State.UNKNOWN;
   }
 
-  /** Returns how long ago stale data was last current, or zero if the data is not stale. */
+  /** Returns how long the data has been stale, or zero if it is not stale. */
   default Duration age() {
     return ageAt(System.nanoTime());
   }
@@ -96,9 +96,9 @@ public interface Freshness {
   Duration ageAt(long nowNanos);
 
   /**
-   * Returns the freshness of a result that depends on two sources, which is the worse of the two.
-   * If both are stale, a freshness that is not partial counts as worse than a partial one. If that
-   * is a tie, the older one is worse.
+   * Returns the worse of this freshness and {@code other}, for results that depend on two sources.
+   * If both are stale, fully stale data is worse than partially stale data. In a tie, the older
+   * data is worse.
    */
   Freshness and(Freshness other);
 }

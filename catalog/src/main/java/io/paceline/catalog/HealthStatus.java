@@ -16,13 +16,13 @@ public enum HealthStatus {
     return compareTo(other) >= 0 ? this : other;
   }
 
-  /** Returns the status as Consul spells it, for example {@code passing}. */
+  /** Returns Consul's name for this status, such as {@code passing}. */
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }
 
   /**
-   * Parses a status as Consul spells it, ignoring case.
+   * Parses a Consul status name, ignoring case.
    *
    * @throws IllegalArgumentException if the text is not one of the three statuses
    */

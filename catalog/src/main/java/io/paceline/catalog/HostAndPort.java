@@ -45,8 +45,8 @@ public abstract class HostAndPort {
   }
 
   /**
-   * Parses the address of a peer or server to connect to. A port alone stands for {@code
-   * localhost}.
+   * Parses the address of a peer or server to connect to. If only a port is given, the host
+   * defaults to {@code localhost}.
    *
    * @param defaultPort the port to use if the text has none
    * @throws IllegalArgumentException if the text is not a valid address
@@ -64,9 +64,9 @@ public abstract class HostAndPort {
   }
 
   /**
-   * Parses an address of this host to listen on. A CIDR block may take the place of the host, as in
-   * {@code 10.0.0.0/8} or {@code [fd00::/8]:7946}. A port alone stands for all addresses of this
-   * host; {@link #host} is empty in that case. Port 0 stands for any free port.
+   * Parses a local address to listen on. The host may be a CIDR block, as in {@code 10.0.0.0/8} or
+   * {@code [fd00::/8]:7946}. If only a port is given, {@link #host} is empty, meaning all local
+   * addresses. Port 0 means any free port.
    *
    * @param defaultPort the port to use if the text has none
    * @throws IllegalArgumentException if the text is not a valid address
@@ -88,7 +88,7 @@ public abstract class HostAndPort {
       throw invalid(text, "it must be HOST or HOST:PORT, not a list");
     }
     int colon = text.indexOf(':');
-    int end = text.length(); // of the host
+    int end = text.length(); // end index of the host part
     if (text.startsWith("[")) {
       end = text.indexOf(']') + 1;
       boolean ipv6 = colon >= 0 && colon < end;
@@ -97,7 +97,7 @@ public abstract class HostAndPort {
       }
     } else if (colon >= 0 && colon == text.lastIndexOf(':')) {
       end = colon;
-    } // else there is no port: two colons without brackets are an IPv6 address
+    } // otherwise there is no port (multiple colons mean a bare IPv6 address)
     if (text.isEmpty()) {
       throw invalid(text, "it is empty");
     }
@@ -152,7 +152,7 @@ public abstract class HostAndPort {
   /** Returns the port, from 0 to 65535. */
   public abstract int port();
 
-  /** Returns whether the host is an IP address, so that there is no name to resolve. */
+  /** Returns whether the host is a literal IP address rather than a host name. */
   public boolean isIpAddress() {
     return host().indexOf(':') >= 0 || IPV4.matcher(host()).matches();
   }

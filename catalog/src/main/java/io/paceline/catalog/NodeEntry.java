@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The node that instances run on: a member of the gossip cluster, or a node of Consul's catalog.
+ * A node that hosts service instances: either a gossip cluster member or a node in the Consul
+ * catalog.
  */
 @AutoValue
 public abstract class NodeEntry {
@@ -33,9 +34,7 @@ public abstract class NodeEntry {
   /** Returns the node's name, which is unique in its datacenter. */
   public abstract String name();
 
-  /**
-   * Returns Consul's node ID, which is a UUID. A member has none, because its name identifies it.
-   */
+  /** Returns the Consul node ID, a UUID. Empty for gossip members, which are identified by name. */
   public abstract Optional<String> id();
 
   /** Returns the IP address or host name. */
@@ -51,8 +50,8 @@ public abstract class NodeEntry {
   public abstract Map<String, String> taggedAddresses();
 
   /**
-   * Returns the checks of the node itself, including its maintenance check. For a node with
-   * instances the list may be empty, because each instance has a copy of these checks.
+   * Returns the node-level checks, including any maintenance check. The list may be empty for a
+   * node with instances, because each instance carries a copy of these checks.
    */
   public abstract List<CheckReport> checks();
 
@@ -90,7 +89,7 @@ public abstract class NodeEntry {
     /** Sets {@link NodeEntry#crashed()}. Default: false. */
     public abstract Builder crashed(boolean value);
 
-    /** Sets the checks of the node itself. Default: none. */
+    /** Sets the node-level checks. Default: none. */
     public abstract Builder checks(List<CheckReport> value);
 
     /** Builds the immutable node, with copies of the maps and the list. */

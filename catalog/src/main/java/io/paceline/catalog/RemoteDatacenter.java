@@ -11,29 +11,30 @@ public interface RemoteDatacenter {
 
   /**
    * Returns the services that the local member imports from this datacenter, including their nodes
-   * and any unhealthy instances. A service that the datacenter may have is unknown until it is
-   * imported. The lists of services and nodes are unknown unless all services are imported.
+   * and any unhealthy instances. If the datacenter might offer a service, that service is reported
+   * as unknown until it is imported. The service and node lists are unknown unless all services are
+   * imported.
    */
   CatalogSnapshot catalog();
 
   /**
-   * Returns the freshness of the datacenter, which is current while its changes arrive. An
-   * unreachable datacenter is stale. After the stale time it is unknown, and its catalog has no
-   * instances.
+   * Returns the datacenter's freshness. It is current while updates are being received, and stale
+   * while the datacenter is unreachable. Once the stale time has elapsed, it becomes unknown and
+   * the datacenter's instances are dropped.
    */
   Freshness freshness();
 
   /**
-   * Returns whether the datacenter exported a service at the last contact, or true if that is not
-   * known. If the datacenter is unreachable, only such services are reported as unknown by {@link
-   * CatalogSnapshot#freshness(String)}.
+   * Returns false only if the datacenter is known not to have exported the service as of the last
+   * contact. While the datacenter is unreachable, {@link CatalogSnapshot#freshness(String)} reports
+   * a service as unknown only if this method returns true.
    */
   boolean mayHave(String service);
 
   /**
-   * Returns the services that the datacenter exports to the local datacenter, ordered by name, each
-   * with the sorted tags of its exported instances. Every member has this list without importing
-   * anything.
+   * Returns the services exported to the local datacenter, ordered by name. Each name maps to the
+   * sorted tags of the service's exported instances. The directory is available on every member,
+   * even if no services are imported.
    */
   Map<String, List<String>> directory();
 
@@ -47,7 +48,7 @@ public interface RemoteDatacenter {
    */
   boolean allowsFailover();
 
-  /** Returns the measured round trip between the gateways, summed over the path. */
+  /** Returns the measured round-trip time between gateways, summed over all hops. */
   Duration roundTrip();
 
   /** Returns the number of alive members in the datacenter. */
@@ -57,8 +58,8 @@ public interface RemoteDatacenter {
   List<String> gateways();
 
   /**
-   * Returns the datacenters on the path to this one, the nearest first. The list is empty if the
-   * link is direct.
+   * Returns the intermediate datacenters on the path to this one, nearest first. The list is empty
+   * if the link is direct.
    */
   List<String> via();
 }

@@ -6,28 +6,31 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The read side of a catalog of services. An application usually calls {@link #ready} once at
- * startup, and then {@link #lookup} or {@link #watch}.
+ * The read side of a service catalog. An application usually calls {@link #ready} once at startup,
+ * and then {@link #lookup} or {@link #watch}.
  *
- * <p>Gossip replicates every service of its datacenter. Consul and linked datacenters send a
- * service only while it is watched or regularly looked up. So a first lookup may be {@linkplain
- * ServiceView#isUnknown unknown}, and {@link #load} waits for the answer.
+ * <p>Gossip replicates every service in the local datacenter, but Consul and linked datacenters
+ * send a service only while it is being watched or regularly looked up. The first lookup may
+ * therefore return an {@linkplain ServiceView#isUnknown unknown} view; use {@link #load} to wait
+ * for the data.
  *
- * <p>Every method is thread-safe, and none blocks. In a unit test, use an {@link
+ * <p>All methods are thread-safe and non-blocking. In unit tests, use an {@link
  * io.paceline.catalog.inmemory.InMemoryCatalog}.
  *
- * <p>You may also implement or decorate this interface. Choosers and the DNS server {@link #load} a
- * service, and then read it from the {@link #snapshot}, not from a lookup.
+ * <p>You may also implement or decorate this interface. Note that choosers and the DNS server
+ * bypass the lookup methods: they {@link #load} a service and then read it from the {@link
+ * #snapshot}.
  */
 public interface ServiceCatalog {
   /**
-   * Returns a future that completes when the catalog can be served, that is, when {@link
-   * CatalogSnapshot#sourceFreshness()} is no longer unknown. That usually means that the first
-   * complete catalog has arrived, but a member that cannot find its peers becomes ready and stale
-   * after 20 seconds. The future does not complete while the seeds reject the member, or while the
-   * member's agent or Consul is unreachable, so wait for it with a timeout. Canceling it ends only
-   * this wait. The future fails with an {@link IllegalStateException} if the catalog is closed
-   * first.
+   * Returns a future that completes when the catalog is ready to use, meaning that {@link
+   * CatalogSnapshot#sourceFreshness()} is no longer unknown. This usually happens when the first
+   * complete catalog arrives, but a member that cannot find its peers becomes ready after 20
+   * seconds with a stale catalog.
+   *
+   * <p>Wait with a timeout, because the future stays pending as long as the seeds reject the
+   * member, or its agent or Consul is unreachable. Canceling the future does not affect other
+   * callers. It fails with an {@link IllegalStateException} if the catalog is closed first.
    */
   CompletableFuture<Void> ready();
 
@@ -45,31 +48,32 @@ public interface ServiceCatalog {
   ServiceView lookup(String service);
 
   /**
-   * Returns the instances of a service that pass a filter; see {@link ServiceFilter}. Only those
-   * instances count when the datacenter is chosen. The view is absent if no instance passes the
-   * filter, and unknown if the catalog may be missing a matching instance.
+   * Returns the service's instances that match the filter; see {@link ServiceFilter}. Only matching
+   * instances are considered when choosing the datacenter. If nothing matches, the view is absent,
+   * or unknown if the catalog may be missing a matching instance.
    *
    * @throws IllegalStateException if the catalog is closed
    */
   ServiceView lookup(String service, Predicate<? super ServiceEntry> filter);
 
   /**
-   * Requests a service, like a lookup, and waits for any pending data: the initial sync at startup,
-   * or a response from Consul or a linked datacenter. The service may still be unknown afterward.
+   * Requests a service, as a lookup does, and lets the caller wait for any pending data: the
+   * initial sync at startup, or a response from Consul or a linked datacenter. The service may
+   * still be unknown afterward.
    *
-   * @return a future that completes when this catalog shows the answer, when the source turns out
-   *     to be unavailable, or after 15 seconds. It is already complete if no answer is expected,
-   *     and it never fails. For a shorter deadline, put a timeout on it; that affects no other
-   *     caller
+   * @return a future that completes when the data is visible in this catalog, when the source is
+   *     found to be unavailable, or after 15 seconds. It never fails, and is already complete if
+   *     nothing is pending. You can apply a shorter timeout without affecting other callers
    * @throws IllegalStateException if the catalog is closed
    */
   CompletableFuture<Void> load(String service);
 
   /**
    * Watches the result of {@link #lookup(String)}. The listener first receives {@link
-   * CatalogEvent.Current}, then every change in order, on the executor and one call at a time. A
-   * change of the view's freshness is delivered as another {@code Current}. Changes are coalesced
-   * for a slow listener. Exceptions are logged; the listener keeps receiving events.
+   * CatalogEvent.Current}, then every change in order. Events are delivered one at a time on the
+   * executor. If the view's freshness changes, another {@code Current} event is sent. Changes are
+   * coalesced if the listener falls behind. Listener exceptions are logged and do not stop the
+   * watch.
    */
   Subscription watch(String service, ServiceListener listener, Executor executor);
 
@@ -87,12 +91,12 @@ public interface ServiceCatalog {
   CatalogSnapshot snapshot();
 
   /**
-   * Watches the whole catalog. The listener first gets the current snapshot, then the newest one
-   * after each change, always on the executor and one call at a time. A slow listener skips
-   * snapshots. Exceptions are logged; the listener keeps receiving snapshots.
+   * Watches the whole catalog. The listener receives the current snapshot, then the latest one
+   * after each change. Snapshots are delivered one at a time on the executor, and a slow listener
+   * may miss intermediate ones. Listener exceptions are logged and do not stop the watch.
    *
-   * <p>The watch requests all services of the local datacenter. The Consul servers then send their
-   * whole catalog after each change, which is expensive for them.
+   * <p>The watch requests every service in the local datacenter. This is expensive with Consul,
+   * because the servers resend their entire catalog after each change.
    */
   Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor);
 
@@ -102,7 +106,7 @@ public interface ServiceCatalog {
    */
   Subscription watchAll(Consumer<? super CatalogSnapshot> listener);
 
-  /** Receives the events of a watched service. */
+  /** Receives events for a watched service. */
   @FunctionalInterface
   interface ServiceListener {
     /** Called in order, one event at a time. Exceptions are logged; the watch continues. */

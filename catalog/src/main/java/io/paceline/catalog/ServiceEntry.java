@@ -4,15 +4,15 @@ import com.google.auto.value.AutoValue;
 import java.net.InetSocketAddress;
 import java.net.URI;
 
-/** An instance together with its node, as a catalog shows it (Consul's service entry). */
+/** A service instance and the node it runs on. Corresponds to Consul's service entry. */
 @AutoValue
 public abstract class ServiceEntry {
 
   ServiceEntry() {}
 
   /**
-   * Creates an entry, and fills in the instance's node name if it is missing. This method is meant
-   * for implementations of a catalog.
+   * Creates an entry, filling in the instance's node name if it is missing. Intended for catalog
+   * implementations.
    */
   public static ServiceEntry of(ServiceInstance instance, NodeEntry node, Suspicion suspicion) {
     ServiceInstance placed =
@@ -20,21 +20,21 @@ public abstract class ServiceEntry {
     return new AutoValue_ServiceEntry(placed, node, suspicion, false);
   }
 
-  /** Creates an entry whose owner is not suspected. */
+  /** Creates an entry whose owner is not suspected of having failed. */
   public static ServiceEntry of(ServiceInstance instance, NodeEntry node) {
     return of(instance, node, Suspicion.NONE);
   }
 
-  /** Returns the instance, as its owner describes it. */
+  /** Returns the instance as published by its owner. */
   public abstract ServiceInstance instance();
 
   /** Returns the node that the instance runs on. */
   public abstract NodeEntry node();
 
-  /** Returns how strongly the owner is currently suspected. */
+  /** Returns how strongly the instance's owner is suspected of having failed. */
   public abstract Suspicion suspicion();
 
-  /** Returns whether the owner is suspected. */
+  /** Returns whether the instance's owner is suspected of having failed. */
   public boolean isSuspect() {
     return suspicion() != Suspicion.NONE;
   }
@@ -50,12 +50,15 @@ public abstract class ServiceEntry {
     return new AutoValue_ServiceEntry(instance(), node(), suspicion(), true);
   }
 
-  /** Returns the address to connect to: the instance's own address, or else that of its node. */
+  /**
+   * Returns the address to connect to: the instance's address if it has one, or the node's address
+   * otherwise.
+   */
   public String address() {
     return instance().address().orElse(node().address());
   }
 
-  /** Returns the port to connect to, at {@link #address}. */
+  /** Returns the port to use with {@link #address}. */
   public int port() {
     return instance().port();
   }

@@ -18,7 +18,7 @@ public final class ServiceFilter {
   }
 
   private static boolean hasTag(ServiceEntry entry, String tag) {
-    for (String each : entry.instance().tags()) { // no stream: this runs for each instance
+    for (String each : entry.instance().tags()) { // hot path, so avoid a stream
       if (Names.equal(tag, each)) {
         return true;
       }
@@ -32,7 +32,8 @@ public final class ServiceFilter {
   }
 
   /**
-   * Returns a filter for instances in the given zone. An empty string selects those without a zone.
+   * Returns a filter for instances in the given zone. An empty string matches instances with no
+   * zone.
    */
   public static Predicate<ServiceEntry> zone(String zone) {
     return new Filter(
@@ -46,7 +47,7 @@ public final class ServiceFilter {
         entry -> entry.instance().attributes().text(key).filter(value::equals).isPresent());
   }
 
-  /** A predicate that is identified by its definition. */
+  /** A predicate with value equality based on {@code definition}. */
   private record Filter(List<?> definition, Predicate<ServiceEntry> rule)
       implements Predicate<ServiceEntry> {
     @Override

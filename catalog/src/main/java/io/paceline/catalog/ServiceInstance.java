@@ -49,10 +49,7 @@ public abstract class ServiceInstance {
   /** Returns the name of the instance's node. It is always present after registration. */
   public abstract Optional<String> node();
 
-  /**
-   * Returns the instance's node if no member runs on that node, for example if the instance is a
-   * managed database.
-   */
+  /** Returns the instance's node if it is external to the cluster, as with a managed database. */
   public abstract Optional<NodeEntry> externalNode();
 
   /**
@@ -82,7 +79,10 @@ public abstract class ServiceInstance {
   /** Returns the contents of the instance's TXT record (RFC 6763 section 6). */
   public abstract TxtAttributes attributes();
 
-  /** Returns Consul's service meta: key-value metadata, which DNS does not show by default. */
+  /**
+   * Returns the key-value metadata (service meta in Consul). It is not exposed through DNS by
+   * default.
+   */
   public abstract Map<String, String> meta();
 
   /** Returns the instance's share of the traffic. */
@@ -99,7 +99,10 @@ public abstract class ServiceInstance {
   /** Returns the time over which the instance's weight ramps up. */
   public abstract Duration warmUp();
 
-  /** Returns the start of the warm-up. Registration fills it in if there is a warm-up. */
+  /**
+   * Returns the warm-up start time. If the instance has a warm-up period, this defaults to the
+   * registration time.
+   */
   public abstract Optional<Instant> startedAt();
 
   /** Returns the last results of the instance's health checks. */
@@ -108,7 +111,8 @@ public abstract class ServiceInstance {
   /** Returns the worst status of the instance's checks, or passing if it has none. */
   public HealthStatus health() {
     HealthStatus worst = HealthStatus.PASSING;
-    for (int i = 0; i < checks().size(); i++) { // lookups call this, and an iterator would allocate
+    // Use an indexed loop to avoid allocating an iterator during lookups.
+    for (int i = 0; i < checks().size(); i++) {
       worst = worst.worse(checks().get(i).status());
     }
     return worst;
@@ -151,31 +155,34 @@ public abstract class ServiceInstance {
     Builder() {}
 
     /**
-     * Sets the service's name, which must have 1 to 255 bytes and no control characters. The ID
-     * stays as it is.
+     * Sets the service name, which must be 1 to 255 bytes long and contain no control characters.
+     * Does not change the ID.
      */
     public Builder service(String value) {
       return setService(Names.require("service name", value));
     }
 
     /**
-     * Sets the ID, which must have 1 to 255 bytes and no control characters. Default: the service's
-     * name.
+     * Sets the ID, which must be 1 to 255 bytes long and contain no control characters. Default:
+     * the service name.
      */
     public Builder id(String value) {
       return setId(Names.require("service id", value));
     }
 
     /**
-     * Sets the node's name, which registration otherwise fills in. An empty string clears the name.
-     * If an external node is set, that node's name is used instead.
+     * Sets the node name. By default, it is filled in at registration. An empty string clears the
+     * name. If an external node is set, its name takes precedence.
      */
     public Builder node(String value) {
       return setNode(
           Arguments.unlessEmpty("node", value).map(name -> Names.require("node name", name)));
     }
 
-    /** Places the instance on a node that runs no member, and adds that node to the catalog. */
+    /**
+     * Places the instance on a node that is not a cluster member. The node is also added to the
+     * catalog.
+     */
     public Builder externalNode(NodeEntry value) {
       Names.require("node name", value.name());
       return setExternalNode(Optional.of(value));
@@ -204,12 +211,12 @@ public abstract class ServiceInstance {
       return setTransport(value);
     }
 
-    /** Sets the tags, by which clients can filter instances. Default: none. */
+    /** Sets the tags that clients can use to filter instances. Default: none. */
     public Builder tags(List<String> value) {
       return setTags(List.copyOf(value));
     }
 
-    /** Sets the tags, by which clients can filter instances. Default: none. */
+    /** Sets the tags that clients can use to filter instances. Default: none. */
     public Builder tags(String... value) {
       return tags(List.of(value));
     }
@@ -303,8 +310,8 @@ public abstract class ServiceInstance {
       return instance;
     }
 
-    // The public setters validate and copy their arguments. This keeps build() cheap, since it runs
-    // for every check result.
+    // Arguments are validated and copied in the public setters rather than in build(), which runs
+    // for every check result and must stay cheap.
 
     abstract Builder setService(String value);
 

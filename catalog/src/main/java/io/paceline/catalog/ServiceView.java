@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * An immutable snapshot of all visible instances of one service, ordered by node and ID. A catalog
- * replaces the view of a service when, and only when, its instances or its freshness change. So two
- * reads that return the same object mean that nothing changed.
+ * An immutable snapshot of a service's visible instances, ordered by node and ID. A catalog
+ * replaces a view if and only if its instances or freshness change, so if two reads return the same
+ * object, nothing has changed.
  *
- * <p>A view without instances has one of two meanings: the service {@linkplain #isAbsent does not
- * exist}, or the catalog {@linkplain #isUnknown does not know}. In the second case, a client that
- * has instances from an earlier view should keep them.
+ * <p>An empty view means either that the service {@linkplain #isAbsent does not exist} or that the
+ * catalog {@linkplain #isUnknown does not know} whether it does. In the latter case, clients should
+ * keep using any instances from an earlier view.
  */
 @AutoValue
 public abstract class ServiceView {
@@ -27,8 +27,8 @@ public abstract class ServiceView {
   ServiceView() {}
 
   /**
-   * Creates a view of entries that are already in {@link #ORDER}. This method is meant for
-   * implementations of a catalog.
+   * Creates a view from entries that are already sorted by {@link #ORDER}. Intended for catalog
+   * implementations.
    */
   public static ServiceView of(String service, List<ServiceEntry> entries, Freshness freshness) {
     return new AutoValue_ServiceView(service, SortedTree.immutable(entries), freshness);
@@ -46,7 +46,10 @@ public abstract class ServiceView {
    */
   public abstract Freshness freshness();
 
-  /** Returns whether no instance is shown: the service is either absent or unknown. */
+  /**
+   * Returns whether this view has no instances, meaning that the service is either absent or
+   * unknown.
+   */
   public boolean isEmpty() {
     return entries().isEmpty();
   }
@@ -57,7 +60,8 @@ public abstract class ServiceView {
   }
 
   /**
-   * Returns whether no instance is shown, but some may exist. {@link #freshness} has the reason.
+   * Returns whether this view is empty even though instances may exist. See {@link #freshness} for
+   * the reason.
    */
   public boolean isUnknown() {
     return isEmpty() && !freshness().isCurrent();

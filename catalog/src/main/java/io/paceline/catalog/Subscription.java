@@ -1,6 +1,6 @@
 package io.paceline.catalog;
 
-/** A running watch, listener or handler. Thread-safe. */
+/** A handle to an active watch, listener or handler. Thread-safe. */
 public interface Subscription extends AutoCloseable {
   /** Stops the delivery of events. Idempotent; does not wait for a call that is in progress. */
   @Override

@@ -1,7 +1,8 @@
 package io.paceline.catalog;
 
 /**
- * How strongly the owner of an instance is suspected of having failed; declared from best to worst.
+ * How strongly an instance's owner is suspected of having failed. The constants are ordered from
+ * best to worst.
  */
 public enum Suspicion {
   /** The owner is not suspected. */

@@ -9,7 +9,10 @@ public enum Transport {
   /** UDP or any other protocol except TCP, with the label {@code _udp} (RFC 6763 section 7). */
   UDP;
 
-  /** Returns the label of RFC 6763 section 7 without its underscore: {@code tcp} or {@code udp}. */
+  /**
+   * Returns the protocol label (RFC 6763 section 7) without its underscore: {@code tcp} or {@code
+   * udp}.
+   */
   public String label() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -12,10 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The attributes of an instance that become the strings of its TXT record (RFC 6763 section 6), in
- * the order in which they were given. Keys are printable ASCII without {@code =}, unique without
- * regard to case; values are opaque bytes and may be absent ({@code key} differs from {@code
- * key=}).
+ * The attributes published in an instance's TXT record (RFC 6763 section 6), in insertion order.
+ * Keys are unique, case-insensitive, and consist of printable ASCII other than {@code =}. Values
+ * are opaque bytes and may be absent ({@code key} differs from {@code key=}).
  */
 @AutoValue
 public abstract class TxtAttributes {
@@ -23,8 +22,8 @@ public abstract class TxtAttributes {
   public static final TxtAttributes NONE = new AutoValue_TxtAttributes(Bytes.EMPTY);
 
   /**
-   * The size limit of all strings of a TXT record, including their length bytes (RFC 6763 section
-   * 6.2).
+   * The maximum total size of the strings in a TXT record, including their length bytes (RFC 6763
+   * section 6.2).
    */
   public static final int BYTES_MAX = 8_900;
 
@@ -106,7 +105,7 @@ public abstract class TxtAttributes {
     return unique.isEmpty() ? NONE : new AutoValue_TxtAttributes(Bytes.wrap(data.array()));
   }
 
-  /** Returns attributes with text values, in the map's order of iteration. */
+  /** Returns attributes with text values, in the map's iteration order. */
   public static TxtAttributes of(Map<String, String> attributes) {
     List<Attribute> entries = new ArrayList<>();
     attributes.forEach((k, v) -> entries.add(Attribute.of(k, Bytes.utf8(v))));
@@ -114,9 +113,9 @@ public abstract class TxtAttributes {
   }
 
   /**
-   * Returns the strings, each prefixed with its length, as in the data of a TXT record (RFC 1035
-   * section 3.3.14). Attributes are stored in this form because every member holds them for all
-   * instances, and separate objects would take ten times the memory.
+   * Returns the attributes as length-prefixed strings in TXT wire format (RFC 1035 section 3.3.14).
+   * They are stored this way because every member holds the attributes of every instance, and
+   * separate objects would take ten times the memory.
    */
   abstract Bytes data();
 

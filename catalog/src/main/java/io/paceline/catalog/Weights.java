@@ -9,13 +9,13 @@ import io.paceline.common.validation.Arguments;
  */
 @AutoValue
 public abstract class Weights {
-  /** The default weights, which are 1 in both states, as in Consul. */
+  /** The default weights: 1 for both passing and warning, as in Consul. */
   public static final Weights DEFAULT = of(1, 1);
 
   Weights() {}
 
   /**
-   * Creates the weights for the two usable states.
+   * Creates weights for the passing and warning states.
    *
    * @throws IllegalArgumentException if either weight is outside the range 0 to 65535
    */
@@ -24,9 +24,9 @@ public abstract class Weights {
         Arguments.uint16("passing weight", passing), Arguments.uint16("warning weight", warning));
   }
 
-  /** Returns the weight while all checks pass. */
+  /** Returns the weight used when all checks are passing. */
   public abstract int passing();
 
-  /** Returns the weight while the worst check is a warning. */
+  /** Returns the weight used when the instance is in the warning state. */
   public abstract int warning();
 }

@@ -18,18 +18,21 @@ import java.util.function.Function;
  * S5). Confined to the event loop, except for {@link #start}.
  */
 final class ConnectionWatch {
-  /** A connection that closes sooner than this is short-lived. Several in a row end the watch. */
+  /**
+   * Connections that close within this time count as short-lived. The watch gives up after several
+   * in a row.
+   */
   private static final long SHORT_LIFE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * How many short-lived connections in a row are tolerated. It is more than one, because a dying
-   * process still accepts connections for a moment.
+   * The number of consecutive short-lived connections to tolerate. Several are allowed because a
+   * dying process briefly keeps accepting connections.
    */
   private static final int SHORT_LIVES_MAX = 3;
 
   /**
-   * The minimum timeout of the concurrency test, which blocks a single-threaded server for this
-   * long plus two response times.
+   * The minimum timeout for testing whether a server handles concurrent connections. The test
+   * blocks a single-threaded server for this long plus twice its response time.
    */
   private static final long TEST_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -84,7 +87,7 @@ final class ConnectionWatch {
   }
 
   /**
-   * Opens a channel, and sends one request if the protocol has requests. The returned future
+   * Opens a channel and, except for plain TCP probes, sends one request. The returned future
    * completes once the channel is idle.
    */
   private CompletableFuture<Channel> open(ProbeRun run) {

@@ -33,7 +33,8 @@ import java.util.Optional;
 final class GrpcProbe extends Http2Exchange {
   private static final int PREFIX_BYTES = 5;
   private static final int RESPONSE_BYTES_MAX = 1_024;
-  private static final int TIMEOUT_MILLIS_MAX = 99_999_999; // grpc-timeout has eight digits
+  // Grpc-timeout allows at most eight digits.
+  private static final int TIMEOUT_MILLIS_MAX = 99_999_999;
 
   private static final int SERVICE_FIELD = 0x0a;
   private static final int STATUS_FIELD = 0x08;
@@ -47,7 +48,7 @@ final class GrpcProbe extends Http2Exchange {
     this.timeoutMillis = timeoutMillis;
   }
 
-  // The request.
+  // Request encoding.
 
   @Override
   List<Http2Frame> request() {
@@ -86,7 +87,7 @@ final class GrpcProbe extends Http2Exchange {
     return message.setInt(1, message.readableBytes() - PREFIX_BYTES);
   }
 
-  // The response.
+  // Response parsing.
 
   @Override
   Optional<CheckResult> onFrame(Http2Frame frame) throws IOException {

@@ -22,9 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request and its response on a new HTTP/2 connection: with TLS, or in cleartext with prior
- * knowledge (RFC 9113 section 3.3). Netty's codec handles the preface, settings and
- * acknowledgements.
+ * Performs a single request/response exchange on a new HTTP/2 connection, either over TLS or in
+ * cleartext with prior knowledge (RFC 9113 section 3.3). Netty's codec handles the preface,
+ * settings and acknowledgements.
  */
 abstract class Http2Exchange extends Http2ChannelDuplexHandler {
   private final CompletableFuture<CheckResult> result = new CompletableFuture<>();
@@ -41,7 +41,8 @@ abstract class Http2Exchange extends Http2ChannelDuplexHandler {
   }
 
   /**
-   * Completes with the open channel after a passing response. A GOAWAY frame closes the channel.
+   * Sends the request and, if the response is passing, completes with the still-open channel. The
+   * channel is closed if the server sends GOAWAY.
    */
   final CompletableFuture<Channel> keepAlive(
       ProbeRun run, HostAndPort target, Probe.@Nullable Tls tls) {
@@ -96,8 +97,8 @@ abstract class Http2Exchange extends Http2ChannelDuplexHandler {
   }
 
   /**
-   * Fails the exchange. The codec's own message is replaced, because it may quote the server's
-   * bytes.
+   * Fails the exchange. HTTP/2 codec errors are given a generic message, because the original may
+   * include data from the server.
    */
   @Override
   public final void exceptionCaught(ChannelHandlerContext context, Throwable cause) {

@@ -120,7 +120,7 @@ final class HttpProbe {
         reader);
   }
 
-  // The request.
+  // Request encoding.
 
   static FullHttpRequest message(HttpCheckRequest request) {
     URI uri = request.uri();
@@ -133,7 +133,8 @@ final class HttpProbe {
             Unpooled.wrappedBuffer(body));
     HttpHeaders headers = message.headers();
     headers.set("Host", request.hostHeader());
-    headers.set("User-Agent", "Consul Health Check"); // access log filters match this name
+    // Use Consul's user agent, because existing access log filters match on it.
+    headers.set("User-Agent", "Consul Health Check");
     headers.set("Accept", "text/plain, text/*, */*");
     int userEnd = uri.getAuthority().lastIndexOf('@');
     if (userEnd >= 0) {
@@ -153,13 +154,15 @@ final class HttpProbe {
   }
 
   /**
-   * Returns the request that follows a redirect (RFC 9110 section 15.4). The check's headers may
-   * hold credentials, so they are only sent to the same origin: scheme, host and port (RFC 6454).
+   * Builds the follow-up request for a redirect (RFC 9110 section 15.4). The check's headers may
+   * contain credentials, so they are only forwarded if the scheme, host and port are unchanged
+   * (same origin, RFC 6454).
    */
   private static HttpCheckRequest redirected(HttpCheckRequest from, int status, String header) {
     URI uri = from.uri();
     String location = new String(header.getBytes(ISO_8859_1), UTF_8);
-    // URI.resolve follows RFC 2396, which drops the last segment before a bare query
+    // Prepend the current path to a query-only location. URI.resolve follows RFC 2396 and would
+    // otherwise drop the last path segment.
     URI reference =
         HttpCheckRequest.parse(location.startsWith("?") ? path(uri) + location : location);
     URI to = (uri.getRawPath().isEmpty() ? uri.resolve("/") : uri).resolve(reference);
@@ -178,9 +181,12 @@ final class HttpProbe {
     return uri.getRawPath().isEmpty() ? "/" : uri.getRawPath();
   }
 
-  // The response.
+  // Response parsing.
 
-  /** Creates a decoder that accepts bare LFs, which shell scripts send (RFC 9112 section 2.2). */
+  /**
+   * Creates a decoder that accepts bare LF line endings (RFC 9112 section 2.2), as sent by servers
+   * written as shell scripts.
+   */
   private static HttpResponseDecoder decoder() {
     HttpDecoderConfig config =
         new HttpDecoderConfig()
@@ -189,7 +195,8 @@ final class HttpProbe {
     try {
       return new HttpResponseDecoder(config.setStrictLineParsing(false));
     } catch (NoSuchMethodError e) {
-      return new HttpResponseDecoder(config); // an older Netty, which is never strict
+      // Older Netty versions lack this option and always parse leniently.
+      return new HttpResponseDecoder(config);
     }
   }
 
@@ -252,8 +259,9 @@ final class HttpProbe {
       if (response.decoderResult().cause() instanceof TooLongFrameException) {
         throw ResponseLimit.exceeded("headers");
       }
-      // The decoder reports an invalid status line as a full response. Only that line has to be
-      // valid: malformed or unfinished headers do not make a service unhealthy.
+      // Netty's decoder signals an invalid status line by emitting a FullHttpResponse. We only
+      // require a valid status line, because malformed or truncated headers do not make a service
+      // unhealthy.
       if (response instanceof FullHttpResponse
           || !response.protocolVersion().text().startsWith("HTTP/1.")) {
         throw new IOException(NOT_HTTP);

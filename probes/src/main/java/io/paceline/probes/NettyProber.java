@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the probes of one registry on one event loop, which starts with the first probe. Probes do
- * not block a thread while they wait for their target. Thread-safe.
+ * Runs a registry's probes on a single, lazily started event loop. Probes do not block a thread
+ * while waiting for their target. Thread-safe.
  */
 public final class NettyProber implements Prober {
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
@@ -71,7 +71,9 @@ public final class NettyProber implements Prober {
   public synchronized CompletableFuture<CheckResult> run(Probe probe, Duration timeout) {
     try {
       return new ProbeRun(loop(), resolver, timeout).start(run -> execute(probe, run));
-    } catch (IllegalStateException e) { // closed, or no file descriptor is left for the selector
+      // Either the prober is closed, or the selector could not be opened because the process is out
+      // of file descriptors.
+    } catch (IllegalStateException e) {
       return CompletableFuture.failedFuture(e);
     }
   }
@@ -93,17 +95,19 @@ public final class NettyProber implements Prober {
       watches.incrementAndGet();
       end.whenComplete((how, cancelled) -> watches.decrementAndGet());
       return end;
-    } catch (IllegalStateException e) { // closed
+    } catch (IllegalStateException e) { // the prober is closed
       return CompletableFuture.completedFuture(WatchEnd.UNSUITABLE);
     }
   }
 
-  /** Returns how often a watch was not started because of the limit. */
+  /** Returns the number of watches that were refused because the watch limit was reached. */
   public long watchesRefused() {
     return watchesRefused.get();
   }
 
-  @SuppressWarnings("deprecation") // 4.2 prefers a group that 4.1 does not have (ADR 106)
+  // NioEventLoopGroup is deprecated in Netty 4.2, but its replacement does not exist in 4.1 (ADR
+  // 106).
+  @SuppressWarnings("deprecation")
   private EventLoop loop() {
     if (closed) {
       throw new IllegalStateException("the prober is closed");
@@ -131,8 +135,8 @@ public final class NettyProber implements Prober {
   }
 
   /**
-   * Closes the prober. No socket or thread is left when this method returns, unless the system's
-   * resolver hangs.
+   * Closes the prober. All sockets and threads are released by the time this method returns, unless
+   * the system resolver hangs.
    */
   @Override
   public synchronized void close() {

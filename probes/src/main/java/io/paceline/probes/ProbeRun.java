@@ -39,9 +39,9 @@ import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a probe. It opens the probe's channels, one at a time and only to addresses that
- * checks may reach. The last channel is closed when the run has a result or is cancelled. Confined
- * to the event loop, except for {@link #start}.
+ * A single execution of a probe. It keeps at most one channel open at a time and only connects to
+ * allowed addresses. The channel is closed when the run completes or is cancelled. Confined to the
+ * event loop, except for {@link #start}.
  */
 final class ProbeRun {
   /** An unpooled allocator, because a pool would retain megabytes for a few small messages. */
@@ -75,14 +75,14 @@ final class ProbeRun {
   }
 
   /**
-   * Returns the timeout of the whole run. The registry enforces it; probes derive shorter waits
-   * from it.
+   * Returns the overall timeout for this run. The registry enforces it; probes only use it to
+   * derive timeouts for individual steps.
    */
   int timeoutMillis() {
     return (int) Math.min(Math.max(1, timeout.toMillis()), Integer.MAX_VALUE);
   }
 
-  // Addresses.
+  // Address resolution.
 
   /** Resolves the target. This happens on every run, because its addresses may change. */
   CompletableFuture<List<InetAddress>> resolve(HostAndPort target) {
@@ -98,7 +98,8 @@ final class ProbeRun {
     requireRunning();
     Channel channel = factory.get();
     channel.config().setAllocator(ALLOCATOR);
-    loop.register(channel); // immediately, since this is the loop's thread
+    // Registration is synchronous, because we are already on the event loop.
+    loop.register(channel);
     current = channel;
     return channel;
   }
@@ -169,15 +170,16 @@ final class ProbeRun {
 
   private static CompletableFuture<Channel> handshake(Channel channel, SSLEngine engine) {
     SslHandler ssl = new SslHandler(engine);
-    ssl.setHandshakeTimeoutMillis(0); // the check's timeout applies
+    // Disable the handshake timeout and rely on the check's overall timeout.
+    ssl.setHandshakeTimeoutMillis(0);
     channel.pipeline().addLast(ssl);
     return toFuture(ssl.handshakeFuture())
         .exceptionallyCompose(e -> CompletableFuture.failedFuture(handshakeFailure(e)));
   }
 
   /**
-   * Replaces Netty's exceptions for a closed channel and for a response that is not TLS. The first
-   * has no message, and the second quotes the server's bytes.
+   * Translates two of Netty's handshake exceptions: {@code ClosedChannelException}, which has no
+   * message, and {@code NotSslRecordException}, whose message includes data from the server.
    */
   private static Throwable handshakeFailure(Throwable cause) {
     if (cause instanceof ClosedChannelException) {
@@ -218,7 +220,7 @@ final class ProbeRun {
     }
   }
 
-  // Failures.
+  // Error handling.
 
   private void requireRunning() {
     if (result.isDone()) {

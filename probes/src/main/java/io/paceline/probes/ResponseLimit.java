@@ -16,7 +16,9 @@ final class ResponseLimit extends ChannelInboundHandlerAdapter {
   private long bytes;
 
   /**
-   * @param what the parts of the response that the probe reads, such as {@code headers}
+   * Creates a handler that enforces the limit.
+   *
+   * @param what describes the data being read, such as {@code headers}, for the error message
    */
   ResponseLimit(String what) {
     this.what = what;
@@ -25,7 +27,8 @@ final class ResponseLimit extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     bytes += ((ByteBuf) message).readableBytes();
-    context.fireChannelRead(message); // first, since these bytes may complete the response
+    // Forward the bytes before checking the limit, because they may complete the response.
+    context.fireChannelRead(message);
     if (bytes > BYTES_MAX) {
       context.fireExceptionCaught(exceeded(what));
     }

@@ -18,21 +18,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Resolves check targets and rejects hosts that checks may not reach. It uses the JVM's resolver,
- * so a check sees the same addresses as the application. Lookups block, so each name gets its own
- * thread and cannot delay other names. Probes of the same name share one lookup. Called on the
- * event loop.
+ * Resolves check targets and rejects disallowed hosts. It uses the JVM's resolver, so checks see
+ * the same addresses as the application. Because lookups block, each name is resolved on its own
+ * thread, so that a slow lookup cannot delay the others. Concurrent probes of the same name share
+ * one lookup. Called on the event loop.
  */
 final class TargetResolver {
-  /** {@link InetAddress#getAllByName}, which does not block for an IP address. */
+  /**
+   * Looks up a host like {@link InetAddress#getAllByName}. Must not block if the host is an IP
+   * literal.
+   */
   @FunctionalInterface
   interface Lookup {
     InetAddress[] addresses(String host) throws UnknownHostException;
   }
 
   /**
-   * The limit on concurrent lookups. HTTP API clients choose the names, and each hung lookup ties
-   * up a thread.
+   * The maximum number of concurrent lookups. A limit is needed because HTTP API clients can submit
+   * arbitrary names, and each hung lookup ties up a thread.
    */
   static final int THREADS_MAX = 1_024;
 
@@ -55,7 +58,10 @@ final class TargetResolver {
             0, THREADS_MAX, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
   }
 
-  /** Resolves a target, completing on any thread. Fails fast if the thread limit is reached. */
+  /**
+   * Resolves a target. The future may complete on any thread, and fails immediately if the thread
+   * limit has been reached.
+   */
   CompletableFuture<List<InetAddress>> resolve(HostAndPort target) {
     String host = target.host();
     CompletableFuture<List<InetAddress>> addresses = new CompletableFuture<>();
@@ -69,7 +75,8 @@ final class TargetResolver {
     }
     try {
       workers.execute(() -> lookUp(host, addresses));
-    } catch (RejectedExecutionException | OutOfMemoryError e) { // or the system has no thread left
+      // An OutOfMemoryError here means that the OS could not create another thread.
+    } catch (RejectedExecutionException | OutOfMemoryError e) {
       pending.remove(host);
       addresses.completeExceptionally(
           new IOException("could not resolve " + host + ": too many lookups are hanging", e));
@@ -84,7 +91,8 @@ final class TargetResolver {
         throw new IOException(host + " is not an address that checks may reach");
       }
       addresses.complete(found);
-    } catch (UnknownHostException e) { // a cached failure's message is just the name
+      // Add our own message, because for a cached failure the JDK's message is just the host name.
+    } catch (UnknownHostException e) {
       addresses.completeExceptionally(new IOException("could not resolve " + host, e));
     } catch (IOException | RuntimeException | Error e) {
       addresses.completeExceptionally(e);

@@ -19,7 +19,10 @@ import java.util.concurrent.TimeUnit;
  * a response or a timeout.
  */
 final class UdpProbe extends SimpleChannelInboundHandler<Object> {
-  /** The longest wait for an ICMP error, which takes only one round trip to arrive. */
+  /**
+   * The maximum time to wait for an ICMP error. It can be short, because the error arrives within
+   * one round trip.
+   */
   private static final int WAIT_MILLIS_MAX = 1_000;
 
   private final HostAndPort target;
@@ -43,8 +46,8 @@ final class UdpProbe extends SimpleChannelInboundHandler<Object> {
   }
 
   /**
-   * Connects the channel so that it receives ICMP errors, and sends one byte, because the JDK drops
-   * empty datagrams.
+   * Connects the channel and sends one byte. The channel must be connected to receive ICMP errors,
+   * and the byte is needed because the JDK drops empty datagrams.
    */
   private CompletableFuture<Channel> send(Channel channel, InetAddress address) {
     channel.pipeline().addLast(this);

@@ -62,11 +62,11 @@ public enum CallOutcome {
   }
 
   /**
-   * Returns the outcome of a call that failed with this exception. It is {@link #CONNECT_FAILURE}
-   * if the exception says that no connection was made: a {@link ConnectException}, a {@link
-   * NoRouteToHostException}, an {@link UnknownHostException}, a failed TLS handshake, or the
-   * connect timeout of a socket or of the JDK's HTTP client. Otherwise the request may have been
-   * sent, and the outcome is {@link #NO_RESPONSE}. The exception's causes are ignored.
+   * Returns the outcome of a call that failed with the given exception. The result is {@link
+   * #CONNECT_FAILURE} if the exception indicates that no connection was made: a {@link
+   * ConnectException}, a {@link NoRouteToHostException}, an {@link UnknownHostException}, a failed
+   * TLS handshake, or a connect timeout from a socket or the JDK HTTP client. Otherwise the request
+   * may have been sent, and the result is {@link #NO_RESPONSE}. The cause chain is not examined.
    */
   public static CallOutcome ofFailure(IOException failure) {
     boolean couldNotConnect =

@@ -4,12 +4,12 @@ import io.paceline.catalog.ServiceEntry;
 import java.time.Duration;
 
 /**
- * Receives the events of a {@link ServiceChooser}: ejections, retries, and retries that the budget
- * did not allow. Add one with {@link ServiceChooser.Builder#listener}. One listener may serve many
- * choosers; the instance identifies the service.
+ * Receives events from a {@link ServiceChooser}: ejections, retries, and retries rejected by the
+ * retry budget. Register a listener with {@link ServiceChooser.Builder#listener}. Choosers may
+ * share a listener; use the instance argument to tell services apart.
  *
- * <p>The methods run on the thread that reports the call, which may be an event loop. So they must
- * be thread-safe, and must not block. An exception is logged, and does not affect the call.
+ * <p>Implementations must be thread-safe and must not block, because they run on the thread that
+ * reports the call, which may be an event loop. Exceptions are logged and do not affect the call.
  */
 public interface ChooserListener {
   /**
@@ -23,15 +23,15 @@ public interface ChooserListener {
   /**
    * Called when a call that could not connect is retried on another instance.
    *
-   * @param failed the instance that the call could not reach
-   * @param next the instance of the next attempt
+   * @param failed the instance that could not be reached
+   * @param next the instance to try next
    */
   default void onRetry(ServiceEntry failed, ServiceEntry next) {}
 
   /**
-   * Called when a call fails without a retry, because the service's retry budget is used up.
+   * Called when a failed call is not retried because the service's retry budget is exhausted.
    *
-   * @param failed the instance that the call could not reach
+   * @param failed the instance that could not be reached
    */
   default void onRetryBudgetExhausted(ServiceEntry failed) {}
 }

@@ -9,16 +9,17 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * Counts the events of choosers in a Micrometer registry. Add it to each chooser with {@link
- * ServiceChooser.Builder#listener}. It is the only class of this module that needs Micrometer,
- * which is an optional dependency. Thread-safe.
+ * Counts chooser events in a Micrometer registry. Add it to each chooser with {@link
+ * ServiceChooser.Builder#listener}. This is the only class in the module that requires the optional
+ * Micrometer dependency. Thread-safe.
  *
  * <p>The counters are {@code paceline.chooser.ejections}, {@code paceline.chooser.retries} and
- * {@code paceline.chooser.retries.rejected}. Each has a {@code service} tag, and appears with its
- * first event. Ejections also have a {@code cause} tag, which is a {@link CallOutcome} in lower
- * case.
+ * {@code paceline.chooser.retries.rejected}. Each has a {@code service} tag and is registered on
+ * first use. The ejection counter also has a {@code cause} tag containing the lowercase {@link
+ * CallOutcome}.
  */
-@SuppressWarnings("exports") // Micrometer is optional, so users of this module need not read it.
+// Micrometer is optional, so this module doesn't require it transitively.
+@SuppressWarnings("exports")
 public final class ChooserMeters implements ChooserListener {
   private final MeterRegistry registry;
 

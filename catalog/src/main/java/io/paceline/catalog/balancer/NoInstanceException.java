@@ -6,7 +6,7 @@ import java.net.ConnectException;
 public final class NoInstanceException extends ConnectException {
   private static final long serialVersionUID = 1;
 
-  /** Why there was no instance. */
+  /** The reason that no instance was available. */
   public enum Reason {
     /** The catalog is not current, so an instance may exist. */
     UNKNOWN,
@@ -24,7 +24,7 @@ public final class NoInstanceException extends ConnectException {
     this.reason = reason;
   }
 
-  /** Returns why there was no instance. */
+  /** Returns the reason that no instance was available. */
   public Reason reason() {
     return reason;
   }

@@ -46,10 +46,9 @@ public final class Routing {
   }
 
   /**
-   * Sends all calls with this key to the same instance, regardless of the chooser's strategy. This
-   * is rendezvous hashing: callers that choose among the same instances map a key to the same
-   * instance. If an instance is ejected or removed, only its own keys move. An empty string means
-   * no key.
+   * Sends all calls with this key to the same instance, regardless of the chooser's strategy. Uses
+   * rendezvous hashing, so callers with the same set of instances agree on the mapping. If an
+   * instance is ejected or removed, only its keys are remapped. An empty string means no key.
    */
   public static Routing key(String key) {
     return new Routing(requireNonNull(key, "key"), null, null);
@@ -77,8 +76,8 @@ public final class Routing {
   }
 
   /**
-   * Returns the combination of both routings. An instance must match the filters of both. If both
-   * have a key, the argument's key is used.
+   * Combines this routing with {@code other}. An instance must match the filters from both. If both
+   * have a key, the key from {@code other} wins.
    */
   public Routing and(Routing other) {
     return new Routing(
@@ -107,7 +106,8 @@ public final class Routing {
     return Optional.ofNullable(preferred);
   }
 
-  // Safe, since predicates only consume; a wrapper would break equals().
+  // The cast is safe because Predicate is contravariant. Wrapping the filter instead would break
+  // equals().
   @SuppressWarnings("unchecked")
   private static Predicate<ServiceEntry> narrow(Predicate<? super ServiceEntry> filter) {
     return (Predicate<ServiceEntry>) requireNonNull(filter, "filter");

@@ -67,15 +67,15 @@ public final class ServiceChooser {
   }
 
   /**
-   * Sends one request to an instance, and waits for the response.
+   * Sends one request to an instance and waits for the response.
    *
-   * @param <T> the type of the response
+   * @param <T> the response type
    */
   @FunctionalInterface
   public interface Call<T extends @Nullable Object> {
     /**
-     * Sends the request. An {@link IOException} counts against the instance, unless it is the
-     * connect failure of a nested call through Paceline.
+     * Sends the request. An {@link IOException} counts against the instance, unless it was thrown
+     * because a nested Paceline call failed to connect.
      */
     T send(ServiceEntry instance) throws IOException, InterruptedException;
   }
@@ -107,18 +107,20 @@ public final class ServiceChooser {
   }
 
   /**
-   * Makes a call to a chosen instance on this thread, and returns its response. If the call fails
-   * with an {@link IOException}, the instance is ejected. The function runs at most once, unless
-   * this is an {@link #idempotent} view. An interrupt or an unchecked exception ejects nothing.
+   * Chooses an instance, calls it on the current thread, and returns the response. If the call
+   * throws an {@link IOException}, the instance is ejected; interrupts and unchecked exceptions
+   * never cause an ejection. The function runs at most once, unless this is an {@link #idempotent}
+   * view.
    *
-   * <p>The client owns its connections and timeouts. Give it a connect timeout, because a request
-   * to an unreachable host blocks until that timeout expires.
+   * <p>Your client manages its own connections and timeouts. Give it a connect timeout, because a
+   * request to an unreachable host blocks until that timeout expires.
    *
    * <p>If no instance is available, this method first {@linkplain ServiceCatalog#load waits for the
-   * catalog} for up to 15 s. It sets no other time limit, so give the call a timeout.
+   * catalog} for up to 15 seconds. It imposes no other time limit, so the call should have its own
+   * timeout.
    *
    * @throws NoInstanceException if no instance is eligible
-   * @throws IOException the failure of the last attempt
+   * @throws IOException if the last attempt fails
    * @throws IllegalStateException if the catalog is closed
    */
   public <T extends @Nullable Object> T call(Call<T> call)
@@ -127,9 +129,9 @@ public final class ServiceChooser {
   }
 
   /**
-   * Like {@link #call(Call)}, for a protocol in which a response can be a server error.
+   * Like {@link #call(Call)}, for protocols that report server errors in the response.
    *
-   * @param outcome classifies a response, for example by {@link CallOutcome#ofHttpStatus}. The
+   * @param outcome classifies a response, for example using {@link CallOutcome#ofHttpStatus}. The
    *     response is returned regardless of its outcome
    */
   public <T extends @Nullable Object> T call(Call<T> call, Function<? super T, CallOutcome> outcome)
@@ -145,13 +147,13 @@ public final class ServiceChooser {
   }
 
   /**
-   * Like {@link #call(Routing, Call, Function)}, for an asynchronous client. It never blocks.
+   * The non-blocking version of {@link #call(Routing, Call, Function)}, for asynchronous clients.
    *
-   * @param call starts one request, under the rules of {@link Call#send}. It may run on any thread,
-   *     and must not block. If its stage fails with an {@link IOException} or a {@link
-   *     TimeoutException}, the instance is ejected
-   * @return the response, or the failure of the last attempt. Canceling the future prevents further
-   *     attempts, but does not abort a request
+   * @param call starts one request, following the contract of {@link Call#send}. It may run on any
+   *     thread and must not block. If the returned stage fails with an {@link IOException} or a
+   *     {@link TimeoutException}, the instance is ejected
+   * @return a future that completes with the response or the last attempt's failure. Canceling it
+   *     prevents further attempts but does not abort an in-flight request
    */
   public <T extends @Nullable Object> CompletableFuture<T> callAsync(
       Routing routing,
@@ -161,8 +163,8 @@ public final class ServiceChooser {
   }
 
   /**
-   * Chooses an instance, or returns empty if none is eligible or known. The chooser does not learn
-   * how a request to that instance ends, so prefer {@link #call}.
+   * Chooses an instance, or returns empty if none is eligible or known. Prefer {@link #call}, which
+   * also reports the request's outcome to the chooser.
    *
    * @throws IllegalStateException if the catalog is closed
    */
@@ -189,7 +191,7 @@ public final class ServiceChooser {
   }
 
   /**
-   * Returns the instances that this chooser currently chooses among, with their freshness.
+   * Returns this chooser's current candidate instances and their freshness.
    *
    * @throws IllegalStateException if the catalog is closed
    */
@@ -245,10 +247,10 @@ public final class ServiceChooser {
     }
 
     /**
-     * Limits this caller to {@code count} near instances and {@code count} far ones, which bounds
-     * the number of connections between many callers and many instances. A rendezvous hash of the
-     * {@linkplain #caller caller's name} selects the instances. The limit must be at least 1.
-     * Default: no limit.
+     * Limits this caller to {@code count} near instances and {@code count} far ones. Use this to
+     * bound the number of connections in a large deployment. The subset is chosen by rendezvous
+     * hashing on the {@linkplain #caller caller's name}. The limit must be at least 1. Default: no
+     * limit.
      */
     public Builder subsetMax(int count) {
       policy.subsetMax(count);
@@ -265,13 +267,13 @@ public final class ServiceChooser {
     }
 
     /**
-     * Sets which responses count as errors, by their HTTP status code. The default is {@link
-     * CallOutcome#ofHttpStatus}. The setting applies to the calls of all adapters. The status of a
-     * gRPC call is first mapped to its HTTP status code, as {@code google.rpc.Code} defines.
+     * Sets which HTTP status codes count as errors. The default is {@link
+     * CallOutcome#ofHttpStatus}. This setting applies to all adapters; gRPC statuses are first
+     * mapped to HTTP status codes as specified by {@code google.rpc.Code}.
      *
-     * @param value returns {@link CallOutcome#SUCCESS}, {@link CallOutcome#CLIENT_ERROR} or {@link
-     *     CallOutcome#SERVER_ERROR}. Any other outcome counts as a server error, so that a call
-     *     with a response is never retried
+     * @param value maps a status code to {@link CallOutcome#SUCCESS}, {@link
+     *     CallOutcome#CLIENT_ERROR} or {@link CallOutcome#SERVER_ERROR}. Any other outcome is
+     *     treated as a server error, so a call that received a response is never retried
      */
     public Builder httpOutcomes(IntFunction<CallOutcome> value) {
       httpOutcomes = requireNonNull(value, "httpOutcomes");
@@ -279,9 +281,9 @@ public final class ServiceChooser {
     }
 
     /**
-     * Sets whether an instance that fails is ejected; true by default. Without ejection, calls that
-     * were never sent are still retried, and {@link Strategy#LEAST_LOADED} still prefers the
-     * instances that work. But failures no longer move calls out of a preferred zone or subset.
+     * Sets whether failing instances are ejected; true by default. With ejection disabled, unsent
+     * calls are still retried and {@link Strategy#LEAST_LOADED} still prefers instances whose calls
+     * succeed, but failures no longer shift traffic away from a preferred zone or subset.
      */
     public Builder ejection(boolean value) {
       ejection = value;
@@ -297,8 +299,8 @@ public final class ServiceChooser {
     }
 
     /**
-     * Sets the caller's name, which determines its subset of a large service. Default: the name of
-     * the member that the catalog belongs to, if there is one.
+     * Sets the caller's name, which determines the subset of instances it uses in a large service.
+     * Default: the name of the member that owns the catalog, if any.
      */
     public Builder caller(String value) {
       caller = requireNonNull(value, "caller");
@@ -306,8 +308,8 @@ public final class ServiceChooser {
     }
 
     /**
-     * Prefers the instances in this zone: they get all calls while enough of them are eligible. By
-     * default, or if the string is empty, no zone is preferred.
+     * Sets the preferred zone. Its instances receive all calls as long as enough of them are
+     * eligible. By default, or if the string is empty, no zone is preferred.
      */
     public Builder zone(String value) {
       zone = requireNonNull(value, "zone");
@@ -315,8 +317,8 @@ public final class ServiceChooser {
     }
 
     /**
-     * Prefers the instances whose estimated round trip is within 5 ms of the shortest. Only the
-     * catalog of a gossip member has such estimates. Default: false.
+     * Sets whether to prefer instances whose estimated round-trip time is within 5 ms of the
+     * lowest. Estimates are available only on gossip members. Default: false.
      */
     public Builder near(boolean on) {
       near = on;
@@ -324,9 +326,9 @@ public final class ServiceChooser {
     }
 
     /**
-     * Sets the clock for drains, warm-ups, ejections and the durations of calls, so that a test can
-     * control the time. By default, the chooser uses the system's clock, and measures durations
-     * with {@link System#nanoTime}.
+     * Sets the clock used for drains, warm-ups, ejections and call durations, so that tests can
+     * control time. By default, the chooser uses the system clock and measures durations with
+     * {@link System#nanoTime}.
      */
     public Builder clock(InstantSource value) {
       clock = requireNonNull(value, "clock");
@@ -338,7 +340,7 @@ public final class ServiceChooser {
      * Builds the chooser; later changes to this builder do not affect the chooser.
      *
      * @throws IllegalArgumentException if both {@link #zone} and {@link #near} are set, or the
-     *     subset is empty
+     *     subset limit is less than 1
      */
     public ServiceChooser build() {
       Arguments.require(zone.isEmpty() || !near, "zone", zone, "not be combined with near");

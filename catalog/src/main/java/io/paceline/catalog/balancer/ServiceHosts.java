@@ -44,11 +44,11 @@ public final class ServiceHosts {
   }
 
   /**
-   * Returns a copy in which {@code NAME.domain} stands for the service {@code NAME}, which may have
-   * dots itself. Hosts in this domain are no longer looked up in DNS.
+   * Returns a copy that maps {@code NAME.domain} to the service {@code NAME}. The service name may
+   * itself contain dots. Hosts in this domain are no longer looked up in DNS.
    *
    * @param domain a domain name, such as {@code svc.example.com}
-   * @throws IllegalArgumentException if the domain is not a host name
+   * @throws IllegalArgumentException if the domain is not a valid host name
    */
   public ServiceHosts withDomain(String domain) {
     String[] longestFirst =
@@ -59,12 +59,11 @@ public final class ServiceHosts {
   }
 
   /**
-   * Returns a copy in which this host stands for the service. Use it if the name in the certificate
-   * differs from the service name, or if the service name is not valid in a URL. An alias takes
-   * precedence over a domain.
+   * Returns a copy that maps {@code host} to {@code service}. Use this if the name in the
+   * certificate differs from the service name, or if the service name is not valid in a URL.
+   * Aliases take precedence over domains.
    *
-   * @throws IllegalArgumentException if the host is not a host name, or the service's name is
-   *     invalid
+   * @throws IllegalArgumentException if the host name or service name is invalid
    */
   public ServiceHosts withAlias(String host, String service) {
     Map<String, String> more = new HashMap<>(aliases);

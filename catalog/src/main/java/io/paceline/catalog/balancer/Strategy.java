@@ -6,14 +6,16 @@ package io.paceline.catalog.balancer;
  */
 public enum Strategy {
   /**
-   * Round robin that skips an instance when a better one is available. An instance is worse if it
-   * has more outstanding calls, if it has stopped responding, or if it is significantly slower or
-   * has significantly more errors than the others. Without such evidence, or while all instances
-   * are overloaded, this is {@link #ROUND_ROBIN}.
+   * Round robin that skips an instance when a better one is available. An instance is considered
+   * worse if it has more outstanding calls, has stopped responding, or has significantly higher
+   * latency or more errors than the others. If no instance stands out, or all are overloaded, this
+   * behaves like {@link #ROUND_ROBIN}.
    */
   LEAST_LOADED,
 
-  /** A weighted round robin. In any sequence of choices, each instance stays close to its share. */
+  /**
+   * Weighted round robin. Over any sequence of calls, each instance receives close to its share.
+   */
   ROUND_ROBIN,
 
   /** Weighted random selection, which works best for callers that make few calls. */

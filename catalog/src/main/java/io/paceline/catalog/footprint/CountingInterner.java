@@ -53,7 +53,7 @@ final class CountingInterner<T> {
   }
 
   /** Interns a value and returns the result, which the caller must {@link #release} later. */
-  @SuppressWarnings("unchecked") // the table holds only values
+  @SuppressWarnings("unchecked") // the table holds only instances of T
   T acquire(T value) {
     long hash = hash(value);
     int first = bucket(hash);
@@ -74,7 +74,7 @@ final class CountingInterner<T> {
   }
 
   /** Releases one reference to an object returned by {@link #acquire}. */
-  // Only the interned object counts as a saving, not an equal copy.
+  // Compares by identity, because an equal copy is not shared and saves no memory.
   @SuppressWarnings("ReferenceEquality")
   void release(T value) {
     int first = bucket(hash(value));
@@ -91,7 +91,7 @@ final class CountingInterner<T> {
     releaseParts.accept(value);
   }
 
-  /** Returns the bytes saved by deduplication, minus the table's own growth. */
+  /** Returns the bytes saved by deduplication, minus the memory spent on growing the table. */
   long savedBytes() {
     return savedBytes - SLOT_BYTES * (values.length - BUCKET_SLOTS);
   }

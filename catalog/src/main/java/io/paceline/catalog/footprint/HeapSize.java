@@ -19,7 +19,10 @@ public final class HeapSize {
   /** The overhead of a map entry and its two strings, excluding their characters. */
   public static final int PAIR = 168;
 
-  /** The heap size of a DNS connection with a small query. Its backlog is charged separately. */
+  /**
+   * The heap size of a DNS connection handling a small query. Its backlog is accounted for
+   * separately.
+   */
   public static final int DNS_CONNECTION = 7_680;
 
   /** The overhead of a string: the object itself, plus its array header and padding. */
@@ -59,7 +62,7 @@ public final class HeapSize {
     return bytes;
   }
 
-  /** Estimates the heap size of a node that a catalog shows. */
+  /** Estimates the heap size of a node in a catalog. */
   public static long of(NodeEntry node) {
     long texts = of(node.name()) + of(node.address()) + of(node.datacenter()) + of(node.id());
     return NODE + texts + of(node.meta()) + of(node.taggedAddresses()) + of(node.checks());
@@ -115,7 +118,7 @@ public final class HeapSize {
     return bytes;
   }
 
-  /** Returns the heap that a catalog needs for a service, apart from its instances. */
+  /** Estimates the heap size of a service in a catalog, excluding its instances. */
   static long ofService(String name) {
     return SERVICE + of(name);
   }
@@ -125,8 +128,8 @@ public final class HeapSize {
   }
 
   /**
-   * Returns the heap size of a string's characters. One character beyond Latin-1 makes the JVM
-   * store every character in two bytes.
+   * Returns the heap size of a string's characters. If any character is outside Latin-1, the JVM
+   * uses two bytes per character for the whole string.
    */
   private static long characters(String text) {
     for (int i = 0; i < text.length(); i++) {

@@ -10,9 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Lets instances share what they have in common: the service's name, the zone, tags, attributes,
- * meta pairs and checks. The instances remain ordinary objects, so reading them costs nothing
- * extra. Not thread-safe.
+ * Deduplicates service names, zones, tags, attributes, metadata pairs and checks across instances.
+ * The instances remain ordinary objects, so there is no overhead on reads. Not thread-safe.
  */
 public final class SharedParts {
   private final CountingInterner<String> texts = new CountingInterner<>(HeapSize::of);
@@ -31,7 +30,10 @@ public final class SharedParts {
           list -> List.copyOf(list.stream().map(this::acquireTexts).toList()),
           list -> list.forEach(this::releaseTexts));
 
-  /** Returns an equal instance, which the caller must {@link #release} later. */
+  /**
+   * Returns a copy of the instance with its fields interned. The caller must {@link #release} it
+   * later.
+   */
   public ServiceInstance acquire(ServiceInstance instance) {
     return instance.toBuilder()
         .service(services.acquire(instance.service()))
@@ -44,7 +46,8 @@ public final class SharedParts {
   }
 
   /**
-   * Returns an equal entry that also shares its node. The caller must {@link #release} it later.
+   * Returns a copy of the entry with its node and instance fields interned. The caller must {@link
+   * #release} it later.
    */
   public ServiceEntry acquire(ServiceEntry entry) {
     NodeEntry node = nodes.acquire(entry.node());

@@ -14,17 +14,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 
 /**
- * Tracks callers that are waiting for a service to load. A caller is released when no source has a
- * response pending, or at its deadline. Thread-safe.
+ * Tracks callers that are waiting for a service to load. A caller is released once no source is
+ * still loading the service, or when its timeout expires. Thread-safe.
  */
 final class AnswerWaits {
   /**
-   * Limits the number of waiters, because DNS clients can query arbitrary names. Over the limit,
-   * queries return unknown immediately.
+   * Caps the number of waiters, because DNS clients can query arbitrary names. Once the cap is
+   * reached, queries report the service as unknown instead of waiting.
    */
   static final int MAX_WAITS = 32_768;
 
-  /** What a caller waits for: one service, or the whole catalog if the service is empty. */
+  /** Identifies the data being waited for. An empty {@code service} means the whole catalog. */
   private record Key(Optional<String> service, Scope scope) {}
 
   private record Wait(Key key, CompletableFuture<Void> ended) {}
@@ -33,8 +33,8 @@ final class AnswerWaits {
   private final Set<Wait> waits = ConcurrentHashMap.newKeySet();
 
   /**
-   * Rechecks the waiting callers. It runs on a shared thread, because many waits must not delay the
-   * thread of a source.
+   * Rechecks the waiters. Runs on a shared thread so that a large number of waiters cannot stall a
+   * source's thread.
    */
   private final CoalescedTask recheck =
       new CoalescedTask("the wait for a service", this::endAnswered, SharedThreads.EXECUTOR);
@@ -43,7 +43,10 @@ final class AnswerWaits {
     this.isPending = isPending;
   }
 
-  /** Returns a future for one caller. Canceling or completing it ends only this wait. */
+  /**
+   * Returns a future that completes when loading finishes or times out. Canceling or completing it
+   * does not affect other waiters.
+   */
   CompletableFuture<Void> await(Optional<String> service, Scope scope, Duration timeout) {
     if (timeout.compareTo(Duration.ZERO) <= 0 || waits.size() >= MAX_WAITS) {
       return Futures.DONE;

@@ -30,18 +30,18 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Paceline's implementation of {@link ServiceCatalog}. It joins a {@link CatalogSource} for the
- * local datacenter with the {@link RemoteCatalogs} of the linked datacenters. It also implements
- * watches, and lets callers wait for a service to load.
+ * Paceline's implementation of {@link ServiceCatalog}. It combines the local datacenter's {@link
+ * CatalogSource} with {@link RemoteCatalogs} for linked datacenters. It also implements watches and
+ * lets callers wait for a service to load.
  *
- * <p>Consul and linked datacenters send a service only on demand, and there are two kinds of
- * demand. {@link #load(String, Scope)} and the lookups request a service until the service becomes
- * idle. {@link #retain} and the watches request it until their subscription is closed.
+ * <p>Services from Consul and linked datacenters are loaded on demand, in one of two ways. {@link
+ * #load(String, Scope)} and lookups keep a service loaded until it becomes idle. {@link #retain}
+ * and watches keep it loaded until the subscription is closed.
  *
- * <p>The DNS and HTTP servers answer from snapshots, and request only what each query needs.
+ * <p>The DNS and HTTP servers answer from snapshots and load only the data needed for each query.
  *
- * <p>Thread-safe; no method blocks. It has no thread of its own: the thread that changes a source
- * also wakes the watches.
+ * <p>Thread-safe and non-blocking. This class starts no threads; watches are triggered by the
+ * thread that updates a source.
  */
 public class CatalogFront implements ServiceCatalog, AutoCloseable {
   /**
@@ -67,7 +67,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
     this(source, RemoteCatalogs.NONE, new HeapBudget());
   }
 
-  @SuppressWarnings("this-escape") // the waits call back only after a load
+  @SuppressWarnings("this-escape") // AnswerWaits does not call back until a load is requested
   private CatalogFront(CatalogSource source, RemoteCatalogs remotes, HeapBudget heap) {
     this.heap = heap;
     this.source = source;
@@ -88,8 +88,8 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   }
 
   /**
-   * Returns the catalog of a member. The servers that read the catalog share the member's {@link
-   * #heap}.
+   * Returns a catalog for a cluster member. Servers backed by this catalog share the member's
+   * {@link #heap} budget.
    */
   public static CatalogFront open(CatalogSource source, RemoteCatalogs remotes, HeapBudget heap) {
     CatalogFront front = new CatalogFront(source, remotes, heap);
@@ -99,7 +99,8 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
 
   /** Subscribes to the sources. Call this once the catalog is fully constructed. */
   protected final void subscribe() {
-    // An Error from an application's executor must not stop the thread of a source.
+    // Wrap the callback so that an Error thrown by an application's executor cannot kill a source's
+    // thread.
     Runnable onChange = LoggedTask.of(this::onChange);
     closedWithThis.add(source.subscribe(new SourceListener(onChange, this::delivered)));
     closedWithThis.add(remotes.subscribe(onChange));
@@ -126,7 +127,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
     return derived;
   }
 
-  /** Returns the heap budget that this catalog shares with the servers that read it. */
+  /** Returns the heap budget shared by this catalog and the servers backed by it. */
   public HeapBudget heap() {
     return heap;
   }
@@ -141,17 +142,17 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
     caller = new LocalCaller(name, roundTrips);
   }
 
-  /** Returns the source of the local datacenter. */
+  /** Returns the catalog source for the local datacenter. */
   public CatalogSource source() {
     return source;
   }
 
   /**
-   * Delays drain acknowledgements until downstream clients, such as HTTP watchers, have received
-   * the change too.
+   * Delays drain acknowledgements until downstream clients, such as HTTP watchers, have also
+   * received the change.
    *
-   * @param received is called when the listeners have returned. The future that it returns
-   *     completes when those clients have the changes, or after a short time, and never fails
+   * @param received called after the listeners have returned. Its future must complete once the
+   *     clients have received the changes or a short timeout expires, and must never fail
    */
   public void addReceiver(Supplier<CompletableFuture<Void>> received) {
     receivers.add(received);
@@ -191,8 +192,8 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   }
 
   /**
-   * Loads a service, waiting no longer than the timeout. If the timeout is zero, this method only
-   * requests the service.
+   * Loads a service, waiting no longer than the timeout. A zero timeout starts the load without
+   * waiting for it.
    */
   public CompletableFuture<Void> load(String service, Scope scope, Duration timeout) {
     requireOpen();
@@ -201,7 +202,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
         : Futures.DONE;
   }
 
-  /** Loads all services and nodes of the given datacenters. */
+  /** Loads all services and nodes from the given datacenters. */
   public CompletableFuture<Void> loadAll(Scope scope) {
     return loadAll(scope, DEFAULT_DEADLINE);
   }
@@ -213,8 +214,8 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   }
 
   /**
-   * Requests a service, and returns whether an answer is pending. Each source in the scope gets the
-   * request, even if another source's answer is already pending.
+   * Requests a service from every source in the scope, without short-circuiting. Returns whether
+   * any response is pending.
    */
   private boolean request(String service, Scope scope) {
     boolean linked = scope != Scope.LOCAL && remotes.request(service);
@@ -229,8 +230,8 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   }
 
   /**
-   * Returns whether the member is still joining, and so does not know whether its cluster has
-   * gateways.
+   * Returns whether the member is still joining. Until it has joined, it cannot know whether the
+   * cluster has gateways.
    */
   private boolean isJoining() {
     return Cause.LOADING.explains(source.snapshot().sourceFreshness());
@@ -280,7 +281,7 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   }
 
   /**
-   * Requests a service from all datacenters, and returns the present snapshot without waiting.
+   * Requests a service from all datacenters and returns the current snapshot without waiting.
    *
    * @throws IllegalStateException if the catalog is closed
    */
@@ -291,8 +292,8 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   }
 
   /**
-   * Throws if the catalog is closed, because it would otherwise return its last instances
-   * indefinitely.
+   * Throws if the catalog is closed. Without this check, a closed catalog would serve stale
+   * instances forever.
    */
   private void requireOpen() {
     if (closed) {
@@ -323,14 +324,17 @@ public class CatalogFront implements ServiceCatalog, AutoCloseable {
   }
 
   /**
-   * Watches the snapshots as {@link #watchAll(Consumer, Executor)} does, but loads nothing. The
-   * snapshots may contain only the services that other calls have requested.
+   * Like {@link #watchAll(Consumer, Executor)}, but does not load any services. Snapshots may omit
+   * services that have not been requested elsewhere.
    */
   public Subscription watchLoaded(Consumer<? super CatalogSnapshot> listener, Executor executor) {
     return watches.watchAll(listener, new ListenerExecutor(executor));
   }
 
-  /** Closes the watches and the source, and ends all waits. The last snapshot can still be read. */
+  /**
+   * Closes the watches and the source, and releases all waiting callers. The last snapshot remains
+   * readable.
+   */
   @Override
   public void close() {
     closed = true;

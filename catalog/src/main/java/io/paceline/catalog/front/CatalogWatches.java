@@ -24,15 +24,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements the watches of a {@link ServiceCatalog}. After each change of the catalog, each watch
- * delivers the differences to its listener.
+ * Implements {@link ServiceCatalog} watches. When the catalog changes, each watch notifies its
+ * listener of the differences.
  *
- * <p>Events are never queued. A watch stores the last view that it delivered. When it runs on the
- * listener's executor, it compares that view with the newest one. A slow listener therefore
- * receives fewer, coalesced events, and a blocked listener costs only one object.
+ * <p>Events are never queued. Instead, a watch remembers the last view it delivered and diffs it
+ * against the latest view on the listener's executor. A slow listener therefore receives fewer,
+ * coalesced events, and a blocked listener retains only one view.
  *
- * <p>Thread-safe. {@link #onChange} looks up one view per watch, and runs no listener unless its
- * executor is direct.
+ * <p>Thread-safe. {@link #onChange} looks up one view per watch. It does not run listeners on the
+ * calling thread unless they use a direct executor.
  */
 @SuppressWarnings("ReferenceEquality") // snapshots and views are replaced only when they change
 final class CatalogWatches {
@@ -51,10 +51,11 @@ final class CatalogWatches {
   }
 
   /** Implements {@link ServiceCatalog#ready}. */
-  @SuppressWarnings("CollectionUndefinedEquality") // each call has its own future
+  @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
   CompletableFuture<Void> ready() {
     CompletableFuture<Void> ready = new CompletableFuture<>();
-    // Added before the checks, so that a concurrent change or close sees it.
+    // Register the future before checking the state, so that a concurrent change or close cannot
+    // miss it.
     awaitingReady.add(ready);
     var unused = ready.whenComplete((done, failure) -> awaitingReady.remove(ready));
     if (isReady(catalog.get())) {
@@ -80,9 +81,8 @@ final class CatalogWatches {
   }
 
   /**
-   * Reads the catalog, and wakes the watches whose service has changed. The lock is not held during
-   * the wake-up, because a direct executor runs its listener on this thread, and that listener must
-   * not block another source.
+   * Reads the latest snapshot and wakes the affected watches. They are woken outside the lock,
+   * because a listener with a direct executor runs on this thread and must not block other sources.
    */
   void onChange() {
     findDueWatches();
@@ -96,7 +96,8 @@ final class CatalogWatches {
     if (snapshot == current) {
       return;
     }
-    current = snapshot; // set before waking any watch, so that the watch sees it
+    // Publish the snapshot before waking the watches that will read it.
+    current = snapshot;
     if (isReady(snapshot)) {
       endWaitsForReady(snapshot);
     }
@@ -108,9 +109,9 @@ final class CatalogWatches {
   }
 
   /**
-   * Applies a change that has not been announced yet. A lookup reads the sources, so it sees a
-   * change before {@link #onChange} is called. A new watch must not start with an older state than
-   * its caller has already seen.
+   * Picks up any change that the sources have not yet announced. Lookups read the sources directly,
+   * so they can see a change before {@link #onChange} is called. Without this, a new watch could
+   * start from an older state than the caller has already seen.
    */
   private void catchUp() {
     if (current != catalog.get()) {
@@ -119,8 +120,9 @@ final class CatalogWatches {
   }
 
   /**
-   * Completes when every listener has processed all changes so far. See {@link CoalescedTask#flush}
-   * for slow listeners. Never fails; chained code must not block.
+   * Returns a future that completes when every listener has processed all changes so far. See
+   * {@link CoalescedTask#flush} for how slow listeners are handled. The future never fails, and its
+   * callbacks must not block.
    */
   CompletableFuture<Void> delivered() {
     return CompletableFuture.allOf(
@@ -130,14 +132,14 @@ final class CatalogWatches {
             .toArray(CompletableFuture<?>[]::new));
   }
 
-  /** Starts a watch of one service; see {@link ServiceCatalog#watch}. */
+  /** Starts watching one service. See {@link ServiceCatalog#watch}. */
   Subscription watch(String service, ServiceListener listener, Executor executor) {
     requireNonNull(service, "service");
     requireNonNull(listener, "listener");
     return start(new ServiceWatch(service, listener, executor));
   }
 
-  /** Starts a watch of all snapshots; see {@link ServiceCatalog#watchAll}. */
+  /** Starts watching the whole catalog. See {@link ServiceCatalog#watchAll}. */
   Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
     requireNonNull(listener, "listener");
     return start(new SnapshotWatch(listener, executor));
@@ -145,12 +147,13 @@ final class CatalogWatches {
 
   private Watch start(Watch watch) {
     catchUp();
-    watches.add(watch); // added before the first run, so that no snapshot is missed
+    // Register the watch before its first run so that it cannot miss a snapshot.
+    watches.add(watch);
     watch.task.wake();
     return watch;
   }
 
-  /** Closes every watch, and ends every wait for {@link #ready}. */
+  /** Closes all watches and completes any pending {@link #ready} futures. */
   void close() {
     closed = true;
     endWaitsForReady(catalog.get());
@@ -158,9 +161,9 @@ final class CatalogWatches {
   }
 
   /**
-   * A subscription of one listener. The thread of a source wakes it, and {@link CoalescedTask} runs
-   * it on the listener's executor. The listener never runs concurrently, and each wake-up is
-   * followed by a read of the snapshot that caused it or a newer one.
+   * A listener's subscription. A source's thread wakes it, and {@link CoalescedTask} runs it on the
+   * listener's executor. Calls to the listener never overlap. After each wake-up, the watch reads
+   * either the snapshot that triggered it or a newer one.
    */
   private abstract class Watch implements Subscription {
     final CoalescedTask task;
@@ -186,7 +189,7 @@ final class CatalogWatches {
     private final String service;
     private final ServiceListener listener;
 
-    /** The last view that {@link #findDueWatches} has compared; accessed only under its lock. */
+    /** The last view seen by {@link #findDueWatches}. Guarded by the enclosing instance. */
     private @Nullable ServiceView published;
 
     /** The last delivered view; accessed only by the running task. */
@@ -231,8 +234,8 @@ final class CatalogWatches {
     }
 
     /**
-     * Compares two views by content where necessary, because each lookup of a service without
-     * usable instances may return a new view.
+     * Returns whether two views differ. Comparing references is not enough, because a service with
+     * no usable instances may yield a new view on every lookup.
      */
     private static boolean differs(ServiceView a, ServiceView b) {
       boolean sameEntries = a.entries() == b.entries() || (a.isEmpty() && b.isEmpty());
@@ -240,7 +243,7 @@ final class CatalogWatches {
     }
   }
 
-  /** A watch of the whole catalog. It delivers the newest snapshot and skips older ones. */
+  /** Watches the whole catalog. Delivers only the latest snapshot, skipping intermediate ones. */
   private final class SnapshotWatch extends Watch {
 
     private final Consumer<? super CatalogSnapshot> listener;

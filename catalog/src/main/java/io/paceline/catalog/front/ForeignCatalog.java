@@ -19,9 +19,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents an application's own {@link ServiceCatalog} to choosers and servers. It forwards all
- * waits and watches, so it does not need to be closed. The public interface has no way to request a
- * probe, so gossip finds a failed member at its own pace.
+ * Adapts an application-supplied {@link ServiceCatalog} for use by choosers and servers. It
+ * delegates all loads and watches, so it does not need to be closed. Probe requests are ignored
+ * because the public interface does not support them, which leaves failure detection to the regular
+ * gossip cycle.
  */
 final class ForeignCatalog extends CatalogFront {
   private static final Duration KEEP_ALL = Duration.ofMinutes(1);
@@ -46,7 +47,10 @@ final class ForeignCatalog extends CatalogFront {
     return SharedThreads.completeAfter(timeout, catalog.load(service).copy(), null);
   }
 
-  /** Loads all services with a temporary watch, since the public interface has no other way. */
+  /**
+   * Loads all services by opening a temporary watch, because the public interface has no method for
+   * this.
+   */
   @Override
   public synchronized CompletableFuture<Void> loadAll(Scope scope, Duration timeout) {
     if (scope == Scope.LINKED || !isLoadable(catalog.snapshot())) {

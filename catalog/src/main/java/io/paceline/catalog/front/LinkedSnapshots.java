@@ -17,10 +17,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds the linked datacenters to the snapshots of a source. While no datacenter can be linked, it
- * returns the source's own snapshots. Thread-safe and lock-free.
+ * Merges linked datacenters into a source's snapshots. While it is certain that no datacenters are
+ * linked, it returns the source's snapshots unchanged. Thread-safe and lock-free.
  */
-@SuppressWarnings("ReferenceEquality") // both sides replace their state only when it changes
+@SuppressWarnings("ReferenceEquality") // local and remote state is replaced only when it changes
 final class LinkedSnapshots {
   private static final Freshness PERMISSION_UNKNOWN =
       Cause.NOT_LOADED.unknown("it is not known whether the service may fail over");
@@ -28,7 +28,7 @@ final class LinkedSnapshots {
   private final CatalogSource source;
   private final RemoteCatalogs remotes;
 
-  /** The last combined snapshot, or null as long as the source's own snapshots are returned. */
+  /** The last combined snapshot, or null if there has been nothing to combine yet. */
   private final AtomicReference<@Nullable Snapshot> latest = new AtomicReference<>();
 
   LinkedSnapshots(CatalogSource source, RemoteCatalogs remotes) {
@@ -87,7 +87,8 @@ final class LinkedSnapshots {
         return here;
       }
       Freshness all = here.and(remotesFreshness);
-      for (int i = 0; i < remotes.size(); i++) { // an iterator would be a lookup's only allocation
+      // Use an indexed loop to keep lookups allocation-free.
+      for (int i = 0; i < remotes.size(); i++) {
         RemoteDatacenter remote = remotes.get(i);
         if (remote.allowsFailover() && remote.mayHave(service)) {
           all =

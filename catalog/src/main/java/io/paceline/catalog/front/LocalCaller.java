@@ -3,7 +3,7 @@ package io.paceline.catalog.front;
 import io.paceline.catalog.source.RoundTrips;
 
 /**
- * The member that reads a catalog. Choosers use the member's name to select a subset, and its
- * round-trip times to find near instances.
+ * The local member on whose behalf a catalog is read. Choosers use its name for subsetting and its
+ * round-trip times to find nearby instances.
  */
 public record LocalCaller(String name, RoundTrips roundTrips) {}

@@ -1,6 +1,6 @@
 /**
  * Implements {@link io.paceline.catalog.ServiceCatalog}, including watches and on-demand loading.
- * Not API.
+ * Not public API.
  */
 @NullMarked
 package io.paceline.catalog.front;

@@ -47,28 +47,28 @@ public interface InMemoryCatalog extends ServiceCatalog, AutoCloseable {
   NodeEntry node();
 
   /**
-   * Registers an instance at the node's address, and returns its ID. As in a cluster member, the ID
-   * is the service's name, and registering the same service on another port creates another
-   * instance, with the ID {@code NAME-2}, {@code NAME-3} and so on.
+   * Registers an instance at the node's address and returns its ID. IDs are assigned as they are in
+   * a cluster: the first instance uses the service name, and further instances on other ports use
+   * {@code NAME-2}, {@code NAME-3} and so on.
    *
-   * @throws IllegalArgumentException if the name or the port is invalid
+   * @throws IllegalArgumentException if the name or port is invalid
    */
   String register(String service, int port);
 
   /**
-   * Registers an instance, or replaces the one with the same ID, and returns the ID.
+   * Registers an instance and returns its ID. Replaces any existing instance with the same ID.
    *
-   * @param checks TTL, callback or alias checks. A network check, such as HTTP, is not run, and
-   *     reports a critical result that says so
-   * @throws IllegalArgumentException if the instance has an external node, or the registry rejects
-   *     it
+   * @param checks TTL, callback or alias checks. Network checks such as HTTP are not run; they
+   *     report critical with an explanatory message
+   * @throws IllegalArgumentException if the instance belongs to an external node or is rejected by
+   *     the registry
    */
   String register(ServiceInstance instance, HealthCheck... checks);
 
-  /** Removes an instance, and returns whether it was registered. */
+  /** Removes an instance and returns whether it was registered. */
   boolean deregister(String id);
 
-  /** Returns the registry, which can also drain instances and report the results of TTL checks. */
+  /** Returns the underlying registry. Use it to drain instances or report TTL check results. */
   ServiceRegistry registry();
 
   /** Stops the watches, the checks and the registry's daemon thread. Idempotent. */

@@ -17,7 +17,7 @@ import io.paceline.common.validation.Names;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A catalog backed by a single registry that it owns. */
+/** A catalog backed by its own local registry. */
 final class SingleNodeCatalog extends CatalogFront implements InMemoryCatalog {
   private static final CheckResult NOT_RUN =
       CheckResult.critical("an in-memory catalog runs no network checks");

@@ -1,4 +1,7 @@
-/** A catalog without a cluster, for unit tests and for serving your own services by DNS. */
+/**
+ * A standalone catalog that needs no cluster. Useful for unit tests and for exposing your own
+ * services over DNS.
+ */
 @NullMarked
 package io.paceline.catalog.inmemory;
 

@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The outcome of {@link ServiceRegistry#acknowledged}: which receivers have confirmed the local
- * changes.
+ * The result of {@link ServiceRegistry#acknowledged}. Reports how many receivers confirmed the
+ * local changes and which did not.
  */
 @AutoValue
 public abstract class Acknowledgements {
   /** How long a registry waits for acknowledgements. */
   public static final Duration TIME_LIMIT = Duration.ofSeconds(3);
 
-  /** The outcome if there was no receiver, or nothing to acknowledge. */
+  /** The result when there are no receivers or no changes to acknowledge. */
   public static final Acknowledgements NONE = of(0, List.of());
 
   private static final int NAMES_SHOWN = 5;
@@ -30,7 +30,7 @@ public abstract class Acknowledgements {
   public abstract int received();
 
   /**
-   * Returns the receivers that did not acknowledge in time: the names of members, or a description
+   * Returns the receivers that did not acknowledge in time. Each is a member name or a description
    * such as "Consul's servers". Their clients may not see the changes yet.
    */
   public abstract List<String> missing();
@@ -40,7 +40,7 @@ public abstract class Acknowledgements {
     return missing().isEmpty();
   }
 
-  /** Returns the combination of this outcome and the given one. */
+  /** Combines this result with another. */
   public final Acknowledgements and(Acknowledgements other) {
     return of(
         received() + other.received(),

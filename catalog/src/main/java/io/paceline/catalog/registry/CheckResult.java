@@ -4,7 +4,7 @@ import com.google.auto.value.AutoValue;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.common.validation.DisplayText;
 
-/** The result of one run of a check. */
+/** The result of running a health check once. */
 @AutoValue
 public abstract class CheckResult {
 
@@ -37,7 +37,7 @@ public abstract class CheckResult {
     return of(HealthStatus.WARNING, output);
   }
 
-  /** Returns a critical result, which means that the service does not work. */
+  /** Returns a critical result, which means that the service is not working. */
   public static CheckResult critical(String output) {
     return of(HealthStatus.CRITICAL, output);
   }

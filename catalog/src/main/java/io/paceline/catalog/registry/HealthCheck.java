@@ -41,15 +41,16 @@ public abstract class HealthCheck {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
   private static final Duration TIME_MIN = Duration.ofNanos(1);
-  // Fits in a long as nanoseconds.
+  // The longest allowed duration. Small enough to convert to nanoseconds without overflowing a
+  // long.
   private static final Duration TIME_MAX = Duration.ofDays(150 * 365);
   private static final int THRESHOLD_MAX = 1_000;
 
   HealthCheck() {}
 
   /**
-   * Returns a builder for a TTL check. The service must call {@link ServiceRegistry#report} at
-   * least this often, or the check turns critical.
+   * Returns a builder for a TTL check. The check turns critical unless the service calls {@link
+   * ServiceRegistry#report} at least once per {@code ttl}.
    */
   public static Builder ttl(Duration ttl) {
     return builder("ttl", new CheckSource.Ttl()).interval(ttl);
@@ -80,8 +81,8 @@ public abstract class HealthCheck {
   }
 
   /**
-   * Returns a builder for a check that calls {@code grpc.health.v1.Health/Check}, and passes on
-   * SERVING. The connection is unencrypted unless {@link Builder#tls} is set.
+   * Returns a builder for a check that calls {@code grpc.health.v1.Health/Check} and passes if the
+   * status is SERVING. The connection is unencrypted unless {@link Builder#tls} is set.
    *
    * @param service the gRPC service to check, or an empty string to check the server as a whole
    */
@@ -107,11 +108,10 @@ public abstract class HealthCheck {
 
   /**
    * Returns a builder for a check that mirrors the health of another instance. The check is
-   * critical while the catalog does not show that instance.
+   * critical while that instance is missing from the catalog.
    *
    * @param node the instance's node, or an empty string for the local node
-   * @param serviceId the instance's ID, or an empty string to mirror the health of the node as a
-   *     whole
+   * @param serviceId the instance's ID, or an empty string to mirror the node's overall health
    */
   public static Builder alias(String node, String serviceId) {
     return builder(
@@ -121,9 +121,9 @@ public abstract class HealthCheck {
   }
 
   /**
-   * Returns a builder for a check that runs a callback in this process. An exception makes the
-   * check critical, with the exception's message as the output. The callback has a thread to itself
-   * while it runs. It is interrupted after the timeout, and is not called again until it returns.
+   * Returns a builder for a check that runs a callback in this process. If the callback throws, the
+   * check turns critical with the exception message as its output. Each invocation runs on its own
+   * thread and is interrupted if it times out. Invocations never overlap.
    */
   public static Builder callback(Callable<CheckResult> callback) {
     String type = callback instanceof CheckSource.Script ? "script" : "callback";
@@ -147,19 +147,16 @@ public abstract class HealthCheck {
         .initially(HealthStatus.CRITICAL);
   }
 
-  /** Returns the code that a callback check runs, or empty for the other types. */
+  /** Returns the callback, or empty if this is not a callback check. */
   public abstract Optional<Callable<CheckResult>> callback();
 
   /** Returns a builder that is initialized with these settings. */
   public abstract Builder toBuilder();
 
-  /** Returns the check's ID, which is also passed to {@code report}. */
+  /** Returns the check ID, which identifies this check in calls to {@code report}. */
   public abstract String id();
 
-  /**
-   * Returns the type, which is the name of the method that created the check, such as {@code ttl}
-   * or {@code http}.
-   */
+  /** Returns the check type, such as {@code ttl} or {@code http}. */
   public abstract String type();
 
   /** Returns the display name. */
@@ -171,7 +168,7 @@ public abstract class HealthCheck {
   /** Returns the time between runs, or the TTL of a TTL check. */
   public abstract Duration interval();
 
-  /** Returns the timeout of one run. */
+  /** Returns the timeout for each run. */
   public abstract Duration timeout();
 
   /** See {@link Builder#jitterPercent}. */
@@ -190,9 +187,9 @@ public abstract class HealthCheck {
   public abstract int failuresBeforeCritical();
 
   /**
-   * Returns the definition from which {@link #of} recreates this check, for example after a
-   * restart. It may contain secrets, such as HTTP headers. It is absent for a callback, which
-   * cannot be stored.
+   * Serializes this check to a map so that {@link #of} can recreate it, for example after a
+   * restart. The map may contain secrets, such as HTTP headers. Returns empty for callback checks,
+   * which cannot be serialized.
    */
   public Optional<Map<String, String>> definition() {
     if (callback().isPresent()) {
@@ -217,9 +214,9 @@ public abstract class HealthCheck {
   }
 
   /**
-   * Recreates the check that a definition describes. Unknown keys are ignored.
+   * Recreates a check from its definition. Unknown keys are ignored.
    *
-   * @throws IllegalArgumentException if the definition does not come from {@link #definition}
+   * @throws IllegalArgumentException if the map was not produced by {@link #definition}
    */
   public static HealthCheck of(Map<String, String> definition) {
     try {
@@ -275,7 +272,8 @@ public abstract class HealthCheck {
   }
 
   /**
-   * Returns the check as text. Addresses and headers are omitted, because they may hold secrets.
+   * Returns a short description of this check. Addresses and headers are omitted because they may
+   * contain secrets.
    */
   @Override
   public final String toString() {
@@ -283,14 +281,14 @@ public abstract class HealthCheck {
   }
 
   /**
-   * A builder for {@link HealthCheck}. A setter that does not apply to the type of the check throws
-   * {@link IllegalArgumentException}. Not thread-safe.
+   * A builder for {@link HealthCheck}. Setters throw {@link IllegalArgumentException} if they do
+   * not apply to the check type. Not thread-safe.
    */
   @AutoValue.Builder
   public abstract static class Builder {
     Builder() {}
 
-    /** Sets the method and the body of an HTTP check. The body may be empty. */
+    /** Sets the request method and body for an HTTP check. The body may be empty. */
     public Builder request(String method, String body) {
       Probe.Http http = httpProbe();
       HttpCheckRequest request =
@@ -325,40 +323,45 @@ public abstract class HealthCheck {
     /** Sets the free-form notes for operators. */
     public abstract Builder notes(String value);
 
-    /** Sets the time between runs, which never overlap. Default: 10 s. */
+    /** Sets the time between runs. Runs never overlap. Default: 10 s. */
     public abstract Builder interval(Duration value);
 
-    /** Sets the timeout of one run. A run that takes longer is critical. Default: 2 s. */
+    /** Sets the timeout for each run. A run that times out counts as critical. Default: 2 s. */
     public abstract Builder timeout(Duration value);
 
     /**
-     * Sets the random variation of the interval, from 0 to 50 percent. It keeps many checks from
-     * running at the same moment. Default: 10.
+     * Sets the jitter applied to the interval, from 0 to 50 percent. Jitter prevents checks from
+     * all running at once. Default: 10.
      */
     public abstract Builder jitterPercent(int value);
 
     /**
-     * Sets whether to hold an idle connection to the target while the check passes. If the
-     * connection closes and the target no longer responds, the check is critical at once,
-     * regardless of the interval and of {@link #failuresBeforeCritical}. This setting is on by
-     * default for HTTP, gRPC and H2PING; an HTTP server is watched only if it keeps connections
-     * alive and serves a second connection while the first is open. Turn it on for a TCP check only
-     * if an idle client does not block the server.
+     * Sets whether to keep an idle connection open to the target while the check is passing. If the
+     * connection closes and the target no longer responds, the check turns critical immediately,
+     * regardless of the interval and {@link #failuresBeforeCritical}.
+     *
+     * <p>Enabled by default for HTTP, gRPC and H2PING checks. For HTTP, it takes effect only if the
+     * server supports keep-alive and concurrent connections. Enable it for a TCP check only if an
+     * idle client does not block the server.
      */
     public abstract Builder watchConnection(boolean value);
 
-    /** Sets how many consecutive better results it takes to improve the status. Default: 1. */
+    /**
+     * Sets the number of consecutive healthier results required before the status is upgraded.
+     * Default: 1.
+     */
     public abstract Builder successesBeforePassing(int value);
 
     /**
-     * Sets how many consecutive worse results it takes to worsen the status. A higher value
-     * tolerates isolated failures, but each increment delays detection by one interval. Default: 1.
+     * Sets the number of consecutive less healthy results required before the status is downgraded.
+     * A higher value tolerates isolated failures, but each increment delays detection by one
+     * interval. Default: 1.
      */
     public abstract Builder failuresBeforeCritical(int value);
 
     /**
-     * Sets the number of consecutive failures that turn a passing check to warning, unless the
-     * critical threshold is reached first.
+     * Sets the number of consecutive failures before the status changes from passing to warning.
+     * Has no effect if the critical threshold is reached first.
      */
     public abstract Builder failuresBeforeWarning(int value);
 
@@ -418,12 +421,15 @@ public abstract class HealthCheck {
     abstract HealthCheck autoBuild();
   }
 
-  /** How a check uses TLS (Consul: {@code TLSSkipVerify}, {@code TLSServerName}). Immutable. */
+  /** TLS settings for a check (Consul: {@code TLSSkipVerify}, {@code TLSServerName}). Immutable. */
   public static final class Tls {
-    /** Requires a certificate that the JVM trusts and that was issued for the server's name. */
+    /** Requires a certificate that is trusted by the JVM and matches the server name. */
     public static final Tls VERIFIED = new Tls(Probe.Tls.VERIFIED);
 
-    /** Accepts any certificate, so the check's headers may reach an impostor. */
+    /**
+     * Accepts any certificate. This exposes the check's headers to anyone who can impersonate the
+     * server.
+     */
     public static final Tls UNVERIFIED = new Tls(new Probe.Tls(false, ""));
 
     private final Probe.Tls settings;
@@ -433,11 +439,10 @@ public abstract class HealthCheck {
     }
 
     /**
-     * Returns a copy that requests the given server name (SNI, RFC 6066 section 3) and expects it
-     * in the certificate.
+     * Returns a copy that uses the given server name for SNI (RFC 6066 section 3) and certificate
+     * verification.
      *
-     * @param value the name, or an empty string (the default) to use the host that the check
-     *     connects to
+     * @param value the name, or an empty string (the default) to use the check's target host
      * @throws IllegalArgumentException if the name is neither a host name nor an IP address
      */
     public Tls serverName(String value) {

@@ -7,14 +7,14 @@ import java.net.BindException;
 import java.net.InetSocketAddress;
 
 /**
- * Thrown if a server cannot bind its address. The message names the server and the cause, and
- * suggests a remedy.
+ * Thrown when a server cannot bind to its address. The message identifies the server, explains the
+ * cause and suggests a fix.
  */
 public final class ListenException extends BindException {
   private static final long serialVersionUID = 1L;
   private static final int UNPRIVILEGED_PORT_MIN = 1024;
 
-  /** The protocol of a server. */
+  /** The protocol served on a port. */
   public enum Protocol {
     /** The gossip port. */
     GOSSIP,
@@ -22,7 +22,7 @@ public final class ListenException extends BindException {
     DNS,
     /** The HTTP port. */
     HTTP,
-    /** The port for other datacenters. */
+    /** The port for cross-datacenter traffic. */
     WAN,
     /** The agent's port for metrics and probes. */
     METRICS
@@ -30,7 +30,7 @@ public final class ListenException extends BindException {
 
   private final Protocol protocol;
 
-  /** Creates an exception that explains why binding a resolved address has failed. */
+  /** Creates an exception for a failure to bind to the given address, which must be resolved. */
   public ListenException(
       Protocol protocol, Transport transport, InetSocketAddress address, Throwable cause) {
     super(
@@ -48,7 +48,7 @@ public final class ListenException extends BindException {
     initCause(cause);
   }
 
-  /** Returns the protocol of the server that could not listen. */
+  /** Returns the protocol of the server that failed to bind. */
   public Protocol protocol() {
     return protocol;
   }

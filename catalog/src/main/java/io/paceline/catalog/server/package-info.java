@@ -1,4 +1,4 @@
-/** Code shared by the gossip, DNS and HTTP servers. Not API. */
+/** Code shared by the gossip, DNS and HTTP servers. Not public API. */
 @NullMarked
 package io.paceline.catalog.server;
 

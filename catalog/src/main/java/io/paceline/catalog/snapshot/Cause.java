@@ -9,28 +9,31 @@ import java.time.Duration;
  * users.
  */
 public enum Cause {
-  /** The data is on its way, and is expected in a moment. */
+  /** The data is being loaded and should arrive shortly. */
   LOADING,
-  /** The source sends the data only on demand, and has not sent it. */
+  /** The data is loaded on demand and has not been loaded yet. */
   NOT_LOADED,
-  /** The source or the owner of the data does not respond, or refuses the read. */
+  /** The source or the data's owner is not responding or has denied read access. */
   UNAVAILABLE,
-  /** The source responds, but may lack some of the data. */
+  /** The source is responding but may be missing some data. */
   INCOMPLETE,
-  /** A member has a change that has not reached Consul. */
+  /** A member's change has not been written to Consul yet. */
   NOT_WRITTEN,
   /** The data exceeds a limit. */
   LIMIT,
   /** The local member has left or stopped. */
   STOPPED;
 
-  /** Returns the freshness of data that was never complete, or is no longer kept. */
+  /**
+   * Returns an unknown freshness with this cause, for data that was never fully loaded or has been
+   * discarded.
+   */
   public Freshness unknown(String reason) {
     return new NotCurrent(this, Freshness.State.UNKNOWN, reason, 0, false);
   }
 
   /**
-   * Returns the freshness of data that has stopped being current.
+   * Returns a stale freshness with this cause, for data that is no longer current.
    *
    * @param sinceNanos when the data was last known to be current, as measured by {@link
    *     System#nanoTime}

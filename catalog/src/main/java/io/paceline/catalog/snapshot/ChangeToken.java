@@ -19,22 +19,22 @@ public final class ChangeToken extends WeakReference<Object> {
     this.hash = value.getClass().hashCode();
   }
 
-  /** Returns the token of an object. */
+  /** Returns a token for the given object. */
   public static ChangeToken of(Object value) {
     return new ChangeToken(value);
   }
 
   /**
-   * Returns the token of a view. An empty view is represented by its freshness, because a snapshot
-   * creates a new empty view on each call.
+   * Returns a token for the given view. Empty views use their freshness as the token, because a
+   * snapshot creates a new empty view on each lookup.
    */
   public static Object ofView(ServiceView view) {
     return view.isEmpty() ? view.freshness() : of(view);
   }
 
   /**
-   * Returns a token that changes when the linked datacenters change in a way that affects the
-   * responses for a service.
+   * Returns a token for a service's state in the linked datacenters. The token changes whenever a
+   * remote change affects responses for that service.
    */
   public static Object ofRemotes(CatalogSnapshot snapshot, String service) {
     if (snapshot.remotes().isEmpty()) {

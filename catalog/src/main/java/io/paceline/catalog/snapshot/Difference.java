@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record Difference<T>(@Nullable T before, @Nullable T after) {
   /**
-   * Returns the differences, in the order of both collections; see {@link SortedTree#differences}.
+   * Returns the differences between two sorted collections, in sort order. See {@link
+   * SortedTree#differences}.
    */
   public static <T> List<Difference<T>> between(
       Collection<T> before, Collection<T> after, Comparator<? super T> order) {
@@ -46,7 +47,7 @@ public record Difference<T>(@Nullable T before, @Nullable T after) {
         .flatMap(service -> ofService(service.before, service.after).stream());
   }
 
-  /** Returns the differences between two views of a service; null stands for an empty view. */
+  /** Returns the differences between two views of a service. A null view is treated as empty. */
   public static List<Difference<ServiceEntry>> ofService(
       @Nullable ServiceView before, @Nullable ServiceView after) {
     return between(

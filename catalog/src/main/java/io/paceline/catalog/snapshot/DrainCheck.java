@@ -10,20 +10,24 @@ import java.util.List;
  * have no concept of draining.
  */
 public final class DrainCheck {
-  /** The check ID is this prefix plus the instance ID, like Consul's maintenance check. */
+  /**
+   * The prefix for drain check IDs. It is followed by the instance ID, as in Consul's maintenance
+   * checks.
+   */
   public static final String ID_PREFIX = "_service_drain:";
 
   private DrainCheck() {}
 
   /**
-   * Returns an instance from Consul's catalog without its drain check, so that selection treats it
-   * as draining and not as critical.
+   * Strips the drain check from an instance read from Consul, so that load balancing treats it as
+   * draining rather than critical.
    */
   public static ServiceInstance removedFrom(ServiceInstance instance) {
     if (instance.drainingUntil().isEmpty()) {
       return instance;
     }
-    // Match anywhere, since check IDs that clash on a node are prefixed with the instance ID.
+    // Use contains() rather than startsWith(), because the instance ID is prepended when check IDs
+    // collide on a node.
     List<CheckReport> others =
         instance.checks().stream().filter(check -> !check.id().contains(ID_PREFIX)).toList();
     return instance.toBuilder().checks(others).build();

@@ -11,9 +11,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The "local first, then nearest" failover policy shared by lookups, choosers, DNS and HTTP. It
- * picks the first datacenter that has an instance of the best available grade: passing, warning,
- * stale, draining. All methods are pure functions.
+ * The "local first, then nearest" failover policy shared by lookups, choosers, DNS and HTTP.
+ * Instances are ranked from best to worst as passing, warning, stale or draining. The policy picks
+ * the first datacenter that has an instance of the best available rank. All methods are pure
+ * functions.
  */
 public final class Failover {
   /** A filter that accepts every instance. */
@@ -23,12 +24,12 @@ public final class Failover {
   public enum Permission {
     /** Failover is allowed. */
     ALLOWED,
-    /**
-     * Failover is denied, because the local source protects the service against instances from
-     * elsewhere.
-     */
+    /** Failover is denied because the local source restricts the service to local instances. */
     DENIED,
-    /** Failover is not allowed yet, because it is unknown whether the service is protected. */
+    /**
+     * Failover is not allowed until it is known whether the service is restricted to local
+     * instances.
+     */
     UNKNOWN
   }
 
@@ -37,8 +38,8 @@ public final class Failover {
     PASSING,
     WARNING,
     /**
-     * The link to the instance's datacenter is down, so clients may be unable to reach the instance
-     * either.
+     * The link to the instance's datacenter is down, so the instance may also be unreachable for
+     * clients.
      */
     STALE,
     DRAINING,
@@ -62,8 +63,8 @@ public final class Failover {
   private Failover() {}
 
   /**
-   * Returns the view of a service in the datacenter that should get its traffic. If no datacenter
-   * has a usable instance, the result is the local view with {@linkplain
+   * Returns the service's view from the datacenter that should receive its traffic. If no
+   * datacenter has a usable instance, returns the local view with {@linkplain
    * CatalogSnapshot#freshness(String) the combined freshness of all datacenters}.
    *
    * @param filter selects the instances to consider when choosing the datacenter. The returned view
@@ -82,8 +83,7 @@ public final class Failover {
   }
 
   /**
-   * Returns the datacenter that should get the traffic of a service, or null if that is the local
-   * datacenter.
+   * Returns the datacenter to fail over to, or null if the service's traffic should stay local.
    *
    * @param remotes the service's {@link CatalogSnapshot#failoverOrder}
    * @param filter selects the instances to consider in each datacenter
@@ -113,14 +113,14 @@ public final class Failover {
   }
 
   /**
-   * Returns whether the local instances rule out failover, so that a query need not wait for an
-   * import.
+   * Returns whether a local instance is healthy enough to rule out failover. If so, a query need
+   * not wait for data from other datacenters.
    */
   public static boolean staysLocal(List<ServiceEntry> local) {
     return best(local, ANY) == Grade.PASSING;
   }
 
-  /** Returns whether at least one instance that passes the filter is not critical. */
+  /** Returns whether any non-critical instance matches the filter. */
   private static boolean hasUsable(
       List<ServiceEntry> entries, Predicate<? super ServiceEntry> filter) {
     return best(entries, filter) != Grade.UNUSABLE;

@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Identifies a member's node in any catalog. In Consul, the node name differs from the member name.
+ * Utilities for matching cluster members to catalog nodes. Comparing names is not enough, because a
+ * member's node has a different name in Consul.
  */
 public final class MemberNode {
   /**
@@ -15,25 +16,25 @@ public final class MemberNode {
   public static final String SERVICE = "consul";
 
   /**
-   * The metadata that marks the instances of {@link #SERVICE}. A registered instance cannot have
-   * this key and value.
+   * The metadata that identifies instances of {@link #SERVICE}. It is reserved and cannot be set on
+   * a registered instance.
    */
   public static final Map<String, String> SERVICE_META = Map.of(Origin.META, "member");
 
-  /** The tag with which a member announces that it replicates the catalog. */
+  /** The tag a member sets to advertise that it replicates the catalog. */
   public static final String PROTOCOL_TAG = "pl";
 
   private MemberNode() {}
 
-  /** Returns whether a node is the member itself, or the node of its agentless registration. */
+  /**
+   * Returns whether the node represents the given member, either directly or through its agentless
+   * Consul registration.
+   */
   public static boolean isOf(String member, NodeEntry node) {
     return node.name().equals(member) || registrant(node).filter(member::equals).isPresent();
   }
 
-  /**
-   * Returns the member that has registered this node in Consul, or empty if no member registered
-   * it.
-   */
+  /** Returns the name of the member that registered this node in Consul, if any. */
   public static Optional<String> registrant(NodeEntry node) {
     return node.meta().containsKey("agentless")
         ? Optional.ofNullable(node.meta().get("member"))
@@ -41,9 +42,9 @@ public final class MemberNode {
   }
 
   /**
-   * Verifies that an external node does not pose as a member's node.
+   * Verifies that an external node does not impersonate a member.
    *
-   * @throws IllegalArgumentException if its meta has a key reserved for member nodes
+   * @throws IllegalArgumentException if its metadata contains a key reserved for member nodes
    */
   public static void requireNoRole(NodeEntry external) {
     if (isMember(external) || registrant(external).isPresent()) {
@@ -61,8 +62,8 @@ public final class MemberNode {
   }
 
   /**
-   * Returns whether the instance stands for a member. Paceline's own lists of all services omit
-   * such instances.
+   * Returns whether the entry is a synthetic instance that represents a member. Paceline omits
+   * these from its own service listings.
    */
   public static boolean isDerived(ServiceEntry entry) {
     return entry.instance().service().equals(SERVICE)
@@ -70,8 +71,8 @@ public final class MemberNode {
   }
 
   /**
-   * Returns whether a node stands for a Paceline member. The metadata of such a node holds the
-   * member's tags.
+   * Returns whether a node represents a Paceline member. Member nodes carry the member's tags as
+   * metadata.
    */
   public static boolean isMember(NodeEntry node) {
     return node.meta().containsKey(PROTOCOL_TAG);

@@ -3,9 +3,12 @@ package io.paceline.catalog.snapshot;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 
-/** Marks the copies of a node's checks in its services; see {@link CheckReport#isNodeCheck}. */
+/**
+ * Marks node checks so that they can be recognized after being copied into the node's services. See
+ * {@link CheckReport#isNodeCheck}.
+ */
 public final class NodeChecks {
-  /** Consul's liveness check, as reported for an alive member. */
+  /** Consul's liveness check, as reported for a live member. */
   public static final CheckReport SERF_HEALTH =
       CheckReport.builder("serfHealth", HealthStatus.PASSING)
           .name("Serf Health Status")
@@ -14,7 +17,7 @@ public final class NodeChecks {
 
   private NodeChecks() {}
 
-  /** Returns a node check in the form in which it is copied into the node's services. */
+  /** Returns the check marked as a node check, ready to be copied into the node's services. */
   public static CheckReport mark(CheckReport check) {
     return check.isNodeCheck()
         ? check

@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The record of a node itself. It keeps the node and its checks in the catalog while the node has
- * no service. It is replicated like an instance, but no catalog shows it as one (rule R5).
+ * Utilities for node records. A node record is a placeholder instance that keeps a node and its
+ * checks in the catalog even when it has no services. It is replicated like any other instance but
+ * is never listed as one (rule R5).
  */
 public final class NodeRecord {
   /** The record ID that is reserved for a member's own node. No service can use this ID. */
@@ -18,30 +19,33 @@ public final class NodeRecord {
 
   private NodeRecord() {}
 
-  /** Returns the record to register for an external node. Add the node's checks to it. */
+  /**
+   * Creates the record for an external node. The caller should add the node's checks before
+   * registering it.
+   */
   public static ServiceInstance of(NodeEntry node) {
     return ServiceInstance.builder(SERVICE).port(0).id(id(node.name())).externalNode(node).build();
   }
 
-  /** Returns the ID under which a node's record is registered by its owner. */
+  /** Returns the record ID for the given node. */
   public static String id(String node) {
     return node + "/";
   }
 
-  /** Returns whether this is the record of an external node. */
+  /** Returns whether the instance is an external node's record. */
   public static boolean is(ServiceInstance record) {
     return record.externalNode().isPresent()
         && record.service().equals(SERVICE)
         && record.id().equals(id(record.node().orElseThrow()));
   }
 
-  /** Returns the node that a node record describes, with its checks. */
+  /** Converts a node record to a node entry, including its checks. */
   public static NodeEntry node(ServiceInstance record) {
     NodeEntry node = record.externalNode().orElseThrow();
     return node.toBuilder().checks(checks(record)).build();
   }
 
-  /** Returns the record of a member's own node, which exists only while that node has checks. */
+  /** Returns the record for a member's own node, or empty if the node has no checks. */
   public static Optional<ServiceInstance> ofMember(List<CheckReport> checks) {
     if (checks.isEmpty()) {
       return Optional.empty();
@@ -51,7 +55,7 @@ public final class NodeRecord {
         ServiceInstance.builder(SERVICE).port(0).id(MEMBER_ID).checks(marked).build());
   }
 
-  /** Returns whether a record describes the node of the member that owns the record. */
+  /** Returns whether the instance is a member's own node record. */
   public static boolean isOfMember(ServiceInstance record) {
     return record.id().equals(MEMBER_ID) && record.service().equals(SERVICE);
   }

@@ -6,16 +6,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records how a service was registered (rule R8). Only the member sets the origin, which is kept in
- * the member's registry and data directory.
+ * Records how a service was registered (rule R8). The member assigns the origin itself and keeps it
+ * in its registry and data directory.
  *
- * <p>Peers need to recognize pod and mDNS instances, so those carry the meta key {@value #META}.
- * The registry sets that key, and rejects it from any caller.
+ * <p>Pod and mDNS instances also carry the {@value #META} metadata key so that peers can recognize
+ * them. The registry sets this key and rejects attempts by callers to set it.
  *
- * @param name the name of an HTTP token, or the UID of a pod. It is empty for all other origins
+ * @param name the HTTP token name or pod UID; empty for all other origins
  */
 public record Origin(Kind kind, String name) {
-  /** The reserved key in an instance's meta. */
+  /** The reserved metadata key that records an instance's origin. */
   public static final String META = "paceline-origin";
 
   /** The origin of services registered through the Java API. */
@@ -29,7 +29,7 @@ public record Origin(Kind kind, String name) {
     /** A Kubernetes pod. Another agent may copy the pod's instance when the owning member fails. */
     POD("pod"),
     /**
-     * An import from multicast DNS. The instance runs on another host, so it outlives the member
+     * An instance imported from multicast DNS. It runs on another host, so it outlives the member
      * that imported it.
      */
     MDNS("mdns");
@@ -40,15 +40,19 @@ public record Origin(Kind kind, String name) {
       this.mark = mark;
     }
 
-    /** Returns whether an instance in any catalog is marked as one of this kind. */
+    /**
+     * Returns whether the instance carries this kind's origin marker. Works for instances from any
+     * catalog.
+     */
     public boolean marks(ServiceInstance instance) {
       return mark != null && mark.equals(instance.meta().get(META));
     }
 
     /**
-     * Returns the instance with the mark of this kind, if the kind has one.
+     * Returns the instance with this kind's origin marker added, or unchanged if this kind has no
+     * marker.
      *
-     * @throws IllegalArgumentException if the instance claims another origin
+     * @throws IllegalArgumentException if the instance is already marked with a different origin
      */
     public ServiceInstance mark(ServiceInstance instance) {
       if (instance.meta().containsKey(META) && !marks(instance)) {

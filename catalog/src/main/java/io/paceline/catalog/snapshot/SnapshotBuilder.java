@@ -18,11 +18,11 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Builds a sequence of snapshots from individual changes. Each snapshot shares unchanged data with
- * its predecessor: an unchanged service keeps the same {@link ServiceView} object. A change costs
- * O(log n), and so does finding it with {@link Difference}.
+ * Builds successive snapshots from incremental changes. Each snapshot shares unchanged data with
+ * the previous one, so an unchanged service keeps the same {@link ServiceView} object. Applying a
+ * change takes O(log n) time, as does finding it with {@link Difference}.
  *
- * <p>The snapshots are current until their source says otherwise with {@link #freshness}.
+ * <p>Snapshots are marked as current unless the source sets a different {@link #freshness}.
  *
  * <p>The builder is not thread-safe, but its snapshots are.
  */
@@ -61,7 +61,7 @@ public final class SnapshotBuilder {
   private AsciiTrie<Freshness> exceptions = AsciiTrie.empty();
 
   /**
-   * Sets the freshness of the catalog and of its services. A change replaces every view, which
+   * Sets the freshness of the catalog and its services. Changing it rebuilds every view, which
    * takes O(n) time.
    */
   public void freshness(Freshness value) {
@@ -150,13 +150,13 @@ public final class SnapshotBuilder {
     return last;
   }
 
-  /** Returns the services of a snapshot, with one view added or replaced. */
+  /** Returns a snapshot's services with the given view added or replaced. */
   public static List<ServiceView> servicesWith(CatalogSnapshot snapshot, ServiceView view) {
     Function<ServiceView, String> key = service -> Names.lowerCase(service.service());
     return SortedTree.of(snapshot.services(), key).with(key.apply(view), view).values();
   }
 
-  /** Summarizes a snapshot, with the number of instances of each service. */
+  /** Returns a summary of a snapshot, including the instance count for each service. */
   public static String describe(CatalogSnapshot snapshot) {
     List<String> services =
         snapshot.services().stream()
@@ -201,8 +201,8 @@ public final class SnapshotBuilder {
   }
 
   /**
-   * Applies the pending changes to a service's entries. An equal entry keeps its old object, so
-   * that readers can compare by reference.
+   * Applies the pending changes to a service's entries. Unchanged entries keep their identity so
+   * that readers can compare them by reference.
    */
   private static SortedTree<EntryKey, ServiceEntry> changed(
       SortedTree<EntryKey, ServiceEntry> old, Pending change) {

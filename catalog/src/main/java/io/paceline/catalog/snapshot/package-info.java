@@ -1,5 +1,6 @@
 /**
- * Builds and compares snapshots of a catalog, and recognizes the special records in them. Not API.
+ * Utilities for building and comparing catalog snapshots and for identifying special records. Not
+ * public API.
  */
 @NullMarked
 package io.paceline.catalog.snapshot;

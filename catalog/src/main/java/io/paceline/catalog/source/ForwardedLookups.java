@@ -9,16 +9,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Lookups that are forwarded to the Consul servers because snapshots cannot answer them: prepared
- * queries and reads of WAN-federated datacenters. Results may be up to a second old.
+ * Forwards lookups to the Consul servers when they cannot be answered from a snapshot. This covers
+ * prepared queries and reads from WAN-federated datacenters. Results may be up to a second old.
  *
- * <p>Each future completes within two seconds, on a shared thread. It fails if the answer is not
- * known. An empty datacenter stands for the local one. Thread-safe; no method blocks.
+ * <p>Each future completes on a shared thread within two seconds, or fails if the answer cannot be
+ * determined. An empty datacenter name means the local datacenter. Thread-safe and non-blocking.
  */
 public interface ForwardedLookups {
   /**
-   * Returns the datacenters that the servers know, including their own. During a server outage, it
-   * returns the last known list.
+   * Returns the datacenters known to the Consul servers, including their own. During a server
+   * outage, returns the last known list.
    */
   CompletableFuture<List<String>> datacenters();
 
@@ -28,16 +28,16 @@ public interface ForwardedLookups {
   /** Returns the node with the given name. */
   CompletableFuture<Optional<NodeEntry>> node(String datacenter, String name);
 
-  /** Executes a prepared query. A query that does not exist has no instances. */
+  /** Executes a prepared query. The result is empty if the query does not exist. */
   CompletableFuture<PreparedQueryResult> preparedQuery(String datacenter, String nameOrId);
 
   /**
    * The result of a prepared query.
    *
-   * @param entries the instances. After a failover, they come from another datacenter
-   * @param ttl the TTL of the DNS records, if the query defines one
-   * @param freshness the result's freshness, which is not current if gossip suggests that the
-   *     result is outdated. An empty list then means unknown, not absent
+   * @param entries the instances, which come from another datacenter if the query failed over
+   * @param ttl the DNS TTL, if the query defines one
+   * @param freshness current unless gossip suggests that the result is outdated. In that case, an
+   *     empty list does not prove that there are no instances
    */
   record PreparedQueryResult(
       List<ServiceEntry> entries, Optional<Duration> ttl, Freshness freshness) {

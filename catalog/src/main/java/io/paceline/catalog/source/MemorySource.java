@@ -12,22 +12,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * A source that shows the last snapshot that its owner has published, and loads nothing on demand.
- * It starts empty and current. Other sources use one to hold their snapshot and their listeners.
+ * A source that serves the most recently published snapshot and does no on-demand loading. The
+ * initial snapshot is empty and marked as current. Other sources use this class to manage their
+ * snapshot and listeners.
  *
- * <p>One thread at a time may publish. The other methods are thread-safe.
+ * <p>Only one thread at a time may publish. All other methods are thread-safe.
  */
 public final class MemorySource implements CatalogSource {
   private final List<SourceListener> listeners = new CopyOnWriteArrayList<>();
   private volatile CatalogSnapshot current = new SnapshotBuilder().snapshot();
 
-  /** Replaces the snapshot, and then notifies the listeners. */
+  /** Replaces the snapshot and notifies the listeners. */
   public void publish(CatalogSnapshot snapshot) {
     current = snapshot;
     notifyListeners();
   }
 
-  /** Notifies the listeners without a new snapshot, because an answer is no longer pending. */
+  /**
+   * Notifies the listeners without publishing a new snapshot. Call this when a request is no longer
+   * pending.
+   */
   public void notifyListeners() {
     for (SourceListener listener : listeners) {
       listener.onChange().run();
@@ -35,8 +39,9 @@ public final class MemorySource implements CatalogSource {
   }
 
   /**
-   * Completes when all listeners have {@linkplain SourceListener#delivered delivered} the snapshots
-   * that were published so far. Never fails; chained code must not block.
+   * Returns a future that completes when all listeners have {@linkplain SourceListener#delivered
+   * delivered} the snapshots published so far. The future never fails, and its callbacks must not
+   * block.
    */
   public CompletableFuture<Void> delivered() {
     return CompletableFuture.allOf(

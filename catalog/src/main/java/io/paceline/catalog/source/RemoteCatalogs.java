@@ -6,8 +6,8 @@ import io.paceline.catalog.Subscription;
 import java.util.List;
 
 /**
- * Supplies the services that this member imports from linked datacenters, as a {@link
- * CatalogSource} supplies the local ones. Implementations are thread-safe, and no method blocks.
+ * Supplies the services imported from linked datacenters. This is the remote counterpart of {@link
+ * CatalogSource}. Implementations must be thread-safe and non-blocking.
  */
 public interface RemoteCatalogs {
   /** An empty implementation for processes without gossip, which cannot link datacenters. */
@@ -50,12 +50,15 @@ public interface RemoteCatalogs {
       };
 
   /**
-   * Returns the linked datacenters in failover order. A call costs one volatile read, which returns
-   * the same object until something changes.
+   * Returns the linked datacenters in failover order. This is a single volatile read, and the same
+   * list instance is returned until the data changes.
    */
   List<RemoteDatacenter> datacenters();
 
-  /** Returns whether {@link #datacenters} is complete. Call this method before reading the list. */
+  /**
+   * Returns the freshness of the {@link #datacenters} list, which indicates whether it is complete.
+   * Call this method before reading the list.
+   */
   Freshness freshness();
 
   /**
@@ -65,22 +68,23 @@ public interface RemoteCatalogs {
   Subscription subscribe(Runnable onChange);
 
   /**
-   * Starts importing a service if a datacenter may have it. Once more than 1,024 names have been
-   * requested, those that no datacenter exports are evicted. An invalid name is ignored.
+   * Starts importing a service if a linked datacenter might export it. Once more than 1,024 names
+   * have been requested, names not exported by any datacenter are evicted. Invalid names are
+   * ignored.
    *
-   * @return whether the response of a reachable datacenter is pending
+   * @return whether a response from a reachable datacenter is pending
    */
   boolean request(String service);
 
   /**
-   * Like {@link #request}, but loads the lists of services and nodes into separate memory, and
-   * keeps them for ten minutes after the last call.
+   * Like {@link #request}, but loads the full service and node lists. They are stored separately
+   * and kept for ten minutes after the last call.
    */
   boolean requestAll();
 
   /** Imports a service until the subscription is closed. */
   Subscription retain(String service);
 
-  /** Keeps the lists of services and nodes loaded until the subscription is closed. */
+  /** Keeps the service and node lists loaded until the subscription is closed. */
   Subscription retainAll();
 }

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Estimates the round trip from the caller to each node, for example from network coordinates. An
- * implementation must be thread-safe if the object that uses it is shared between threads.
+ * Estimates the round-trip time from the caller to each node, for example from network coordinates.
+ * An implementation must be thread-safe if the object that uses it is shared between threads.
  */
 @FunctionalInterface
 public interface RoundTrips {
@@ -15,14 +15,15 @@ public interface RoundTrips {
   RoundTrips UNKNOWN = node -> Double.NaN;
 
   /**
-   * Returns the round trip to the given node in seconds, or {@link Double#NaN} if it is unknown.
+   * Returns the round-trip time to the given node in seconds, or {@link Double#NaN} if it is
+   * unknown.
    */
   double seconds(String node);
 
   /**
-   * Returns a comparator that orders by ascending round trip with unknown nodes last, like Consul's
-   * {@code near}. Use the comparator for one sort only: it caches each estimate, because estimates
-   * may change during the sort.
+   * Returns a comparator that orders by ascending round-trip time with unknown nodes last, like
+   * Consul's {@code near}. It caches the estimates so that they cannot change mid-sort, so create a
+   * new comparator for each sort.
    */
   default <T> Comparator<T> nearestFirst(Function<? super T, String> nodeName) {
     Map<String, Double> asked = new HashMap<>();

@@ -5,12 +5,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * A subscriber of a {@link CatalogSource}. The source calls both functions on its own threads, so
- * they must not block.
+ * A subscriber to a {@link CatalogSource}. Both callbacks run on the source's threads and must not
+ * block.
  *
- * @param onChange runs after a change
- * @param delivered completes when the application's listeners behind this subscriber have received
- *     the changes so far. A member acknowledges a peer's drain only then (rule S3)
+ * @param onChange called after each change
+ * @param delivered returns a future that completes once this subscriber has passed all changes so
+ *     far to the application's listeners. A member waits for this before acknowledging a peer's
+ *     drain (rule S3)
  */
 public record SourceListener(Runnable onChange, Supplier<CompletableFuture<Void>> delivered) {
   /** Returns a listener that does not delay drain acknowledgements. */

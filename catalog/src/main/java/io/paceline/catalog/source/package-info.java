@@ -1,6 +1,6 @@
 /**
- * Where the data of a catalog comes from. Gossip, Consul and the source that merges the two each
- * implement {@link io.paceline.catalog.source.CatalogSource}. Not API.
+ * Catalog data sources. {@link io.paceline.catalog.source.CatalogSource} has implementations for
+ * gossip, for Consul and for a merged view of both. Not public API.
  */
 @NullMarked
 package io.paceline.catalog.source;

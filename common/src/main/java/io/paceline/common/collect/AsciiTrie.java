@@ -6,13 +6,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A persistent map from names to values: a change creates a new map that shares all but a few small
- * arrays with the old one. Names are compared ignoring ASCII case. Immutable, so thread-safe.
+ * A persistent map with ASCII case-insensitive string keys. Each update returns a new map that
+ * shares all but a few small arrays with the original. Immutable and thread-safe.
  *
- * <p>It is a hash array mapped trie [1]: five bits of the hash choose one of 32 branches, a bitmap
- * says which of them exist, and only those take space. At 10,000 names a lookup traverses three
- * levels and a change copies three arrays of at most 32 references. Removal does not shrink a
- * branch that has become sparse. A branch is removed only together with its last name. A separate
+ * <p>This is a hash array mapped trie [1]. At each level, five bits of the hash select one of 32
+ * slots. A bitmap records which slots are occupied, so empty ones take no space. With 10,000 keys,
+ * a lookup traverses three levels and an update copies three arrays of at most 32 references.
+ * Sparse branches are not collapsed; a branch is removed only when it becomes empty. A separate
  * {@link SortedTree} maintains the sort order.
  *
  * <p>[1] P. Bagwell, "Ideal Hash Trees", EPFL 2001.
@@ -25,7 +25,7 @@ public final class AsciiTrie<V> {
   /** A branch or a leaf. */
   private sealed interface Slot<V> permits Branch, Leaf {}
 
-  /** The occupied slots out of 32, in the order of their bits in the bitmap. */
+  /** An inner node with up to 32 children. Only occupied slots are stored, in bitmap order. */
   private static final class Branch<V> implements Slot<V> {
     final int bitmap;
     final Slot<V>[] slots;
@@ -40,7 +40,7 @@ public final class AsciiTrie<V> {
     }
   }
 
-  /** One name; names with the same full hash form a linked list. */
+  /** A single entry. Entries with the same full hash are chained in a linked list. */
   private record Leaf<V>(int hash, String key, V value, @Nullable Leaf<V> next)
       implements Slot<V> {}
 
@@ -148,7 +148,7 @@ public final class AsciiTrie<V> {
     return Integer.bitCount(bitmap & (bit - 1));
   }
 
-  @SuppressWarnings("unchecked") // Java has no arrays of generic types
+  @SuppressWarnings("unchecked") // generic array creation
   private static <V> Slot<V>[] only(Slot<V> slot) {
     return (Slot<V>[]) new Slot<?>[] {slot};
   }
@@ -174,6 +174,7 @@ public final class AsciiTrie<V> {
 
   private static int hash(String key) {
     int hash = Names.hash(key);
-    return hash * 0x9e3779b1 ^ (hash >>> 15); // names often differ in a trailing digit only
+    // Spread the bits, because names often differ only in a trailing digit.
+    return hash * 0x9e3779b1 ^ (hash >>> 15);
   }
 }

@@ -31,7 +31,7 @@ public final class Multiset<E extends Comparable<E>> {
         size + count - before);
   }
 
-  /** Returns how often an element occurs. */
+  /** Returns the number of occurrences of an element. */
   public int count(E element) {
     Counted<E> known = counts.get(element);
     return known == null ? 0 : known.count();

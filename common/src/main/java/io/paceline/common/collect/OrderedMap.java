@@ -15,10 +15,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable map in insertion order. This class exists because the order of {@link Map#copyOf}
- * differs between JVM runs, and an unmodifiable view would need a defensive copy at each use.
- * Copying this map returns the same object, so thousands of members can share their tags.
- * Thread-safe.
+ * An immutable map that preserves insertion order. Unlike {@link Map#copyOf}, it iterates in the
+ * same order in every JVM run. Unlike an unmodifiable view, it never needs a defensive copy: {@code
+ * copyOf} returns the same instance, so thousands of members can share one tag map. Thread-safe.
  */
 public final class OrderedMap<K, V> extends AbstractMap<K, V> {
   /** Maps up to this size are searched linearly; larger ones use a hash table. */
@@ -29,8 +28,8 @@ public final class OrderedMap<K, V> extends AbstractMap<K, V> {
   private final Entry<K, V>[] entries;
 
   /**
-   * The hash table. It is null in the common case of a small map, because the table would double
-   * that map's size.
+   * The hash index, or null for small maps. Most maps are small, and an index would double their
+   * memory use.
    */
   private final @Nullable Map<K, Entry<K, V>> index;
 

@@ -17,12 +17,13 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A persistent sorted map: a change creates a new map that shares all but a few small arrays with
- * the old one. Lookups by key or by position and changes take O(log n), and an entry takes about 12
- * bytes. Immutable, so thread-safe.
+ * A persistent sorted map. Each update returns a new map that shares all but a few small arrays
+ * with the original. Updates and lookups (by key or index) take O(log n) time, and each entry uses
+ * about 12 bytes. Immutable and thread-safe.
  *
- * <p>It is a B+ tree whose nodes know their size. Removal does not merge sparse nodes: a node is
- * removed with its last key. The height stays logarithmic in the number of insertions [1].
+ * <p>This is a B+ tree in which each node stores its subtree size. Sparse nodes are not merged; a
+ * node is removed only when it becomes empty. The height stays logarithmic in the number of
+ * insertions [1].
  *
  * <p>[1] S. Sen, R. Tarjan, "Deletion Without Rebalancing in Multiway Search Trees", ISAAC 2009.
  */
@@ -43,8 +44,8 @@ public final class SortedTree<K extends Comparable<K>, V> {
   }
 
   /**
-   * Builds a map from values that are already sorted by key, with no duplicate keys. If they are
-   * the {@link #values()} of a map with the same keys, this takes constant time.
+   * Builds a map from values that are already sorted by key, with no duplicate keys. Takes constant
+   * time when passed the {@link #values()} view of another tree with the same keys.
    */
   public static <K extends Comparable<K>, V> SortedTree<K, V> of(
       Collection<V> values, Function<V, K> key) {
@@ -67,19 +68,18 @@ public final class SortedTree<K extends Comparable<K>, V> {
   }
 
   /**
-   * Like {@link List#copyOf}, but returns the values of a large map as they are. For a small map,
-   * it makes a copy, which takes less memory and is faster to read.
+   * Like {@link List#copyOf}, but returns a large tree's values view without copying it. Small
+   * trees are still copied, because a plain list is more compact and faster to read.
    */
   public static <V> List<V> immutable(Collection<V> values) {
     return values instanceof Values<?, V> view && !view.root.leaf ? view : List.copyOf(values);
   }
 
   /**
-   * Returns the differences between two sorted collections, in sort order. If both collections come
-   * from versions of the same tree, each difference takes O(log n) to find; other collections are
-   * read completely.
+   * Returns the differences between two sorted collections, in sort order. Takes O(log n) time per
+   * difference if both come from versions of the same tree; otherwise it scans both in full.
    *
-   * @param difference receives the old and the new element. A missing element is passed as null
+   * @param difference called with the old and new elements, either of which is null if absent
    */
   public static <T, R> List<R> differences(
       Collection<T> before,
@@ -111,14 +111,17 @@ public final class SortedTree<K extends Comparable<K>, V> {
     return differences;
   }
 
-  /** Compares two elements. Most are the same object in both versions, and need not be read. */
+  /**
+   * Compares two elements, skipping the comparator in the common case where they are the same
+   * object.
+   */
   private static <T> int compare(T a, T b, Comparator<? super T> order) {
     return a == b ? 0 : order.compare(a, b);
   }
 
   /**
-   * Returns the length of the run that two maps share structurally at these positions, or 0 if they
-   * share nothing there.
+   * Returns the size of the shared subtree that starts at the given position in each list, or 0 if
+   * there is none.
    */
   private static int shared(List<?> first, int firstAt, List<?> second, int secondAt) {
     if (!(first instanceof Values<?, ?> one
@@ -182,21 +185,23 @@ public final class SortedTree<K extends Comparable<K>, V> {
     return new Values<>(root, part);
   }
 
-  /** Returns the values from one key, inclusive, to another, exclusive. */
+  /** Returns the values whose keys range from {@code from}, inclusive, to {@code to}, exclusive. */
   public List<V> range(K from, K to) {
     return values().subList(root.countBelow(from), root.countBelow(to));
   }
 
   /**
-   * Returns up to {@code count} different values that pass the filter, chosen uniformly at random.
-   * This is a Fisher-Yates shuffle that stops early, and stores only the positions that it has
-   * swapped.
+   * Returns up to {@code count} distinct values that match the filter, chosen uniformly at random.
+   * Uses a partial Fisher-Yates shuffle that tracks only the swapped positions.
    */
   public List<V> random(RandomGenerator random, int count, Predicate<V> filter) {
     return random(random, count, filter, size());
   }
 
-  /** Returns random values that pass the filter, but examines at most {@code drawsMax} values. */
+  /**
+   * Returns up to {@code count} random values that match the filter, examining at most {@code
+   * drawsMax} values.
+   */
   public List<V> random(RandomGenerator random, int count, Predicate<V> filter, int drawsMax) {
     List<V> values = values();
     List<V> chosen = new ArrayList<>(Math.min(count, size()));
@@ -264,7 +269,7 @@ public final class SortedTree<K extends Comparable<K>, V> {
       return count;
     }
 
-    /** Returns the largest node that begins with the value at a position, if any. */
+    /** Returns the largest subtree that starts at the given position, or null if there is none. */
     @Nullable Node startingAt(int position) {
       if (position == 0 || leaf) {
         return position == 0 ? this : null;
@@ -316,7 +321,8 @@ public final class SortedTree<K extends Comparable<K>, V> {
 
     private static Object[] splice(Object[] old, int at, int removed, Object[] inserted) {
       if (removed == 1 && inserted.length == 1 && old[at] == inserted[0]) {
-        return old; // most changes leave the keys as they are
+        // Reuse the array if nothing changed, which is usually the case for keys.
+        return old;
       }
       Object[] copy = Arrays.copyOf(old, old.length - removed + inserted.length);
       System.arraycopy(inserted, 0, copy, at, inserted.length);
@@ -325,7 +331,7 @@ public final class SortedTree<K extends Comparable<K>, V> {
     }
   }
 
-  /** A leaf, and the position of its first value in the whole tree. */
+  /** A leaf together with the tree-wide index of its first value. */
   private record Cursor(Node leaf, int first) {}
 
   private static final class Values<V, P> extends AbstractList<P> implements RandomAccess {
@@ -356,7 +362,10 @@ public final class SortedTree<K extends Comparable<K>, V> {
       return part.apply((V) cursor.leaf.items[index - cursor.first]);
     }
 
-    /** Compares the lists, skipping shared nodes because caches call this on every read. */
+    /**
+     * Compares the lists element by element, skipping shared subtrees. This must be fast because
+     * caches call it on every read.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
       if (!(other instanceof Values<?, ?> that)) {

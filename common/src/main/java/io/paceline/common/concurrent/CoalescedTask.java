@@ -11,11 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The task that delivers events to one listener. It runs on the listener's executor after every
- * wake-up, but never concurrently. Wake-ups that arrive while it is queued or running are coalesced
+ * Delivers events to a single listener. The task runs on the listener's executor after each
+ * wake-up, and runs never overlap. Wake-ups that arrive while it is queued or running are coalesced
  * into one more run, so a slow executor never has more than one task queued.
  *
- * <p>If the executor rejects the task or throws, the next wake-up submits it again. Thread-safe.
+ * <p>If the executor rejects the task or throws, the next wake-up resubmits it. Thread-safe.
  */
 public final class CoalescedTask {
   private static final Logger LOG = LoggerFactory.getLogger(CoalescedTask.class);
@@ -31,8 +31,8 @@ public final class CoalescedTask {
   private final AtomicInteger wakeUps = new AtomicInteger();
 
   /**
-   * The future that the next run completes. Callers share it, so futures don't pile up if the task
-   * blocks.
+   * The pending flush future, completed by the next run. All callers share it so that futures don't
+   * pile up if the task blocks.
    */
   private final AtomicReference<@Nullable CompletableFuture<Void>> flushed =
       new AtomicReference<>();
@@ -41,11 +41,10 @@ public final class CoalescedTask {
   private volatile boolean closed;
 
   /**
-   * Creates a task that waits for its first wake-up. It runs with the caller's context class
-   * loader.
+   * Creates an idle task that will run with the calling thread's context class loader.
    *
-   * @param listener the name to use in log messages, such as "a membership listener"
-   * @param task calls the listener through {@link #call}
+   * @param listener the listener's name in log messages, such as "a membership listener"
+   * @param task the delivery logic, which must invoke the listener through {@link #call}
    */
   public CoalescedTask(String listener, Runnable task, Executor executor) {
     this.listener = listener;
@@ -75,7 +74,8 @@ public final class CoalescedTask {
     if (earlier != null) {
       return earlier;
     }
-    wake(); // the current run may have started before the last change
+    // Force another run, because the current one may have started before the latest change.
+    wake();
     return SharedThreads.completeAfter(FLUSH_MAX, mine, null);
   }
 
@@ -86,7 +86,8 @@ public final class CoalescedTask {
     }
     try {
       callback.run();
-    } catch (Throwable e) { // even an Error must not silence later events
+      // Catch Errors too, so that the listener still receives later events.
+    } catch (Throwable e) {
       LOG.error("{} failed; it keeps receiving events", listener, e);
     }
   }
@@ -99,7 +100,8 @@ public final class CoalescedTask {
   private void submit() {
     try {
       executor.execute(this::run);
-    } catch (RuntimeException e) { // not every executor rejects with the standard exception
+      // Some executors throw something other than RejectedExecutionException.
+    } catch (RuntimeException e) {
       if (!rejected && !closed) {
         LOG.warn(
             "executor of {} rejected a task; retrying at the next event: {}",

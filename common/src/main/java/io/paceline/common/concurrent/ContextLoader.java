@@ -3,9 +3,9 @@ package io.paceline.common.concurrent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The context class loader of a subscriber. The subscriber's listener runs on a thread that all
- * applications of a container may share, but must find the subscriber's classes and resources.
- * Immutable.
+ * Captures a subscriber's context class loader. Listeners run on threads that may be shared by
+ * every application in a container, so they need this loader to find their own classes and
+ * resources. Immutable.
  */
 public final class ContextLoader {
   private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
@@ -21,7 +21,8 @@ public final class ContextLoader {
   public void run(Runnable task) {
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();
-    if (before == loader) { // some common pool threads don't allow setting the loader
+    // Avoid setting the loader unnecessarily, because some common-pool threads forbid it.
+    if (before == loader) {
       task.run();
       return;
     }

@@ -9,21 +9,24 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
-/** Operations that {@link CompletableFuture} lacks. */
+/** Static utility methods for {@link CompletableFuture}. */
 public final class Futures {
   /** A shared completed future, which saves an allocation when there is nothing to wait for. */
   public static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
   private Futures() {}
 
-  /** Starts an operation. If that throws, even an {@link Error}, the returned future fails. */
+  /**
+   * Starts an asynchronous operation, converting anything it throws (including an {@link Error})
+   * into a failed future.
+   */
   public static <T> CompletableFuture<T> attempt(Supplier<CompletableFuture<T>> operation) {
     return CompletableFuture.completedFuture(operation).thenCompose(Supplier::get);
   }
 
   /**
-   * Like {@link CompletableFuture#join}, but rethrows an unchecked failure as it is, and an {@link
-   * IOException} as an {@link UncheckedIOException}.
+   * Like {@link CompletableFuture#join}, but rethrows runtime exceptions unwrapped and converts
+   * {@link IOException} to {@link UncheckedIOException}.
    */
   public static <T> T join(CompletableFuture<T> future) {
     try {
@@ -38,8 +41,8 @@ public final class Futures {
   }
 
   /**
-   * Logs an unexpected failure of a future whose result is otherwise ignored. Cancellation and
-   * rejection by a closed executor are not logged.
+   * Logs an error if a fire-and-forget future fails. Ignores failures caused by cancellation or a
+   * closed executor.
    */
   public static void logFailure(CompletionStage<?> stage) {
     stage.whenComplete(
@@ -54,7 +57,8 @@ public final class Futures {
   }
 
   /**
-   * Returns the failure without the {@link CompletionException} that a dependent stage wraps it in.
+   * Returns the underlying failure, stripping any {@link CompletionException} wrappers added by
+   * dependent stages.
    */
   public static Throwable unwrap(Throwable failure) {
     Throwable cause = failure.getCause();

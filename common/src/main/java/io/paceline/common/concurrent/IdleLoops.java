@@ -3,7 +3,7 @@ package io.paceline.common.concurrent;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Keeps idle event loops asleep. */
+/** Prevents idle event loops from waking up unnecessarily. */
 public final class IdleLoops {
   private IdleLoops() {}
 

@@ -7,14 +7,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /**
- * Keeps a listener off the thread that announces a change, if that thread belongs to Paceline. A
- * listener that blocked there would stall an engine, and one that waited for the engine would
- * deadlock. So if the executor runs a task directly on such a thread, the task moves to a shared
- * thread. The executor's {@code execute} is still called on the announcing thread, and must not
- * block. Thread-safe.
+ * Wraps a listener's executor so that the listener never runs inline on the Paceline thread that
+ * dispatches an event. A listener that blocked there would stall the engine, or deadlock if it
+ * waited for the engine. If the delegate tries to run a task directly on that thread, the task is
+ * handed off to a shared thread instead. The delegate's {@code execute} method is still called on
+ * the dispatching thread and must not block. Thread-safe.
  */
 public record ListenerExecutor(Executor executor) implements Executor {
-  /** Paceline's threads that are inside the {@code execute} method of a listener's executor. */
+  /** The Paceline threads that are currently calling {@code execute} on a listener's executor. */
   private static final Set<Thread> ANNOUNCING = ConcurrentHashMap.newKeySet();
 
   public ListenerExecutor {

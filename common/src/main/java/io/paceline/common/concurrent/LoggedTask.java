@@ -4,12 +4,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A task that catches and logs any exception or {@link Error}. Use it for each task whose future is
- * not read: scheduled executors, Netty's {@code schedule} and the stages of a {@code
- * CompletableFuture} keep a failure in that future, and a periodic task that throws is never run
- * again.
+ * A task wrapper that catches and logs any exception or {@link Error}. Use it for fire-and-forget
+ * tasks. Otherwise failures go unnoticed, because scheduled executors, Netty's {@code schedule} and
+ * {@code CompletableFuture} stages only record them in the returned future. A periodic task that
+ * throws would also never run again.
  *
- * <p>Don't wrap a task that the caller waits for, because its future reports the failure.
+ * <p>Don't wrap a task if the caller waits on its future, since the future already reports the
+ * failure.
  */
 public final class LoggedTask implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(LoggedTask.class);
@@ -20,7 +21,7 @@ public final class LoggedTask implements Runnable {
     this.task = task;
   }
 
-  /** Wraps a task. */
+  /** Wraps a task so that its failures are logged instead of thrown. */
   public static Runnable of(Runnable task) {
     return new LoggedTask(task);
   }

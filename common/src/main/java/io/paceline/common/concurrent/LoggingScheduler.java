@@ -8,9 +8,9 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A single-threaded scheduled executor that logs task failures. A one-shot task still fails its
- * future, and a periodic task keeps running. The JDK executor logs nothing, not even for {@link
- * #execute}, and cancels a periodic task after its first failure.
+ * A single-threaded scheduled executor that logs task failures. If a one-shot task throws, its
+ * future still fails; if a periodic task throws, it stays scheduled. By contrast, the JDK executor
+ * logs nothing, even for {@link #execute}, and cancels a periodic task after its first failure.
  */
 public final class LoggingScheduler extends ScheduledThreadPoolExecutor {
   /** Creates a scheduler whose thread starts when the first task is submitted. */

@@ -3,8 +3,8 @@ package io.paceline.common.concurrent;
 /** Detects a GraalVM native image without depending on the GraalVM SDK. */
 public final class NativeImage {
   /**
-   * Whether this program is a native image. GraalVM initializes this class while it builds the
-   * image, and so leaves out the code that only a JVM would run.
+   * True when running as a native image. GraalVM initializes this class at build time, which lets
+   * it eliminate JVM-only code.
    */
   public static final boolean IS_RUNNING =
       System.getProperty("org.graalvm.nativeimage.imagecode") != null;

@@ -13,8 +13,9 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Creates and tracks a component's daemon threads, and logs their uncaught exceptions. It can join
- * the threads, which may still be exiting after their executor has terminated.
+ * A factory that tracks a component's daemon threads and logs their uncaught exceptions. Tracking
+ * allows the threads to be joined, since they may still be exiting after their executor has
+ * terminated.
  */
 public final class OwnedThreads implements ThreadFactory {
   private static final Set<Thread> ALL =
@@ -23,12 +24,12 @@ public final class OwnedThreads implements ThreadFactory {
   private final ThreadFactory factory;
   private final List<Thread> threads = new ArrayList<>(); // guarded by this
 
-  /** Creates a factory for plain threads that all have this name. */
+  /** Creates a factory that gives every thread the same name. */
   public OwnedThreads(String name) {
     this(work -> new Thread(work, name));
   }
 
-  /** Tracks the threads of the given factory, which determines their type and name. */
+  /** Creates a factory that delegates thread creation and naming to the given factory. */
   public OwnedThreads(ThreadFactory factory) {
     this.factory = factory;
   }
@@ -46,8 +47,8 @@ public final class OwnedThreads implements ThreadFactory {
 
   /**
    * Runs startup code on a temporary thread, waits for it, and rethrows any exception. Netty leaves
-   * thread-locals on the thread that creates a channel. On the caller's thread, they would leak the
-   * application's class loader.
+   * thread-locals on whichever thread creates a channel, so using the caller's thread would leak
+   * the application's class loader.
    */
   public static <T> T startAside(Starter<T> starter) throws IOException {
     CompletableFuture<T> started = new CompletableFuture<>();
@@ -119,7 +120,7 @@ public final class OwnedThreads implements ThreadFactory {
     return ALL.contains(thread);
   }
 
-  /** Returns whether the caller runs on one of these threads. */
+  /** Returns whether the current thread was created by this factory. */
   public synchronized boolean ownsCurrentThread() {
     return threads.contains(Thread.currentThread());
   }

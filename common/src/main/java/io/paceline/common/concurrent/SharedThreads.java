@@ -14,17 +14,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads that complete futures, and that run listeners without an executor of their own. They
- * are daemon threads, start on demand, and exit after a minute of idle time or when the last {@link
- * Lease} is released.
+ * A shared thread pool for completing futures and for running listeners that have no executor of
+ * their own. Its daemon threads start on demand and exit after being idle for a minute, or when the
+ * last {@link Lease} is released.
  *
- * <p>A task never waits for a thread, so a blocked listener does not delay other listeners. Callers
- * must submit one task at a time per listener, as {@link CoalescedTask} does. That keeps the events
- * in order, and keeps the number of threads proportional to the number of listeners.
+ * <p>Tasks are never queued, so a blocked listener does not delay others. Callers must submit one
+ * task at a time per listener, as {@link CoalescedTask} does. This preserves event order and keeps
+ * the thread count proportional to the number of listeners.
  *
- * <p>These threads replace the default executor of {@link CompletableFuture}, which on JDK 17
- * starts a thread for each task if there are fewer than three cores. They also replace its timer,
- * whose thread never exits and leaks the class loader of its first user (ADR 103).
+ * <p>This class replaces {@link CompletableFuture}'s default executor and timer. On JDK 17, that
+ * executor starts a new thread per task on machines with fewer than three cores. The timer's thread
+ * never exits, so it leaks the class loader of the first application to use it (ADR 103).
  */
 public final class SharedThreads {
   private static final long LEASED_IDLE_MILLIS = 60_000;
@@ -48,7 +48,7 @@ public final class SharedThreads {
   /** The executor shared by all nodes in the process. It never rejects a task. */
   public static final Executor EXECUTOR = POOL;
 
-  private static int leases; // guarded by the class
+  private static int leases; // guarded by SharedThreads.class
 
   private SharedThreads() {}
 
@@ -88,7 +88,8 @@ public final class SharedThreads {
   private static synchronized int addLeases(int change) {
     leases += change;
     long idleMillis = leases == 0 ? UNLEASED_IDLE_MILLIS : LEASED_IDLE_MILLIS;
-    POOL.setKeepAliveTime(idleMillis, TimeUnit.MILLISECONDS); // it also applies to idle threads
+    // The new keep-alive time also applies to threads that are already idle.
+    POOL.setKeepAliveTime(idleMillis, TimeUnit.MILLISECONDS);
     TIMER.setKeepAliveTime(idleMillis, TimeUnit.MILLISECONDS);
     return leases;
   }
@@ -122,7 +123,7 @@ public final class SharedThreads {
     return timer;
   }
 
-  /** Completes a future on a shared thread, so that chained code cannot block the caller. */
+  /** Completes a future on a shared thread, so that its callbacks cannot block the caller. */
   public static <T> void complete(CompletableFuture<T> future, @Nullable T value) {
     EXECUTOR.execute(() -> future.complete(value));
   }

@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Runs an external program in a way that an interrupt can abort. */
+/** Runs an external program interruptibly. */
 public final class Subprocess {
   private static final long POLL_MILLIS = 20;
 
@@ -17,8 +17,8 @@ public final class Subprocess {
   private Subprocess() {}
 
   /**
-   * Runs a program without input, and returns its exit status. The program and its descendants are
-   * killed if the caller is interrupted, or if {@code output} throws.
+   * Runs a program with empty standard input and returns its exit code. The program and its
+   * descendants are killed if the caller is interrupted or {@code output} throws.
    */
   public static int run(ProcessBuilder program, Output output)
       throws IOException, InterruptedException {
@@ -26,7 +26,8 @@ public final class Subprocess {
     InputStream pipe = process.getInputStream();
     try {
       process.getOutputStream().close();
-      // Poll, because a blocking read ignores interrupts, and a child may keep the pipe open.
+      // Poll for output. A blocking read cannot be interrupted and would hang if a child process
+      // kept the pipe open.
       for (boolean ended = false; !ended; ) {
         ended = process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
         output.accept(pipe.readNBytes(pipe.available()));
@@ -35,7 +36,8 @@ public final class Subprocess {
     } finally {
       List<ProcessHandle> descendants =
           process.isAlive() ? process.descendants().toList() : List.of();
-      // Kill the parent first, so that it cannot react to their exit. This also closes the pipe.
+      // Kill the parent first so that it cannot react to its children exiting. This also closes the
+      // pipe.
       process.destroyForcibly();
       descendants.forEach(ProcessHandle::destroyForcibly);
     }

@@ -8,8 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prevents the JDK's static fields from referencing Paceline's class loader, so that a container
- * can unload the application (ADR 103). It does nothing under the system class loader. Thread-safe.
+ * Prevents static fields in the JDK from pinning Paceline's class loader, so that a container can
+ * unload the application (ADR 103). Does nothing if Paceline was loaded by the system class loader.
+ * Thread-safe.
  */
 public final class Unloading {
   private static final Logger LOG = LoggerFactory.getLogger(Unloading.class);
@@ -25,9 +26,10 @@ public final class Unloading {
   }
 
   /**
-   * Initializes Netty without Flight Recorder support, so call it before using Netty. Netty 4.2
-   * otherwise adds a JFR listener that stays until a recording starts. The system property is read
-   * once, so it is set only temporarily. A value set by the user is left unchanged.
+   * Initializes Netty with Flight Recorder support disabled. Must be called before any other use of
+   * Netty. Otherwise Netty 4.2 registers a JFR listener that is not removed until a recording
+   * starts. Netty reads the system property only once, so this method sets it temporarily. Does
+   * nothing if the user has already set the property.
    */
   public static synchronized void initializeNetty() {
     if (!isPossible() || System.getProperty(NETTY_JFR) != null) {

@@ -1,4 +1,4 @@
-/** The threads that the libraries own, and the tasks that run on them. Not public API. */
+/** Thread management and task utilities. Not public API. */
 @NullMarked
 package io.paceline.common.concurrent;
 

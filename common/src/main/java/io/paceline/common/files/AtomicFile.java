@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A small file that is replaced atomically: a reader finds either the old or the new content, even
- * after a crash. Only its owner may read it, because it may hold keys. Not thread-safe.
+ * A small file that is replaced atomically, so readers see either the old or the new contents, even
+ * after a crash. It is readable only by its owner because it may contain keys. Not thread-safe.
  */
 public final class AtomicFile {
   private static final Logger LOG = LoggerFactory.getLogger(AtomicFile.class);
@@ -46,7 +46,7 @@ public final class AtomicFile {
     }
   }
 
-  /** Replaces the content. */
+  /** Atomically replaces the file's contents. */
   public void write(byte[] content) throws IOException {
     Path next = path.resolveSibling(path.getFileName() + ".new");
     Files.deleteIfExists(next);
@@ -54,13 +54,17 @@ public final class AtomicFile {
     // Avoid FileChannel, because an interrupt at shutdown would close it and lose the write.
     try (FileOutputStream out = new FileOutputStream(next.toFile())) {
       out.write(content);
-      out.getFD().sync(); // otherwise a crash could keep the rename but lose the content
+      // Sync before renaming, or a crash could leave the renamed file without its contents.
+      out.getFD().sync();
     } catch (IOException e) {
-      Files.deleteIfExists(next); // a partial file wastes space on a full disk
+      // Delete the partial file to free up space, since the disk may be full.
+      Files.deleteIfExists(next);
       throw e;
     }
     move(next);
-    Interrupts.setAside(this::syncDirectory); // an interrupt would close its channel
+    // Clear the interrupt flag while syncing, because a pending interrupt would close the
+    // FileChannel.
+    Interrupts.setAside(this::syncDirectory);
   }
 
   /**
@@ -100,7 +104,8 @@ public final class AtomicFile {
   }
 
   /**
-   * Returns permissions for a new file or directory, if the file system supports POSIX permissions.
+   * Returns the attributes for creating a file or directory with the given POSIX permissions, or an
+   * empty array if the file system does not support them.
    */
   public static FileAttribute<?>[] ownerOnly(String permissions) {
     if (!FileSystems.getDefault().supportedFileAttributeViews().contains("posix")) {

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Explains to an operator why a file or directory cannot be used. The message of a file system
- * exception is often just the path.
+ * Explains to an operator why a file or directory cannot be used. File system exceptions are not
+ * enough for this, because their message is often just the path.
  */
 public final class FileProblem {
   private static final Logger LOG = LoggerFactory.getLogger(FileProblem.class);
@@ -22,8 +22,8 @@ public final class FileProblem {
   private FileProblem() {}
 
   /**
-   * Returns the reason and, if known, how to fix it. The file name is omitted, as in {@code it does
-   * not exist}.
+   * Describes why the file is unusable and, if known, how to fix it. The description omits the file
+   * name, as in {@code it does not exist}.
    */
   public static String describe(Path file, IOException e) {
     return describe(file, file, e);
@@ -32,7 +32,8 @@ public final class FileProblem {
   /**
    * Like {@link #describe(Path, IOException)}, for a file in a directory that we manage.
    *
-   * @param owned what the process must own to use the file: the file itself, or its directory
+   * @param owned the path that this process must own in order to use the file, either the file
+   *     itself or its directory
    */
   public static String describe(Path file, Path owned, IOException e) {
     if (e instanceof NoSuchFileException) {
@@ -52,8 +53,8 @@ public final class FileProblem {
   }
 
   /**
-   * Suggests a remedy for denied access, based on the file's owner. Usually another user has run
-   * the program before, or has written the file.
+   * Suggests a fix for a permission error, based on the file's owner. The usual cause is that a
+   * different user wrote the file or previously ran the program.
    */
   private static String owner(Path file, Path owned) {
     for (@Nullable Path at = file; at != null; at = at.getParent()) {
@@ -74,8 +75,8 @@ public final class FileProblem {
   }
 
   /**
-   * Returns the user that this process runs as. The JVM's system property is not enough, because it
-   * holds no name if the user has no entry in /etc/passwd.
+   * Returns the user that this process runs as. The {@code user.name} property is only a fallback,
+   * because it holds no name for users that are missing from /etc/passwd.
    */
   private static String user() {
     try {

@@ -91,8 +91,9 @@ public final class FollowedFile<T> implements Supplier<T> {
   }
 
   /**
-   * Reads the first version, and retries once if the contents are invalid and have changed since
-   * the read. A renewal replaces one file after the other, so a read may mix two versions.
+   * Reads the initial version, retrying once if parsing fails and the files have changed in the
+   * meantime. A renewal replaces the files one at a time, so a read may see a mix of old and new
+   * files.
    */
   private static <C, T> Version<T> firstVersion(Source<C> source, Parser<C, T> parser)
       throws IOException {
@@ -120,7 +121,7 @@ public final class FollowedFile<T> implements Supplier<T> {
   }
 
   /** Rereads the files immediately. Returns an error message if they are unusable. */
-  @SuppressWarnings("ReferenceEquality") // unchanged content keeps its version
+  @SuppressWarnings("ReferenceEquality") // unchanged content yields the same instance
   public synchronized Optional<String> reload() {
     try {
       Version<T> next = nextVersion.parse(version);

@@ -2,7 +2,9 @@ package io.paceline.common.hash;
 
 import java.nio.charset.StandardCharsets;
 
-/** Hashes that are the same in every process and every version; they are part of the protocol. */
+/**
+ * Hash functions that are part of the protocol, and so are stable across processes and releases.
+ */
 public final class StableHash {
   private static final long FNV_BASIS = 0xcbf29ce484222325L;
   private static final long FNV_PRIME = 0x100000001b3L;
@@ -12,7 +14,8 @@ public final class StableHash {
   /** Returns the FNV-1a hash of the UTF-8 bytes, mixed to spread out similar names. */
   public static long of(String name) {
     long hash = FNV_BASIS;
-    for (int i = 0; i < name.length(); i++) { // ASCII needs no encoding, and so no allocation
+    // Hash ASCII characters directly to avoid allocating a byte array.
+    for (int i = 0; i < name.length(); i++) {
       if (name.charAt(i) > 0x7f) {
         return of(name.getBytes(StandardCharsets.UTF_8));
       }
@@ -30,13 +33,13 @@ public final class StableHash {
     return mix(hash);
   }
 
-  /** Folds a number into a hash; the order of the numbers matters. */
+  /** Combines a hash with a number. The result depends on the order in which numbers are added. */
   public static long with(long hash, long number) {
     return mix(hash * FNV_PRIME + number);
   }
 
   /**
-   * The finalizer of MurmurHash3: each bit of the input flips each bit of the output with
+   * Applies the MurmurHash3 finalizer, in which each input bit flips each output bit with
    * probability 1/2.
    */
   public static long mix(long value) {

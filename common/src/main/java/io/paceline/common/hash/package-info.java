@@ -1,4 +1,6 @@
-/** Hashes that are the same in every process, so peers need no coordination. Not public API. */
+/**
+ * Stable hash functions that let peers reach the same result without coordination. Not public API.
+ */
 @NullMarked
 package io.paceline.common.hash;
 

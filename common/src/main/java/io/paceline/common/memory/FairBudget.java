@@ -5,16 +5,17 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A memory budget shared by several senders. Each sender may hold as many bytes as it leaves free,
- * so a single sender gets at most half. Many small senders can use almost the whole budget, but no
+ * A memory budget shared by several senders. A sender may not hold more bytes than remain free, so
+ * a single sender gets at most half the budget. Many small senders can use almost all of it, but no
  * sender can starve the others. Thread-safe.
  *
- * @param <K> what identifies a sender
+ * @param <K> the type of key that identifies a sender
  */
 public final class FairBudget<K> {
   private final HeapAccount account;
 
-  private final Map<K, Long> bySender = new HashMap<>(); // guarded by this; its order never matters
+  // Guarded by this; iteration order is irrelevant.
+  private final Map<K, Long> bySender = new HashMap<>();
 
   public FairBudget(HeapAccount account) {
     this.account = account;

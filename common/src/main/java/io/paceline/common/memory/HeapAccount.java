@@ -54,8 +54,8 @@ public final class HeapAccount {
   }
 
   /**
-   * Sets a gauge, from 0 to 1, of how close the owner is to rejecting work. Caches don't set one,
-   * because they are meant to be full.
+   * Sets the gauge that reports how close the account's owner is to rejecting work, from 0 to 1.
+   * Caches don't set a gauge, because they are expected to be full.
    */
   public void utilization(DoubleSupplier measure) {
     utilization = measure;

@@ -6,18 +6,17 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Divides the heap of one member among the {@linkplain HeapShare shares} (ADR 91). Each share has a
- * reserve. Anything beyond that is borrowed from a common pool, so the shares together are never
- * granted more than {@value #TOTAL_PERCENT} % of the heap. Thread-safe.
+ * Divides a member's heap into {@linkplain HeapShare shares} (ADR 91). Each share has a guaranteed
+ * reserve and borrows any additional memory from a common pool, so the total granted never exceeds
+ * {@value #TOTAL_PERCENT} % of the heap. Thread-safe.
  *
- * <p>The catalog, local or imported, may borrow the whole pool. Any other share may borrow only as
- * much as it leaves free, so that a cache or a flood of connections does not stop the catalog from
- * changing.
+ * <p>The local and imported catalogs may borrow the whole pool. Any other share may borrow only
+ * half of what is available, so that a cache or a connection flood cannot block catalog updates.
  */
 public final class HeapBudget {
   /**
-   * The percentage of the heap that all shares together may use. The rest is for the program
-   * itself, for buffers of a fixed size and for garbage.
+   * The percentage of the heap available to all shares combined. The rest is left for the program
+   * itself, fixed-size buffers and garbage.
    */
   static final int TOTAL_PERCENT = 83;
 
@@ -31,9 +30,9 @@ public final class HeapBudget {
    * The non-empty accounts. Empty accounts are dropped, so that closed servers are not retained.
    * Guarded by this.
    */
-  private final Set<HeapAccount> accounts = new HashSet<>(); // its order never matters
+  private final Set<HeapAccount> accounts = new HashSet<>(); // iteration order is irrelevant
 
-  /** Creates a budget for the maximum heap of this process. */
+  /** Creates a budget based on the JVM's maximum heap size. */
   public HeapBudget() {
     this(Runtime.getRuntime().maxMemory());
   }
@@ -52,9 +51,8 @@ public final class HeapBudget {
   }
 
   /**
-   * Opens an account with a limit of its own. If the share does not borrow, no other limit applies
-   * to the account, because a setting or the size of the largest message may require more than the
-   * share.
+   * Opens an account with a custom limit. For a share that does not borrow, this limit overrides
+   * the share's size, which may be too small for a configured value or for the largest message.
    */
   public HeapAccount open(HeapShare share, long bytesMax) {
     return new HeapAccount(this, share, bytesMax);
@@ -109,7 +107,10 @@ public final class HeapBudget {
     unlentBytes -= borrowedBytes(share);
   }
 
-  /** Copies the account list, because an owner's lock must not be acquired while holding ours. */
+  /**
+   * Returns a copy of the accounts to use outside our lock. An account owner's lock must not be
+   * acquired while holding ours.
+   */
   private synchronized List<HeapAccount> accounts() {
     return List.copyOf(accounts);
   }

@@ -1,14 +1,14 @@
 package io.paceline.common.memory;
 
 /**
- * The parts of the heap that peers, clients and other datacenters can fill (ADR 91). Each has a
- * maximum, in percent. If a share declares two percentages, only the first is guaranteed, and the
- * rest is borrowed from its {@link HeapBudget}.
+ * The parts of the heap that peers, clients and other datacenters can fill (ADR 91). Each is
+ * limited to a percentage of the heap. If a share declares two percentages, the first is
+ * guaranteed, and the share can grow to the second by borrowing from its {@link HeapBudget}.
  */
 public enum HeapShare {
-  /** The services of other members. */
+  /** Services replicated from other members. */
   REPLICAS(20, 48),
-  /** The services of this node, in the registry and in its log. */
+  /** This node's own services, as stored in the registry and its log. */
   REGISTRATIONS(6),
   /** The member list, including tags. */
   MEMBERS(3, 10),
@@ -23,15 +23,15 @@ public enum HeapShare {
   WAN_SCANS(3),
   /** Unsent and partly received messages on the WAN port. */
   WAN_QUEUES(1, 3),
-  /** Open HTTP connections, each with a small request. */
+  /** Open HTTP connections, including room for one small request each. */
   HTTP_CONNECTIONS(3, 8),
   /** HTTP request bodies and large request headers. */
   HTTP_REQUESTS(4),
   /** HTTP responses and streams that clients have not read yet. */
   HTTP_RESPONSES(3),
-  /** The indexes of blocking queries. */
+  /** The indexes tracked for blocking queries. */
   HTTP_INDEXES(1, 2),
-  /** Open DNS connections, each with a small query. */
+  /** Open DNS connections, including room for one small query each. */
   DNS_CONNECTIONS(3),
   /** Pipelined queries and unread responses, beyond what {@link #DNS_CONNECTIONS} covers. */
   DNS_BACKLOGS(2),
@@ -39,8 +39,8 @@ public enum HeapShare {
   DNS_CACHE(1, 4);
 
   /**
-   * The minimum reserve for gossip streams. A full catalog must leave room for the messages that
-   * replicate it, or a member could not catch up.
+   * The minimum reserve for gossip streams. Replication messages must fit even when the catalog is
+   * full, or a lagging member could not catch up.
    */
   private static final long STREAMS_RESERVED_BYTES_MIN = 6 << 20;
 

@@ -20,7 +20,7 @@ import java.nio.channels.UnsupportedAddressTypeException;
 public final class SocketErrors {
   private static final String REFUSED = "Connection refused";
 
-  /** ECONNREFUSED, as the epoll transport of Netty 4.2 reports it. */
+  /** The text that Netty 4.2's epoll transport uses for ECONNREFUSED. */
   private static final String REFUSED_ERRNO = "error(-111)";
 
   private static final InetSocketAddress PORT_ZERO =
@@ -44,7 +44,7 @@ public final class SocketErrors {
     return isRefused(failure) ? REFUSED : message(failure);
   }
 
-  /** Returns whether a bind failed because another socket has the port (EADDRINUSE). */
+  /** Returns whether a bind failed because the port is already in use (EADDRINUSE). */
   public static boolean isInUse(Throwable failure) {
     try (SocketChannel first = SocketChannel.open();
         SocketChannel second = SocketChannel.open()) {

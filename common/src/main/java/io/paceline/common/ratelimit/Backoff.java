@@ -5,9 +5,9 @@ import java.util.function.LongUnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
- * Exponential backoff: the delay between retries doubles with each failure, up to a maximum. It
- * reads no clock, and gets its random numbers from the caller, so an engine can use it. Not
- * thread-safe.
+ * Exponential backoff, in which the retry delay doubles after each failure, up to a maximum.
+ * Engines can use this class because it never reads the clock and the caller supplies the random
+ * generator. Not thread-safe.
  */
 public final class Backoff {
   private final long firstNanos;
@@ -28,8 +28,8 @@ public final class Backoff {
   }
 
   /**
-   * Returns a backoff that waits for a random part of each delay, so that callers that failed
-   * together do not retry together.
+   * Returns a backoff that waits for a random fraction of each delay, to keep callers from retrying
+   * in lockstep.
    */
   public static Backoff withFullJitter(Duration first, Duration longest, RandomGenerator random) {
     return new Backoff(first, longest, delay -> random.nextLong(delay + 1));

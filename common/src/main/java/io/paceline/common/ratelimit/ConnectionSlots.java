@@ -24,8 +24,8 @@ public final class ConnectionSlots {
   /** A connection that holds a slot. Its methods must be thread-safe and must not block. */
   public interface Connection {
     /**
-     * Returns when the connection became idle, on a clock that all connections share, or empty
-     * while it is being served.
+     * Returns when the connection became idle, or empty if it is busy. All connections must use the
+     * same clock.
      */
     OptionalLong idleSinceNanos();
 
@@ -53,16 +53,16 @@ public final class ConnectionSlots {
     heap.utilization(this::utilization);
   }
 
-  /** Creates slots with the same limit for each address. */
+  /** Creates an instance with a fixed per-address limit. */
   public static ConnectionSlots withLimitPerAddress(
       HeapAccount heap, int connectionBytes, int perAddressMax) {
     return new ConnectionSlots(heap, connectionBytes, Integer.MAX_VALUE, free -> perAddressMax);
   }
 
   /**
-   * Creates slots that addresses share fairly. An address may hold only as many slots as it leaves
-   * free: the first gets half, the next half of the rest, so a new address still finds a free slot.
-   * An IPv6 /64 counts as one address.
+   * Creates an instance that shares the slots fairly among addresses. An address may not hold more
+   * slots than remain free, so the first can take half, the second half of the remainder, and so
+   * on. This leaves room for new addresses. An IPv6 /64 counts as one address.
    */
   public static ConnectionSlots withFairShares(HeapAccount heap, int connectionBytes) {
     return new ConnectionSlots(
@@ -129,7 +129,7 @@ public final class ConnectionSlots {
     return true;
   }
 
-  /** Frees the slot of a connection, if it still has one. */
+  /** Releases the connection's slot, if it still holds one. */
   public synchronized void release(Connection connection) {
     ByteBuffer source = sources.remove(connection);
     if (source != null) {

@@ -35,9 +35,9 @@ record CertificateDates(String name, Instant notBefore, Instant notAfter) {
   }
 
   /**
-   * Returns the {@link #problem}, or a warning in the last 30 days before expiry. A short-lived
-   * certificate gets the warning only in the last quarter of its lifetime, because cert-manager and
-   * ACME clients renew when a third is left.
+   * Returns the {@link #problem} if there is one, or a warning if the certificate expires within 30
+   * days. For a short-lived certificate, the warning is limited to the last quarter of its
+   * lifetime, because cert-manager and ACME clients don't renew until a third remains.
    */
   Optional<String> warning(Instant now) {
     Duration quarter = Duration.between(notBefore, notAfter).dividedBy(4);

@@ -35,8 +35,8 @@ record LoadedTls(
   private static final Integer DNS_NAME = 2;
 
   /**
-   * Returns the dates of this process's certificate ({@code own}) and of the CA ({@code ca}), if
-   * those files are configured.
+   * Returns the validity periods of our certificate ({@code own}) and the CA ({@code ca}), if they
+   * are configured.
    */
   Map<String, CertificateDates> dates() {
     Map<String, CertificateDates> dates = new LinkedHashMap<>();
@@ -72,7 +72,8 @@ record LoadedTls(
             .filter(name -> !hasName(chain.get(0), name))
             .map(name -> ownName() + " lacks the DNS name " + name);
     if (CertificateDates.ofChain(ownName(), chain).problem(now).isPresent()) {
-      return unnamed; // the JDK would only report the invalid dates
+      // Skip chain verification, because the JDK would only report the invalid dates.
+      return unnamed;
     }
     return rejection(ownName(), chain, true)
         .or(() -> rejection(ownName(), chain, false))

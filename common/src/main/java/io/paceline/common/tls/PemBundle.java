@@ -82,8 +82,8 @@ record PemBundle(@Nullable PemFile ca, @Nullable PemFile certificate, @Nullable 
   }
 
   /**
-   * Returns whether a key matches a certificate. A renewal replaces one file before the other, and
-   * the JDK would accept the mismatched pair.
+   * Returns whether a key matches a certificate. They can be mismatched halfway through a renewal,
+   * when only one file has been replaced, and the JDK does not detect this.
    */
   private static boolean isPair(Certificate certificate, PrivateKey key)
       throws GeneralSecurityException {
@@ -102,13 +102,13 @@ record PemBundle(@Nullable PemFile ca, @Nullable PemFile certificate, @Nullable 
       signature.update(certificate.getEncoded());
       return signature.verify(signed);
     } catch (InvalidKeyException | SignatureException e) {
-      return false; // another algorithm or key size
+      return false; // the algorithms or key sizes differ
     }
   }
 
   /**
-   * Returns an in-memory JKS key store. PKCS #12 would spend 10,000 rounds of hashing on the empty
-   * password.
+   * Returns an empty in-memory key store. It uses JKS because PKCS #12 would waste 10,000 hash
+   * rounds on the empty password.
    */
   private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
     KeyStore store = KeyStore.getInstance("JKS");

@@ -78,11 +78,11 @@ final class PemKey {
     throw last;
   }
 
-  /** Returns the object identifier of the curve, with its tag and length. */
+  /** Returns the curve's object identifier, including its DER tag and length. */
   private static byte[] curve(byte[] key) {
     ByteBuffer fields = ByteBuffer.wrap(read(SEQUENCE, ByteBuffer.wrap(key)));
-    read(INTEGER, fields); // the version
-    read(OCTETS, fields); // the private key
+    read(INTEGER, fields); // skip the version
+    read(OCTETS, fields); // skip the private key
     return read(CURVE_TAG, fields);
   }
 

@@ -115,7 +115,9 @@ public final class PemTls {
         .findFirst();
   }
 
-  /** Logs each certificate that is invalid or expires soon, once a day. */
+  /**
+   * Logs a warning, at most once a day, for each certificate that is invalid or about to expire.
+   */
   public synchronized void warnOfExpiry(Instant now) {
     warned.values().removeIf(logged -> !now.isBefore(logged.plus(WARNING_INTERVAL)));
     for (CertificateDates dates : current.get().dates().values()) {
@@ -136,8 +138,8 @@ public final class PemTls {
   }
 
   /**
-   * Returns why the peer of a connection is no longer trusted, given the current CA file and time.
-   * The result is empty if the peer is trusted or the handshake is still in progress.
+   * Revalidates the peer's certificate against the current CA file and time. Returns the reason if
+   * it is no longer trusted, or empty if it is trusted or the handshake is still in progress.
    */
   public Optional<String> distrust(SSLEngine connection, Instant now) {
     List<X509Certificate> chain = peerChain(connection);

@@ -22,13 +22,13 @@ public final class Arguments {
     }
   }
 
-  /** Requires a duration above 0. */
+  /** Checks that the duration is positive. */
   public static Duration positive(String what, Duration value) {
     require(!value.isNegative() && !value.isZero(), what, value, "be positive");
     return value;
   }
 
-  /** Requires a number from 0 to 65535. */
+  /** Checks that the value is between 0 and 65535, inclusive. */
   public static int uint16(String what, int value) {
     if (value < 0 || value > 65_535) {
       throw new IllegalArgumentException(what + " (" + value + ") must be 0 to 65535");
@@ -36,7 +36,7 @@ public final class Arguments {
     return value;
   }
 
-  /** Requires an address whose host name has been resolved. */
+  /** Checks that the address is resolved. */
   public static InetSocketAddress resolved(String what, InetSocketAddress address) {
     if (address.isUnresolved()) {
       throw new IllegalArgumentException(
@@ -50,14 +50,15 @@ public final class Arguments {
     return requireNonNull(text, what).isEmpty() ? Optional.empty() : Optional.of(text);
   }
 
-  /** Requires a duration of 0 or more. */
+  /** Checks that the duration is not negative. */
   public static Duration notNegative(String what, Duration value) {
     require(!value.isNegative(), what, value, "not be negative");
     return value;
   }
 
   /**
-   * Truncates a time to the precision of the wire format, so that a replica equals its original.
+   * Truncates a timestamp to milliseconds, the wire format's precision, so that replicated copies
+   * equal the original.
    */
   public static Instant epochMillis(String what, Instant time) {
     try {

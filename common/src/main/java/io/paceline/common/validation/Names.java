@@ -8,13 +8,13 @@ import java.util.Comparator;
 /**
  * Validates and compares names for every layer from gossip to DNS.
  *
- * <p>Names of services and datacenters are equal if they differ only in the case of the letters A
- * to Z, as in DNS (RFC 4343). Java's own case-insensitive methods fold Unicode: they treat U+017F
- * as "s", so a look-alike name would be a protected service in one map but not in another.
+ * <p>Service and datacenter names are compared ignoring ASCII case, as in DNS (RFC 4343). Java's
+ * case-insensitive methods are unsuitable because they fold Unicode. For example, they treat U+017F
+ * as "s", so a look-alike name could match a protected service in one map but not in another.
  *
- * <p>The same applies to node names, which are DNS labels. Instances are identified by their exact
- * ID. Gossip messages use a member's exact name, as in memberlist, but two Paceline members cannot
- * have equal names (rule M11).
+ * <p>Node names are DNS labels and follow the same rule. Instance IDs must match exactly. Gossip
+ * messages use a member's exact name, as in memberlist, but Paceline member names must be unique
+ * ignoring case (rule M11).
  */
 public final class Names {
   /** The maximum length of a name, in UTF-8 bytes. */
@@ -62,7 +62,7 @@ public final class Names {
     return name;
   }
 
-  /** Returns whether two names are equal. Does not allocate. */
+  /** Returns whether two names are equal, ignoring ASCII case. Does not allocate. */
   public static boolean equal(String one, String other) {
     return one.length() == other.length() && compare(one, other, one.length()) == 0;
   }
@@ -85,8 +85,8 @@ public final class Names {
   }
 
   /**
-   * Returns the canonical spelling of a name, for use as a key. It returns the argument itself if
-   * that is already in lower case.
+   * Returns the canonical lowercase form of a name, for use as a key. Returns the same instance if
+   * the name is already lowercase.
    */
   public static String lowerCase(String name) {
     char[] lowered = null;
@@ -141,7 +141,7 @@ public final class Names {
     return true;
   }
 
-  /** Returns a host as it is written in a URL or before a port: an IPv6 address gets brackets. */
+  /** Formats a host for use in a URL or before a port, enclosing IPv6 addresses in brackets. */
   public static String urlHost(String host) {
     return host.indexOf(':') < 0 ? host : "[" + host + "]";
   }

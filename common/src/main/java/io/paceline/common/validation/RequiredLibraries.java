@@ -11,11 +11,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Checks the class path when a component starts. The JVM loads a class at its first use, which may
- * be hours later and on a thread that can only log the error (ADR 106). Not thread-safe.
+ * Checks at startup that a component's dependencies are on the class path. The JVM loads classes
+ * lazily, so a missing class might otherwise surface hours later, on a thread that can only log the
+ * error (ADR 106). Not thread-safe.
  *
- * <p>Classes are referenced by name, because this module depends on none of the libraries. Tools
- * that relocate classes, such as Maven's shade plugin, also rewrite such string constants.
+ * <p>Classes are referenced by name, because this module does not depend on the libraries.
+ * Relocation tools such as Maven's shade plugin also rewrite these string constants.
  */
 public final class RequiredLibraries {
   private static final Pattern MINOR_VERSION = Pattern.compile("\\d+\\.\\d+");
@@ -44,7 +45,7 @@ public final class RequiredLibraries {
     }
   }
 
-  /** Requires the Netty artifacts that every networked component needs. */
+  /** Checks for the Netty artifacts that every networked component needs. */
   public RequiredLibraries requireNetty() {
     return require("io.netty", "netty-common", "io.netty.util.NetUtil")
         .require("io.netty", "netty-buffer", "io.netty.buffer.ByteBuf")
@@ -52,7 +53,7 @@ public final class RequiredLibraries {
         .require("io.netty", "netty-handler", "io.netty.handler.ssl.SslHandler");
   }
 
-  /** Requires the classes of Netty's epoll transport. Its native library is optional. */
+  /** Checks for Netty's epoll transport classes. The native library is optional. */
   public RequiredLibraries requireEpoll() {
     return require(
             "io.netty", "netty-transport-native-unix-common", "io.netty.channel.unix.UnixChannel")
@@ -60,14 +61,15 @@ public final class RequiredLibraries {
   }
 
   /**
-   * Requires an artifact, given the name of one of its classes. The class is not initialized.
+   * Checks that an artifact is present by loading one of its classes, without initializing it.
    *
    * @throws IllegalStateException if the class cannot be loaded, or if its jar has a different
    *     minor version from another artifact in the same group
    */
   public RequiredLibraries require(String group, String artifact, String className) {
     if (NativeImage.IS_RUNNING) {
-      return this; // a native image can only look up classes that are listed in its metadata
+      // Skip the check, because a native image can only look up classes listed in its metadata.
+      return this;
     }
     String version;
     try {
@@ -114,7 +116,7 @@ public final class RequiredLibraries {
     try {
       InetAddress unused = InetAddress.getByName("localhost");
     } catch (UnknownHostException e) {
-      // The resolver works, which is all that matters.
+      // The lookup failed, but we only care that the resolver loaded.
     } catch (ServiceConfigurationError e) {
       throw new IllegalStateException(
           "this JVM cannot resolve host names (%s); a jar that includes dnsjava needs \"Multi-Release: true\" in its manifest"

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Caches one {@link ServiceChooser} per service name, so that a client keeps the last known
- * instances during a catalog outage. The cache holds the 4,096 most recently used names that have
- * instances. Thread-safe.
+ * instances during a catalog outage. Only services with instances are cached, up to the 4,096 most
+ * recently used. Thread-safe.
  */
 public final class ServiceChoosers {
   private static final int NAMES_MAX = 4_096;
@@ -39,13 +39,15 @@ public final class ServiceChoosers {
   }
 
   /**
-   * Returns the chooser for a name. Call this for each request, because only the cached chooser
-   * knows the ejections.
+   * Returns the chooser for the named service. Call this for each request instead of keeping the
+   * result, because only the cached chooser has the current ejection state.
    */
   public Balancer chooser(String name) {
     Balancer remembered = get(name);
     if (remembered != null && remembered.catalog().isClosed()) {
-      forget(name); // the factory may have a new catalog, as after the restart of a Spring context
+      // Rebuild the chooser. The factory may have a new catalog, for example after a Spring context
+      // restart.
+      forget(name);
       remembered = null;
     }
     Balancer chooser = remembered == null ? Balancer.of(factory.apply(name)) : remembered;
@@ -56,7 +58,7 @@ public final class ServiceChoosers {
     return remembered == null ? remember(name, chooser) : chooser;
   }
 
-  /** Returns the {@linkplain Balancer#selection selection} of a name's chooser. */
+  /** Returns the current {@linkplain Balancer#selection selection} for the named service. */
   public Selection selection(String name) {
     return chooser(name).selection();
   }
@@ -86,7 +88,7 @@ public final class ServiceChoosers {
       if (remembered != null && !remembered.catalog().isClosed()) {
         Optional<Chosen> chosen = remembered.choose(routing);
         if (chosen.isPresent()) {
-          return chosen.get().begin(); // the usual case reads the catalog only once
+          return chosen.get().begin(); // fast path: only one catalog read
         }
       }
       loaded(name, timeout).get();
@@ -102,7 +104,8 @@ public final class ServiceChoosers {
 
   /**
    * Returns a future that completes when a call can begin. A call waits only if the service has no
-   * instances and is still loading. If the catalog is closed, {@link #begin} reports that.
+   * instances and is still loading. If the catalog is closed, the future completes normally and
+   * {@link #begin} throws.
    */
   public CompletableFuture<Void> loaded(String name) {
     try {
@@ -129,7 +132,8 @@ public final class ServiceChoosers {
   }
 
   /**
-   * Caches a chooser and returns the cached one, so that concurrent first calls share a chooser.
+   * Caches the chooser unless one is already cached. Returns the cached chooser, so that concurrent
+   * first calls share it.
    */
   private synchronized Balancer remember(String name, Balancer chooser) {
     Balancer first = known.computeIfAbsent(name, unused -> chooser);

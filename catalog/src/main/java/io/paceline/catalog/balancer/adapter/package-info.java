@@ -1,4 +1,4 @@
-/** Code that the adapters of client libraries share. Not API. */
+/** Shared code for the client library adapters. Not API. */
 @NullMarked
 package io.paceline.catalog.balancer.adapter;
 

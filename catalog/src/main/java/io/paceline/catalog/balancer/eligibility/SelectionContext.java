@@ -6,13 +6,13 @@ import io.paceline.common.validation.Arguments;
 import java.time.Instant;
 import java.util.Optional;
 
-/** The caller and the time of a selection. */
+/** The inputs to a selection: the caller's identity and location, and the current time. */
 @AutoValue
 public abstract class SelectionContext {
 
   SelectionContext() {}
 
-  /** Returns the context of an anonymous caller without locality data. */
+  /** Returns a context for an anonymous caller with no locality data. */
   public static SelectionContext at(Instant now) {
     return builder(now).build();
   }
@@ -41,7 +41,7 @@ public abstract class SelectionContext {
     return now().toEpochMilli();
   }
 
-  /** Collects the settings. Not thread-safe. */
+  /** A builder for {@code SelectionContext}. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
     Builder() {}
@@ -50,8 +50,8 @@ public abstract class SelectionContext {
     public abstract Builder now(Instant value);
 
     /**
-     * Identifies the caller, for example by its node's name. The name determines the caller's
-     * subset of a large service. If it is unset or empty, the caller is anonymous.
+     * Sets the caller's name, such as its node name. This determines the subset of instances it
+     * uses in a large service. If the name is unset or empty, the caller is anonymous.
      */
     public Builder caller(String value) {
       return caller(Arguments.unlessEmpty("caller", value));

@@ -5,7 +5,7 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.common.validation.Arguments;
 import java.util.OptionalInt;
 
-/** The rules that make an instance eligible for new work. Immutable. */
+/** The rules that determine whether an instance is eligible for new requests. Immutable. */
 @AutoValue
 public abstract class SelectionPolicy {
 
@@ -23,7 +23,7 @@ public abstract class SelectionPolicy {
     ANYWHERE,
     /** The instances in the caller's zone are near. If that zone is unknown, all instances are. */
     SAME_ZONE,
-    /** The near instances are those whose estimated round trip is within 5 ms of the shortest. */
+    /** An instance is near if its estimated round-trip time is within 5 ms of the lowest. */
     SHORTEST_ROUND_TRIP
   }
 
@@ -58,8 +58,8 @@ public abstract class SelectionPolicy {
     Builder() {}
 
     /**
-     * Sets the worst health that an eligible instance may have, which is passing or warning.
-     * Default: warning. An instance with a warning uses its warning weight.
+     * Sets the worst health status that an eligible instance may have: either passing or warning.
+     * Default: warning. Instances in the warning state use their warning weight.
      */
     public abstract Builder worstHealth(HealthStatus value);
 
@@ -73,9 +73,10 @@ public abstract class SelectionPolicy {
     public abstract Builder locality(Locality value);
 
     /**
-     * Limits how many near instances, and how many far ones, each caller uses. The limit must be at
-     * least 1. The subset is chosen by a rendezvous hash of the caller's name. This bounds the
-     * number of connections between many callers and many instances. Default: no limit.
+     * Sets the maximum number of instances that each caller uses, counted separately for near and
+     * far instances. This bounds the number of connections in a large deployment. The subset is
+     * chosen by rendezvous hashing on the caller's name. The limit must be at least 1. Default: no
+     * limit.
      */
     public abstract Builder subsetMax(int value);
 

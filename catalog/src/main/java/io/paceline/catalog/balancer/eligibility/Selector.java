@@ -17,31 +17,31 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Computes which instances of a service are eligible for new work, and their shares. A pure
- * function of the instances, the policy and the context.
+ * Computes a service's eligible instances and their traffic shares. The result depends only on the
+ * instances, the policy and the context.
  *
  * <ol>
  *   <li><em>Health</em>: instances in worse health than the policy allows are excluded.
- *   <li><em>Drain</em>: draining instances are excluded unless all are draining. An instance whose
- *       drain has ended is always excluded.
+ *   <li><em>Drain</em>: draining instances are excluded unless all are draining. An instance that
+ *       has finished draining is always excluded.
  *   <li><em>Suspicion</em>: instances whose owner is suspected by two members are excluded, unless
- *       they are at least half of those remaining. In that case the fault is probably local, and
- *       the other instances would be overloaded.
- *   <li><em>Weight</em>: the passing or warning weight, times the progress of the warm-up.
- *       Instances with weight 0 are excluded unless all have weight 0.
- *   <li><em>Locality</em>: near instances get all work while enough of their weight is eligible.
- *       Below that threshold, work spills over proportionally.
+ *       they make up at least half of the remaining instances. In that case the fault is probably
+ *       local, and excluding them would overload the rest.
+ *   <li><em>Weight</em>: each instance uses its passing or warning weight, scaled by its warm-up
+ *       progress. Instances with weight 0 are excluded unless all have weight 0.
+ *   <li><em>Locality</em>: near instances receive all traffic as long as enough of them, by weight,
+ *       are eligible. Below that threshold, traffic spills over proportionally.
  *   <li><em>Subset</em>: each caller uses its own subset of a large service.
  * </ol>
  */
 public final class Selector {
-  /** How long an RTT-based selection is valid, which matches the lifetime of an RTT estimate. */
+  /** How long an RTT-based selection stays valid. Matches the lifetime of an RTT estimate. */
   private static final long ROUND_TRIPS_MILLIS = 1_000;
 
-  /** The number of steps in a warm-up. It is small, because each step causes a new selection. */
+  /** The number of warm-up steps. Kept small because the selection is recomputed at each step. */
   static final int WARM_UP_STEPS = 20;
 
-  /** By how much a round trip may exceed the shortest and still count as near. */
+  /** An instance counts as near if its RTT is within this margin of the lowest RTT. */
   private static final double ROUND_TRIP_TOLERANCE_SECONDS = 0.005;
 
   /**
@@ -61,8 +61,8 @@ public final class Selector {
   /**
    * Selects among the instances of one service.
    *
-   * @param entries all instances, including unhealthy ones, which determine how much work spills
-   *     over from a zone
+   * @param entries all instances. Unhealthy ones must be included, because they determine how much
+   *     traffic spills over to other zones
    */
   public static Shares select(
       List<ServiceEntry> entries, SelectionPolicy policy, SelectionContext context) {
@@ -70,8 +70,8 @@ public final class Selector {
   }
 
   /**
-   * Selects instances for a caller that has ejected some. Ejected instances count as unhealthy,
-   * unless all instances are ejected.
+   * Selects instances, taking the caller's ejections into account. Ejected instances are treated as
+   * unhealthy unless all instances are ejected.
    */
   public static Shares select(
       List<ServiceEntry> entries,
@@ -91,7 +91,8 @@ public final class Selector {
     if (fit.isEmpty()) {
       return Shares.EMPTY;
     }
-    // Ignore locality if all instances are ejected, or calls could be stuck on dead near ones.
+    // Ignore locality if all instances are ejected. Otherwise, calls could keep going to nearby
+    // instances that are dead.
     Predicate<ServiceEntry> isNear = areAllEjected ? entry -> true : nearness(all, fit);
     double nearShare = nearShare(all, fit, isNear);
     List<ServiceEntry> near = nearShare > 0 ? subset(tier(fit, isNear, true)) : List.of();
@@ -159,7 +160,7 @@ public final class Selector {
         .boxed()
         .sorted(Comparator.comparingDouble(i -> -scores[i]))
         .limit(max)
-        .sorted() // in the order of the view
+        .sorted() // restore the original order
         .map(entries::get)
         .toList();
   }
@@ -186,8 +187,8 @@ public final class Selector {
   }
 
   /**
-   * Returns a predicate that matches the instances with a short RTT. Each node's RTT is read only
-   * once, so that a concurrent update cannot split a tier.
+   * Returns a predicate that matches instances with a low RTT. Each node's RTT is read only once,
+   * so that a concurrent update cannot classify an instance as both near and far.
    */
   private Predicate<ServiceEntry> byRoundTrip(List<ServiceEntry> all, List<ServiceEntry> fit) {
     Map<String, Double> seconds = new HashMap<>();
@@ -276,13 +277,12 @@ public final class Selector {
   // Warm-up.
 
   /**
-   * Returns how far an instance's weight has ramped up after its start, from 1 to {@link
-   * #WARM_UP_STEPS}. A JVM that receives its full share immediately compiles under load and
-   * responds slowly.
+   * Returns the instance's current warm-up step, from 1 to {@link #WARM_UP_STEPS}. Traffic ramps up
+   * gradually because a cold JVM responds slowly if it has to JIT-compile under full load.
    *
-   * <p>The start time comes from the owner's wall clock, the current time from the reader's. Clock
-   * skew below the warm-up time shortens or lengthens the ramp by that much. A start further in the
-   * future indicates a wrong clock, and the instance counts as warm.
+   * <p>The start time comes from the owner's wall clock and is compared with the local clock, so
+   * clock skew shortens or lengthens the ramp. If the start time is a full warm-up period or more
+   * in the future, a clock must be wrong, and the instance is treated as warm.
    */
   private int warmUpSteps(ServiceInstance instance) {
     if (instance.startedAt().isEmpty()) {

@@ -11,8 +11,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The instances eligible for new work and their shares, as computed by {@link Selector}. Immutable,
- * so thread-safe.
+ * The eligible instances and their traffic shares, as computed by {@link Selector}. Immutable and
+ * thread-safe.
  */
 public final class Shares {
   /** No instances. */
@@ -21,7 +21,10 @@ public final class Shares {
   /** Keys are hashed into 256 pages of 256 slots. All callers must use the same layout. */
   private static final int PAGE = 256;
 
-  /** Up to this many instances, computing a slot's owner is as cheap as caching it. */
+  /**
+   * Slot owners aren't cached for this many instances or fewer, because recomputing them is just as
+   * cheap.
+   */
   private static final int UNCACHED_MAX = 8;
 
   private final List<ServiceEntry> entries;
@@ -47,7 +50,10 @@ public final class Shares {
     this.validUntilEpochMillis = validUntilEpochMillis;
   }
 
-  /** Returns the instances at these ascending indexes, with their shares in the same proportion. */
+  /**
+   * Returns only the instances at the given indexes, preserving their relative shares. The indexes
+   * must be in ascending order.
+   */
   public Shares only(int[] indexes) {
     return new Shares(
         Arrays.stream(indexes).mapToObj(entries::get).toList(),
@@ -64,7 +70,7 @@ public final class Shares {
     return sums;
   }
 
-  /** Returns the near instances, then the far ones, each group in the order of the view. */
+  /** Returns the near instances followed by the far ones. Each group retains its original order. */
   public List<ServiceEntry> entries() {
     return entries;
   }
@@ -157,10 +163,10 @@ public final class Shares {
     return size() <= UNCACHED_MAX ? known.computeOwner(slot) : known.owner(slot);
   }
 
-  /** The owners of the slots. Threads that race compute the same owner, so there is no lock. */
+  /** Caches each slot's owner. No lock is needed, because racing threads compute the same value. */
   private final class Slots {
     private final long[] hashes = entries.stream().mapToLong(Shares::hash).toArray();
-    private final int[][] pages = new int[PAGE][]; // the owner plus 1, or 0 if unknown
+    private final int[][] pages = new int[PAGE][]; // owner index + 1, or 0 if not yet computed
 
     int owner(int slot) {
       int[] page = pages[slot / PAGE];
@@ -181,7 +187,7 @@ public final class Shares {
       int best = 0;
       double bestScore = -1;
       for (int i = 0; i < hashes.length; i++) {
-        // With equal weights, draws rank the same as scores, so the logarithm can be skipped.
+        // With equal weights, the logarithm doesn't affect the ranking, so skip it.
         double score = uniform ? draw(slotHash, hashes[i]) : score(slotHash, hashes[i], share(i));
         if (score > bestScore) {
           best = i;

@@ -1,7 +1,7 @@
 /**
- * Computes which instances are eligible for new work, and their shares of it. The Java API, DNS and
- * HTTP all use {@link io.paceline.catalog.balancer.eligibility.Selector}, so that they prefer the
- * same instances. Not API.
+ * Computes which instances are eligible for new requests and how traffic is split among them. The
+ * Java API, DNS and HTTP all use {@link io.paceline.catalog.balancer.eligibility.Selector}, so that
+ * they prefer the same instances. Not API.
  */
 @NullMarked
 package io.paceline.catalog.balancer.eligibility;

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** One call of {@link Balancer#callAsync}, with its retries. */
+/** A single {@link Balancer#callAsync} invocation, including its retries. */
 final class AsyncCall<T extends @Nullable Object> {
   private final Delivery delivery;
   private final Function<ServiceEntry, ? extends CompletionStage<T>> call;

@@ -44,17 +44,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The implementation of a {@link ServiceChooser}, whose Javadoc describes the behavior. The
- * adapters use it directly: they {@linkplain #choose() choose} an instance, and report each {@link
+ * The implementation behind {@link ServiceChooser}; see that class for the behavior. Adapters use
+ * this class directly to {@linkplain #choose() choose} an instance and report each {@link
  * CallAttempt}.
  *
- * <p>While the service's view is unchanged, a choice without a {@link Routing} costs a few reads
- * and allocates nothing. Thread-safe.
+ * <p>As long as the service's view is unchanged, choosing an instance without a {@link Routing}
+ * takes only a few reads and does not allocate. Thread-safe.
  */
 public final class Balancer {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceChooser.class);
 
-  /** The values of a {@link ServiceChooser.Builder}. */
+  /** The settings collected by a {@link ServiceChooser.Builder}. */
   public record Settings(
       Strategy strategy,
       SelectionPolicy policy,
@@ -76,11 +76,11 @@ public final class Balancer {
   }
 
   /**
-   * A roster, and what it was built from.
+   * A roster and the inputs it was built from.
    *
-   * @param version the snapshot's version
-   * @param anywhere the freshness of all sources that could have the service
-   * @param isKept whether the roster has instances from an earlier snapshot
+   * @param version the snapshot version
+   * @param anywhere the combined freshness of all sources that could provide the service
+   * @param isKept whether the roster's instances were carried over from an earlier snapshot
    */
   private record State(
       long version,
@@ -111,7 +111,7 @@ public final class Balancer {
 
   private volatile @Nullable State state;
 
-  /** Creates a balancer, and requests the service from the catalog. */
+  /** Creates a balancer and starts loading the service from the catalog. */
   public Balancer(CatalogFront catalog, String service, Settings settings) {
     this.catalog = catalog;
     this.service = service;
@@ -121,20 +121,22 @@ public final class Balancer {
     long now = settings.nanoTime.getAsLong();
     this.retryBudget = new RetryBudget(service, now);
     this.baseline = new ServiceBaseline(now);
-    // Callers that start together must not all begin with the same instance.
+    // Vary the seed by caller, so that callers starting together don't all pick the same instance
+    // first.
     this.turnSeed = new AtomicLong(StableHash.of(settings.caller) + now);
     catalog.load(service);
   }
 
   /**
-   * Lets {@link #of} read a chooser's private field. {@link ServiceChooser} calls this when it is
-   * initialized, so that it needs no public method with an internal type.
+   * Installs the accessor that {@link #of} uses to read a chooser's private field. {@link
+   * ServiceChooser} calls this from its static initializer to avoid exposing an internal type in
+   * its public API.
    */
   public static void setAccessor(Function<ServiceChooser, Balancer> value) {
     accessor = value;
   }
 
-  /** Returns the implementation of a chooser. */
+  /** Returns the balancer that backs the given chooser. */
   public static Balancer of(ServiceChooser chooser) {
     return requireNonNull(accessor).apply(chooser);
   }
@@ -186,7 +188,10 @@ public final class Balancer {
         .start(this, requireNonNull(routing, "routing"));
   }
 
-  /** Completes immediately, unless the service has no instances and is still loading. */
+  /**
+   * Returns a future that completes immediately unless the service has no instances yet and is
+   * still loading.
+   */
   public CompletableFuture<Void> loaded() {
     return selection().isEmpty() ? catalog.load(service) : Futures.DONE;
   }
@@ -222,8 +227,8 @@ public final class Balancer {
   }
 
   /**
-   * Like {@link #choose(Routing)}, but considers only the selected instances that the caller can
-   * use at this moment, such as those that it is connected to.
+   * Like {@link #choose(Routing)}, but skips instances that the caller can't currently use, for
+   * example because it isn't connected to them.
    */
   public Optional<Chosen> choose(Routing routing, Predicate<? super ServiceEntry> isUsable) {
     return pick(routing, isUsable);
@@ -302,12 +307,12 @@ public final class Balancer {
     return state().roster.candidates(routing).selection();
   }
 
-  /** Returns whether this chooser has ejected the instance, because calls to it failed. */
+  /** Returns whether the instance is currently ejected because of failed calls. */
   public boolean isEjected(ServiceEntry entry) {
     return state().roster.isEjected(entry);
   }
 
-  /** Ends an instance's ejection early, because the client has connected to it after all. */
+  /** Ends an instance's ejection early. Called when the client manages to connect to it. */
   public void readmit(ServiceEntry entry) {
     state().roster.readmit(entry);
     ejectionChanges.incrementAndGet();
@@ -327,7 +332,8 @@ public final class Balancer {
     try {
       next = choose(routing, entry -> !failed.hasTried(entry)).orElse(null);
     } catch (IllegalStateException closed) {
-      return Optional.empty(); // the call ends with its own failure
+      // Skip the retry and let the original failure propagate.
+      return Optional.empty();
     }
     if (next == null) {
       return Optional.empty();
@@ -349,8 +355,8 @@ public final class Balancer {
     long now = settings.nanoTime.getAsLong();
     Ejection.Change change = chosen.load().end(call, outcome, now);
     if (change == Ejection.Change.RETURNED) {
-      // All instances were ejected, probably by a shared fault. Readmit them all, so that this one
-      // does not get all the traffic.
+      // This instance recovered while all instances were ejected, probably because of a shared
+      // fault. Readmit the others too, so that it doesn't receive all the traffic.
       requireNonNull(state)
           .roster
           .candidates(chosen.routing())
@@ -397,7 +403,7 @@ public final class Balancer {
     return baseline;
   }
 
-  /** Returns a pseudorandom start for a round robin. */
+  /** Returns a round-robin counter with a pseudorandom starting value. */
   AtomicLong newTurn() {
     return new AtomicLong(StableHash.mix(turnSeed.getAndIncrement()) >>> 32);
   }
@@ -415,7 +421,10 @@ public final class Balancer {
         : renew();
   }
 
-  /** Rebuilds the state. Only one thread does so at a time, so that no observations are lost. */
+  /**
+   * Rebuilds the state. Synchronized so that concurrent rebuilds don't lose per-instance
+   * statistics.
+   */
   private synchronized State renew() {
     // Read this first, so that a concurrent change is not missed.
     long changes = ejectionChanges.get();

@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to send a request to an instance. It counts as outstanding until it ends. End it when
- * the response begins, so that a long stream does not look like a hung instance. An attempt only
- * observes: it has no timer, and never aborts a request. Thread-safe.
+ * One attempt to send a request to an instance. It counts as outstanding until it is ended. End it
+ * as soon as the response starts to arrive, so that a long stream isn't mistaken for a hung
+ * instance. This class only records outcomes; it never times out or aborts a request. Thread-safe.
  */
 public final class CallAttempt implements AutoCloseable {
   /** The idempotent HTTP methods (RFC 9110, section 9.2.2). */
@@ -32,7 +32,7 @@ public final class CallAttempt implements AutoCloseable {
    */
   private static final int UNPROVEN_RETRIES_MAX = 3;
 
-  /** Limits the search through an exception's causes, which may form a cycle. */
+  /** The maximum depth to search in an exception's cause chain, which may contain a cycle. */
   private static final int CAUSES_MAX = 8;
 
   /**
@@ -48,7 +48,7 @@ public final class CallAttempt implements AutoCloseable {
     /** The request may have been executed, and is never retried. */
     MAYBE_SENT;
 
-    /** Returns the delivery of an HTTP request that is not known to be unsent. */
+    /** Returns the delivery state to assume for an HTTP request that may already have been sent. */
     public static Delivery ofMethod(String method) {
       return IDEMPOTENT_METHODS.contains(method) ? IDEMPOTENT : MAYBE_SENT;
     }
@@ -100,9 +100,7 @@ public final class CallAttempt implements AutoCloseable {
     end(CallOutcome.CANCELLED);
   }
 
-  /**
-   * Reports a failure of the client's transport, and begins the next attempt if a retry is safe.
-   */
+  /** Reports a transport failure and begins the next attempt if it is safe to retry. */
   public Optional<CallAttempt> retryAfter(Throwable failure, Delivery delivery) {
     end(isConnectFailure(failure) ? CallOutcome.CONNECT_FAILURE : CallOutcome.NO_RESPONSE);
     boolean isSafe =
@@ -116,8 +114,8 @@ public final class CallAttempt implements AutoCloseable {
   }
 
   /**
-   * Like {@link #retryAfter}, for an application's function. The connect failure of a nested call
-   * says nothing about this instance.
+   * Like {@link #retryAfter}, for an exception thrown by an application-supplied function. A
+   * connect failure from a nested call does not count against this instance.
    */
   Optional<CallAttempt> retryAfterFunction(IOException failure, Delivery delivery) {
     if (failure instanceof NoInstanceException || LastAttempt.marks(failure)) {
@@ -127,12 +125,11 @@ public final class CallAttempt implements AutoCloseable {
   }
 
   /**
-   * Begins the next attempt of an unsent request, on an untried instance that the request's {@link
-   * Routing} allows.
+   * Begins a retry of an unsent request on an untried instance allowed by its {@link Routing}.
    *
-   * @return the next attempt, which is present only if this attempt ended with a {@linkplain
-   *     CallOutcome#CONNECT_FAILURE connect failure}, such an instance exists, and the retry budget
-   *     allows a retry
+   * @return the next attempt, or empty if this attempt did not end in a {@linkplain
+   *     CallOutcome#CONNECT_FAILURE connect failure}, no suitable instance remains, or the retry
+   *     budget is exhausted
    */
   public Optional<CallAttempt> retry() {
     return outcome == CallOutcome.CONNECT_FAILURE
@@ -140,7 +137,7 @@ public final class CallAttempt implements AutoCloseable {
         : Optional.empty();
   }
 
-  /** Returns whether this attempt or an earlier one of the call went to the instance. */
+  /** Returns whether the call has already tried the instance, in this attempt or an earlier one. */
   public boolean hasTried(ServiceEntry instance) {
     Identity identity = Identity.of(instance);
     for (CallAttempt attempt = this; attempt != null; attempt = attempt.previous) {
@@ -151,7 +148,7 @@ public final class CallAttempt implements AutoCloseable {
     return false;
   }
 
-  /** Returns whether the failure or one of its causes says that a connection could not be made. */
+  /** Returns whether the exception or any of its causes indicates a failure to connect. */
   public static boolean isConnectFailure(Throwable failure) {
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
         .limit(CAUSES_MAX)
@@ -161,7 +158,10 @@ public final class CallAttempt implements AutoCloseable {
                     && CallOutcome.ofFailure(e) == CallOutcome.CONNECT_FAILURE);
   }
 
-  /** Marks a connect failure that has ended a call, and says which instance it came from. */
+  /**
+   * A suppressed exception that marks a call's final connect failure and identifies the instance
+   * involved.
+   */
   private static final class LastAttempt extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -12,11 +12,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The instances that a call may go to. Thread-safe.
+ * The candidate instances for a call. Thread-safe.
  *
  * @param chosen the selection's instances, in the same order
- * @param turn the position of the round robin. Each filter has its own, because a shared position
- *     would skip instances
+ * @param turn the round-robin counter. Each filter has its own, because sharing one would cause
+ *     instances to be skipped
  */
 record Candidates(Selection selection, List<Chosen> chosen, AtomicLong turn) implements Loads {
   @Override

@@ -6,11 +6,11 @@ import io.paceline.catalog.balancer.ServiceChooser;
 import java.util.Optional;
 
 /**
- * An instance that a {@link ServiceChooser} chose. Calls without a {@link Routing} share one object
- * for each instance. Thread-safe.
+ * An instance selected by a {@link ServiceChooser}. Calls without a {@link Routing} reuse one
+ * object per instance. Thread-safe.
  */
 public final class Chosen {
-  /** This object as an optional. It is cached, so that choosing allocates nothing. */
+  /** This object wrapped in an {@code Optional}, cached to avoid an allocation on every call. */
   final Optional<Chosen> present = Optional.of(this);
 
   private final Balancer chooser;
@@ -35,14 +35,14 @@ public final class Chosen {
   }
 
   /**
-   * Reports the start of a call. The caller must end the returned attempt. Ejection and the
-   * least-loaded strategy consider only the calls that are reported.
+   * Reports the start of a call. The caller must end the returned attempt. Only reported calls
+   * count toward ejection and the least-loaded strategy.
    */
   public CallAttempt begin() {
     return chooser.begin(this);
   }
 
-  /** Returns this instance as the choice for a call with the given routing. */
+  /** Returns a {@code Chosen} for the same instance with the given routing. */
   Chosen with(Routing value) {
     return value.equals(routing) ? this : new Chosen(chooser, entry, load, value);
   }

@@ -6,27 +6,33 @@ import static java.util.concurrent.TimeUnit.SECONDS;
  * Tracks whether a caller has ejected an instance (Envoy: outlier detection; Finagle: failure
  * accrual). Not thread-safe.
  *
- * <p>Ejection is only for an instance that does not work at all. A degraded or overloaded instance
- * must stay in rotation, or the others would be overloaded too. An instance is therefore ejected
- * only if its failure streak is far longer than any streak that an instance of the service has
+ * <p>Ejection is reserved for instances that are completely broken. A degraded or overloaded
+ * instance must stay in rotation, or the others would be overloaded too. A failure streak therefore
+ * causes an ejection only if it is far longer than the streaks that the service's instances have
  * recently recovered from.
  */
 final class Ejection {
-  /** The number of consecutive failures that eject an instance of an otherwise healthy service. */
+  /**
+   * The number of consecutive failures needed to eject an instance when the rest of the service is
+   * healthy.
+   */
   private static final int FAILURES_MIN = 5;
 
   /**
-   * The factor by which a failure streak must exceed the longest harmless streak to cause an
-   * ejection.
+   * To cause an ejection, a failure streak must be this many times longer than any recent streak
+   * that ended in recovery.
    */
   private static final int RUN_MARGIN = 4;
 
   private static final long NANOS_MIN = SECONDS.toNanos(5);
 
-  /** The longest ejection, chosen so that a recovered instance regains its share within 30 s. */
+  /**
+   * The maximum ejection time, chosen so that a recovered instance regains its share of traffic
+   * within 30 s.
+   */
   private static final long NANOS_MAX = SECONDS.toNanos(20);
 
-  /** The effect of an outcome on the ejection. */
+  /** How a call's outcome changed the ejection state. */
   enum Change {
     NONE,
     EJECTED,
@@ -39,7 +45,7 @@ final class Ejection {
   private final ServiceBaseline baseline;
   private long failuresInARow;
   private long sinceNanos;
-  private long lengthNanos; // 0 if the instance has worked since the last ejection
+  private long lengthNanos; // 0 if a call has succeeded since the last ejection
 
   Ejection(ServiceBaseline baseline) {
     this.baseline = baseline;
@@ -67,11 +73,11 @@ final class Ejection {
   }
 
   /**
-   * Records a failed call to an instance that responds. Ejections stay short in this case, because
-   * the instance may only be overloaded, and because a trial call fails fast.
+   * Records a failed call to an instance that is still responsive. Any resulting ejection is short,
+   * because the instance may just be overloaded and a trial call would fail fast.
    *
-   * @param outstanding the number of other in-flight calls, which a busy instance may still
-   *     complete
+   * @param outstanding the number of other in-flight calls, which may still succeed if the instance
+   *     is merely busy
    */
   Change onError(int outstanding, long nowNanos) {
     if (++failuresInARow < failuresNeeded() + outstanding) {
@@ -89,7 +95,7 @@ final class Ejection {
     return failuresInARow >= failuresNeeded() ? onUnreachable(nowNanos) : Change.NONE;
   }
 
-  /** Ejects the instance for twice as long as the last time. */
+  /** Ejects the instance, doubling the previous ejection time up to the maximum. */
   Change onUnreachable(long nowNanos) {
     return eject(Math.max(NANOS_MIN, Math.min(2 * lengthNanos, NANOS_MAX)), nowNanos);
   }

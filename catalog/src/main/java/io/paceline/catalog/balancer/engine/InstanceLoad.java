@@ -54,24 +54,27 @@ final class InstanceLoad {
   /** The latency tolerance: an instance may be up to 30% slower without a penalty. */
   private static final double DURATION_TOLERANCE = Math.log(1.3);
 
-  /** Allows for one slow outlier. Each sample is capped at 150 times the usual duration. */
+  /**
+   * The latency allowance, sized to absorb one slow outlier. Samples are capped at 150 times the
+   * usual duration.
+   */
   private static final double DURATION_ALLOWANCE = Math.log(150);
 
   /**
-   * Limits the silence factor, so that one long poll does not keep calls away from an instance
-   * while the others are overloaded.
+   * Caps the penalty for not responding, so that a single long poll does not divert calls from an
+   * instance while the others are overloaded.
    */
   private static final double SILENCE_FACTOR_MAX = 1_000;
 
   /**
-   * A failed call still counts as outstanding for this multiple of the mean call duration.
-   * Otherwise an instance that rejects calls at once would look idle, and attract more calls.
+   * How long a failed call keeps counting as in flight, as a multiple of the mean call duration.
+   * Without this, an instance that fails fast would look idle and attract more calls.
    */
   private static final double ERROR_HOLD = 2;
 
   /**
-   * The maximum time between trial calls to an avoided instance. A trial may fail a request, so
-   * this is as long as possible while still rebalancing within 30 s of recovery.
+   * The maximum time between trial calls to a penalized instance. Each trial risks a failed
+   * request, so this is the longest interval that still restores traffic within 30 s of recovery.
    */
   private static final long TRIAL_NANOS = TimeUnit.SECONDS.toNanos(25);
 
@@ -79,15 +82,18 @@ final class InstanceLoad {
   private static final double OVERDUE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
 
   /**
-   * The number of consecutive unanswered calls that indicates a hang. A smaller number of calls may
-   * just be slow.
+   * The number of consecutive unanswered calls before an instance is considered hung. With fewer,
+   * the calls may just be slow.
    */
   private static final int HUNG_CALLS_MIN = 3;
 
-  /** A call to the instance. Calls are numbered from 1 in the order of their start. */
+  /** A call to the instance. Calls are numbered in the order they start, beginning at 1. */
   record Call(long number, long beganNanos) {}
 
-  /** Identifies the instance that was observed. After a restart, at least one component differs. */
+  /**
+   * Identifies the instance that the statistics belong to. A restart changes at least one
+   * component.
+   */
   record Identity(
       String datacenter,
       String node,
@@ -119,7 +125,8 @@ final class InstanceLoad {
   private volatile int outstanding;
   private volatile boolean isSilent;
   private volatile boolean isUnreachable;
-  private volatile @Nullable Call trial; // the first call since the silence became overdue
+  // The first call started after a response became overdue.
+  private volatile @Nullable Call trial;
   private volatile long lastBegunNanos;
   private volatile long lastErrorNanos;
   private volatile long lastSlowNanos;
@@ -161,8 +168,8 @@ final class InstanceLoad {
   }
 
   /**
-   * Returns whether a trial call is due. The delay is measured from the last bad call, so that an
-   * early success cannot postpone the trial.
+   * Returns whether a trial call is due. The delay is measured from the last failed or slow call,
+   * so a success in the meantime does not postpone the trial.
    */
   private boolean isTrialDue(long evidenceNanos, long nowNanos) {
     return outstanding == 0 && nowNanos - evidenceNanos >= TRIAL_NANOS;
@@ -219,9 +226,9 @@ final class InstanceLoad {
   }
 
   /**
-   * Ejects a hung instance until its next response or trial, and returns whether it was newly
-   * ejected. A higher cost alone would not move calls to another zone or datacenter, or move calls
-   * with a hash key.
+   * Ejects the instance if it is hung, and returns whether it was newly ejected. The ejection lasts
+   * until the instance responds or a trial call is due. Raising the cost is not enough, because
+   * cost has no effect on hash-based routing or on zone and datacenter failover.
    */
   boolean ejectIfHung(long nowNanos) {
     Call unanswered = trial;
@@ -342,7 +349,8 @@ final class InstanceLoad {
       case SUCCESS, CLIENT_ERROR -> ejection.onWorking(nowNanos);
       case SERVER_ERROR -> ejection.onError(outstanding, nowNanos);
       case CONNECT_FAILURE -> ejection.onUnreachable(nowNanos);
-      // A slow request must not eject one healthy instance after another.
+      // If the instance answered other calls in the meantime, count this as an ordinary error, so
+      // that a slow request can't eject one healthy instance after another.
       case NO_RESPONSE ->
           attempt <= lastBegunBeforeResponse
               ? ejection.onError(outstanding, nowNanos)

@@ -1,6 +1,6 @@
 package io.paceline.catalog.balancer.engine;
 
-/** The load of the instances among which a strategy chooses, as observed by one caller. */
+/** The load on each candidate instance, as observed by one caller. */
 @FunctionalInterface
 interface Loads {
   /** The minimum cost, for an idle instance that performs no worse than the others. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param remote null for the local datacenter
  */
 record Origin(@Nullable RemoteDatacenter remote, ServiceView view) {
-  /** Returns the local datacenter, and then those that the service may fail over to. */
+  /** Returns the local datacenter followed by the service's failover datacenters. */
   static List<Origin> allOf(String service, CatalogSnapshot snapshot) {
     List<Origin> all = new ArrayList<>();
     all.add(new Origin(null, snapshot.service(service)));
@@ -34,7 +34,7 @@ record Origin(@Nullable RemoteDatacenter remote, ServiceView view) {
    * Returns whether the view is unchanged. Comparing references is not enough, because each lookup
    * of a missing service returns a new view.
    */
-  @SuppressWarnings("ReferenceEquality") // any other view is replaced only when it has changed
+  @SuppressWarnings("ReferenceEquality") // non-empty views are replaced only when they change
   boolean shows(ServiceView other) {
     return view == other
         || (view.isEmpty() && other.isEmpty() && view.freshness().equals(other.freshness()));

@@ -1,20 +1,23 @@
 package io.paceline.catalog.balancer.engine;
 
 /**
- * Detects, from one caller's view, that a service is overloaded and has no spare capacity. As in
- * CoDel, a standing queue shows up as even the fastest calls being late, so one slow instance or a
- * few long calls do not count as overload.
+ * Detects on the client side that a service is overloaded. As in CoDel, it assumes a standing queue
+ * only when even the fastest calls are late, so one slow instance or a few long calls do not count
+ * as overload.
  *
- * <p>One thread at a time may report calls. Any thread may ask for the result.
+ * <p>Only one thread at a time may report calls. Any thread may read the result.
  */
 final class OverloadDetector {
   /**
-   * The fraction of the timeout after which a call is late. Latency reflects the queue when the
-   * call began, so the rest of the timeout leaves headroom for a growing queue.
+   * The fraction of the timeout after which a call counts as late. It leaves headroom because
+   * latency is a lagging signal: the queue may have grown since the call began.
    */
   private static final double TIMEOUT_SHARE = 1.0 / 3;
 
-  /** A late call must also be this many times slower than usual, in case the timeout is tight. */
+  /**
+   * To count as late, a call must also be this many times slower than usual. This avoids false
+   * positives when the timeout is tight.
+   */
   private static final double SLOWDOWN = 3;
 
   /**
@@ -24,8 +27,8 @@ final class OverloadDetector {
   private static final int LATE_CALLS = 5;
 
   /**
-   * The {@linkplain ServiceBaseline#age age} over which the usual duration can double, which is at
-   * least 10 minutes.
+   * Limits how fast the baseline latency can rise. Doubling takes this many units of {@linkplain
+   * ServiceBaseline#age age}, which is at least 10 minutes.
    */
   private static final double DOUBLING_AGE = 60;
 
@@ -38,7 +41,10 @@ final class OverloadDetector {
     return lateInARow == LATE_CALLS;
   }
 
-  /** Infers the client's timeout from a failed call, because the chooser cannot read it. */
+  /**
+   * Estimates the client's timeout from the duration of an unanswered call. The chooser has no
+   * access to the configured value.
+   */
   void onNoResponse(long durationNanos) {
     timeoutNanos = (double) durationNanos;
   }
@@ -53,7 +59,8 @@ final class OverloadDetector {
     usualNanos = Math.min(meanNanos, usualNanos * Math.pow(2, (age - usualAtAge) / DOUBLING_AGE));
     usualAtAge = age;
     if (durationNanos > timeoutNanos) {
-      timeoutNanos = Double.POSITIVE_INFINITY; // the failure was not a timeout
+      // This call outlasted the estimated timeout, so the earlier failure was not a timeout.
+      timeoutNanos = Double.POSITIVE_INFINITY;
     }
     boolean isLate = durationNanos > Math.max(TIMEOUT_SHARE * timeoutNanos, SLOWDOWN * usualNanos);
     lateInARow = isLate ? Math.min(lateInARow + 1, LATE_CALLS) : 0;

@@ -8,20 +8,22 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** Implements a {@link Strategy}. Thread-safe; a choice allocates nothing. */
+/** Implements a {@link Strategy}. Thread-safe and allocation-free. */
 @FunctionalInterface
 interface Picker {
   /** The golden ratio as a fraction of 2^64. */
   long GOLDEN = 0x9e3779b97f4a7c15L;
 
-  /** How many instances one pick compares, so that its cost does not grow with the service. */
+  /**
+   * The maximum number of instances compared per pick. This keeps picks cheap in large services.
+   */
   int CANDIDATES_MAX = 8;
 
   /**
    * Returns the index of the chosen instance.
    *
-   * @param shares the eligible instances, which must not be empty
-   * @param turn the position of the chooser in its round robin, which must not be negative
+   * @param shares the eligible instances; must not be empty
+   * @param turn the chooser's round-robin counter; must not be negative
    * @param loads the load that the caller has observed on each instance
    */
   int choose(Shares shares, AtomicLong turn, Loads loads, long nowNanos);
@@ -47,9 +49,9 @@ interface Picker {
   }
 
   /**
-   * Returns the instance whose turn it is. If weights differ, turns step through the shares by the
-   * golden ratio. This low-discrepancy sequence visits instances evenly and in proportion, and
-   * needs only a counter [1].
+   * Maps a round-robin counter value to an instance. With unequal weights, it uses the golden-ratio
+   * low-discrepancy sequence, which spreads calls evenly in proportion to weight and needs no state
+   * besides the counter [1].
    *
    * <p>[1] L. Kuipers, H. Niederreiter, "Uniform distribution of sequences", 1974.
    */
@@ -60,8 +62,8 @@ interface Picker {
   }
 
   /**
-   * Returns the candidate with the lowest cost, breaking ties in round-robin order. The search ends
-   * at the first idle instance, which usually is the one whose turn it is.
+   * Returns the candidate with the lowest cost, breaking ties in round-robin order. The search
+   * stops at the first idle instance, which is usually the first one examined.
    */
   private static int cheapest(Shares shares, AtomicLong turns, Loads loads, long nowNanos) {
     long turn = turns.getAndIncrement();
@@ -71,11 +73,13 @@ interface Picker {
     int skipped = 0;
     int candidates = Math.min(shares.size(), CANDIDATES_MAX);
     for (int step = 0; step < candidates && bestCost > Loads.IDLE; step++) {
-      // Neighbors often fail together, so half of a large service's candidates are scattered.
+      // In a large service, pick half the candidates pseudorandomly, because adjacent instances
+      // often fail together.
       boolean isInTurn = candidates == shares.size() || step < CANDIDATES_MAX / 2;
       long position = isInTurn ? turn + step : StableHash.mix(turn * CANDIDATES_MAX + step) >>> 1;
       int other = (int) (position % shares.size());
-      // An instance with a small share is often idle, and must not get more calls for that reason.
+      // Scale up the cost of low-weight instances. They are often idle and would otherwise receive
+      // more than their share of calls.
       double handicap =
           shares.isUniform() ? 1 : Math.max(1, shares.share(owner) / shares.share(other));
       double cost = other == owner ? bestCost : loads.cost(other, nowNanos) * handicap;
@@ -86,7 +90,8 @@ interface Picker {
       }
     }
     if (skipped > 0 && shares.isUniform()) {
-      turns.addAndGet(skipped); // otherwise the neighbor of a bad instance would get two turns
+      // Advance past the skipped instances, or the one after a bad instance would be picked twice.
+      turns.addAndGet(skipped);
     }
     return best;
   }

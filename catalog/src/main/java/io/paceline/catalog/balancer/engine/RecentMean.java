@@ -1,11 +1,11 @@
 package io.paceline.catalog.balancer.engine;
 
 /**
- * The mean and the variance of recent samples. A sample loses weight with each later sample, and
- * with its {@linkplain ServiceBaseline#age age}.
+ * The moving mean and variance of recent samples. A sample's weight decays as newer samples arrive
+ * and as its {@linkplain ServiceBaseline#age age} increases.
  *
- * <p>One thread at a time may add samples. Other threads may read concurrently. They may see a
- * partial update, which makes the estimate only slightly inaccurate.
+ * <p>Only one thread at a time may add samples. Concurrent readers may see a partial update, but
+ * the resulting error is small.
  */
 final class RecentMean {
   /** The number of standard errors at which a difference between means is significant. */
@@ -47,12 +47,13 @@ final class RecentMean {
   }
 
   /**
-   * Returns the statistically significant excess of this mean over the mean of all instances, or 0
-   * if there is none. This is the lower end of a confidence interval, so it falls to 0 as the
-   * samples age.
+   * Returns how far this mean exceeds the mean across all instances, or 0 if the difference is not
+   * statistically significant. The result is the lower bound of a confidence interval, so it falls
+   * to 0 as the samples age.
    *
-   * @param tolerance the largest difference between the means to ignore
-   * @param allowance how much of the samples' sum to ignore, so that one outlier has no effect
+   * @param tolerance the largest difference in means to ignore
+   * @param allowance an amount subtracted from the sum of the samples, so that a single outlier has
+   *     no effect
    */
   double excessOver(RecentMean all, double age, double tolerance, double allowance) {
     double excess = mean - all.mean - tolerance;

@@ -5,10 +5,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits one caller's retries to one service, so that they cannot multiply the load during an
- * outage (Finagle: retry budget, with its defaults). Each call deposits a fifth of a retry. The
- * balance may be overdrawn by a reserve and decays towards zero, which in the long run allows an
- * extra 10 retries per second. Thread-safe.
+ * Limits a caller's retries to a service, so that they cannot amplify the load during an outage.
+ * Modeled on Finagle's retry budget, with the same defaults. Each call earns 0.2 retries. The
+ * balance may go negative by a fixed reserve, and it decays toward zero. In the long run, this
+ * allows an extra 10 retries per second. Thread-safe.
  */
 final class RetryBudget {
   private static final Logger LOG = LoggerFactory.getLogger(RetryBudget.class);

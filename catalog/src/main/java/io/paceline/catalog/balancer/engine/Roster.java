@@ -27,12 +27,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service's instances with their loads and ejections at one moment, and the candidates that
- * follow from them. All work that scales with the number of instances is done here, once per
- * change. Thread-safe.
+ * A snapshot of a service's instances, their load and ejection state, and the resulting candidates.
+ * All work that scales with the number of instances is done here, once per change. Thread-safe.
  *
- * <p>An ejected instance counts as unhealthy. That one rule moves calls out of a subset, a zone and
- * a datacenter.
+ * <p>Ejected instances are treated as unhealthy, so ejection can shift traffic to another subset,
+ * zone or datacenter without any additional logic.
  */
 @SuppressWarnings("ReferenceEquality") // an entry is replaced only when it has changed
 final class Roster {
@@ -98,7 +97,7 @@ final class Roster {
     }
   }
 
-  /** Returns the datacenter that gets the calls. */
+  /** Returns the datacenter that calls are currently routed to. */
   Origin origin() {
     return active;
   }
@@ -108,7 +107,10 @@ final class Roster {
     return unfiltered.chosen().size();
   }
 
-  /** Returns whether no ejection has ended, and no drain or warm-up has advanced. */
+  /**
+   * Returns whether this roster is still up to date. It becomes stale when an ejection expires or a
+   * drain or warm-up progresses.
+   */
   boolean isCurrent() {
     return isValid(unfiltered)
         && (validNanos == 0
@@ -120,7 +122,7 @@ final class Roster {
     return !ejected.isEmpty() && ejected.containsKey(Identity.of(entry));
   }
 
-  /** Ends an instance's ejection, if it has one. Only the next roster shows the change. */
+  /** Readmits the instance if it is ejected. The change takes effect in the next roster. */
   void readmit(ServiceEntry entry) {
     InstanceLoad load = ejected.get(Identity.of(entry));
     if (load != null) {
@@ -159,7 +161,10 @@ final class Roster {
     return instances.getOrDefault(origin.name(), List.of());
   }
 
-  /** Merges the two sorted lists, so that unchanged instances need no lookup or allocation. */
+  /**
+   * Builds the new instance list, reusing objects from the previous one. Both lists are sorted, so
+   * unchanged instances need no lookup or allocation.
+   */
   private List<Chosen> carryOver(List<Chosen> before, ServiceView view) {
     List<Chosen> all = new ArrayList<>(view.entries().size());
     int at = 0;
@@ -196,7 +201,7 @@ final class Roster {
     long first = 0;
     for (List<Chosen> datacenter : instances.values()) {
       for (Chosen instance : datacenter) {
-        // Instances that hang at the same time cause only one rebuild.
+        // Check every instance for a hang now, so that simultaneous hangs trigger only one rebuild.
         instance.load().ejectIfHung(atNanos);
         long left = instance.load().ejectionLeftNanos(atNanos);
         if (left > 0) {
@@ -213,9 +218,12 @@ final class Roster {
     return load != null && load.isUnreachable();
   }
 
-  // Selecting.
+  // Selection.
 
-  /** Applies the failover rule, ignoring excluded instances. Returns empty if none are usable. */
+  /**
+   * Picks a datacenter using the failover rule, ignoring excluded instances. Returns empty if no
+   * datacenter has a usable instance.
+   */
   private Optional<Origin> preferred(List<Origin> origins, Predicate<ServiceEntry> isExcluded) {
     Predicate<ServiceEntry> wanted =
         ServiceFilter.atLeast(settings.policy().worstHealth())
@@ -233,7 +241,8 @@ final class Roster {
     Predicate<ServiceEntry> allowed = filters.required.orElse(Failover.ANY).and(settings.filter());
     if (filters.preferred.isPresent()) {
       Candidates preferred = select(active, allowed.and(filters.preferred.get()));
-      // A selection has ejected or draining instances only as a last resort.
+      // Use the preferred instances unless they are all ejected or draining. The selector returns
+      // such instances only as a last resort.
       if (preferred.selection().entries().stream()
           .anyMatch(it -> !isEjected(it) && it.instance().drainingUntil().isEmpty())) {
         return preferred;
@@ -244,7 +253,8 @@ final class Roster {
   }
 
   private Candidates select(Origin origin, Predicate<? super ServiceEntry> filter) {
-    // Round trips are known by node name, which is unique only in the local datacenter.
+    // Use RTT estimates only for the local datacenter. They are keyed by node name, and names are
+    // not unique across datacenters.
     RoundTrips roundTrips =
         origin.remote() == null ? balancer.catalog().caller().roundTrips() : RoundTrips.UNKNOWN;
     Shares shares = shares(origin.view().select(filter), settings.context(roundTrips));
@@ -253,7 +263,8 @@ final class Roster {
       long untilReturn = TimeUnit.NANOSECONDS.toMillis(validNanos) + 1;
       validUntil = Math.min(validUntil, settings.clock().millis() + untilReturn);
     }
-    // The near and the far instances are each in the view's order, so this takes two passes.
+    // Find the Chosen for each selected entry. This takes two passes, because the selection lists
+    // near instances before far ones, with each group in view order.
     List<Chosen> all = instancesOf(origin);
     List<Chosen> chosen = new ArrayList<>(shares.size());
     for (int i = 0; i < 2 * all.size() && chosen.size() < shares.size(); i++) {
@@ -267,10 +278,10 @@ final class Roster {
   }
 
   /**
-   * Computes the shares. During overload, ejected instances return to the rotation, because the
-   * others have no spare capacity. Unreachable instances stay out, since their calls would be
-   * retried elsewhere anyway. Ejected instances never displace healthy ones, even in a preferred
-   * zone.
+   * Computes each instance's share of traffic. During overload, ejected instances are put back in
+   * rotation because the others have no spare capacity. Unreachable instances stay out, since their
+   * calls would be retried elsewhere anyway. Ejected instances never displace healthy ones, even in
+   * a preferred zone.
    */
   private Shares shares(List<ServiceEntry> entries, SelectionContext context) {
     Shares working = Selector.select(entries, settings.policy(), context, this::isEjected);

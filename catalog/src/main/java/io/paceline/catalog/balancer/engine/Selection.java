@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The instances that a {@link ServiceChooser} chooses among at one moment, and their shares of the
- * calls. Immutable.
+ * An immutable snapshot of the instances available to a {@link ServiceChooser}, with each
+ * instance's share of traffic.
  */
 public final class Selection {
-  /** A selection without instances. */
+  /** An empty selection. */
   public static final Selection EMPTY =
       new Selection(Shares.EMPTY, Long.MAX_VALUE, Freshness.CURRENT);
 
@@ -35,7 +35,7 @@ public final class Selection {
     return shares;
   }
 
-  /** Returns the instances: first the near ones, then the far ones. */
+  /** Returns the instances, with nearby instances listed first. */
   public List<ServiceEntry> entries() {
     return shares.entries();
   }
@@ -50,20 +50,20 @@ public final class Selection {
     return shares.isEmpty();
   }
 
-  /** Returns whether the selection is empty, but an eligible instance may exist. */
+  /**
+   * Returns whether the selection is empty and the catalog is not up to date, meaning that an
+   * eligible instance may still exist.
+   */
   public boolean isUnknown() {
     return isEmpty() && !freshness.isCurrent();
   }
 
-  /** Returns how current the catalog's knowledge of the service is. */
+  /** Returns the freshness of the catalog data for this service. */
   public Freshness freshness() {
     return freshness;
   }
 
-  /**
-   * Returns the share of the calls for the instance at this index. The share is greater than 0 and
-   * at most 1.
-   */
+  /** Returns the fraction of calls assigned to the instance at this index, in the range (0, 1]. */
   public double share(int index) {
     return shares.share(index);
   }

@@ -9,19 +9,21 @@ import static java.util.concurrent.TimeUnit.SECONDS;
  * penalizes none of them. Thread-safe.
  */
 final class ServiceBaseline {
-  /** The number of calls that are remembered for each instance. */
+  /** The size of the sample window, in calls per instance. */
   static final int WINDOW = 100;
 
   private static final double MEMORY_NANOS = SECONDS.toNanos(10);
   private static final double MEMORY_ROUNDS = 100;
 
-  /** An offset that is added to each duration, so that much smaller differences do not count. */
+  /**
+   * An offset added to every duration, so that differences well below this value are negligible.
+   */
   private static final double RESOLUTION_NANOS = MILLISECONDS.toNanos(1);
 
-  /** The errors per call. */
+  /** The error rate across all instances. */
   final RecentMean errors = new RecentMean();
 
-  /** The {@linkplain #logOf logarithm} of the successful calls' durations. */
+  /** The durations of successful calls, each recorded as a {@linkplain #logOf logarithm}. */
   final RecentMean durations = new RecentMean();
 
   // Written under the lock.
@@ -53,10 +55,10 @@ final class ServiceBaseline {
   }
 
   /**
-   * Returns the clock that drives the decay of observations: their weight falls to 1/e with each
-   * unit. A unit lasts 10 s, or 100 calls for each instance if those take longer. With purely
-   * time-based decay, a caller that makes few calls would forget a bad instance before its next
-   * turn.
+   * Returns the logical time used to decay samples. A sample's weight drops by a factor of e per
+   * unit. One unit is 10 s or 100 calls per instance, whichever takes longer. If decay depended on
+   * time alone, a low-traffic caller would forget that an instance is bad before it came up again
+   * in the rotation.
    */
   double age() {
     return age;
@@ -67,9 +69,7 @@ final class ServiceBaseline {
     return meanNanos;
   }
 
-  /**
-   * Returns a duration that few successful calls exceed, or infinity if no call has succeeded yet.
-   */
+  /** Returns the tail latency of successful calls, or infinity if no call has succeeded yet. */
   double longNanos() {
     return longNanos;
   }

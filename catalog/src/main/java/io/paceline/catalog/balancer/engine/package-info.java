@@ -1,4 +1,6 @@
-/** Implements the chooser: attempts, loads, ejections and retries. Not API. */
+/**
+ * The chooser implementation: call attempts, load tracking, ejection and retries. Not public API.
+ */
 @NullMarked
 package io.paceline.catalog.balancer.engine;
 

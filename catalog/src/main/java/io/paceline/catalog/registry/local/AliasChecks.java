@@ -73,8 +73,8 @@ final class AliasChecks {
   }
 
   /**
-   * Schedules an evaluation of all aliases. It is also called for local changes, which the catalog
-   * of an agentless client does not show.
+   * Schedules a re-evaluation of all aliases. Also called on local changes, because an agentless
+   * client's catalog does not reflect them.
    */
   void onChange() {
     if (!due && !aliases.isEmpty()) {
@@ -89,9 +89,9 @@ final class AliasChecks {
   }
 
   /**
-   * Reports the target's health to an alias check. A stale catalog can only make the check
-   * critical, and an unknown catalog gives no result. Without a result, the check keeps its status
-   * until the status expires.
+   * Updates an alias check with its target's health. If the catalog is stale, only critical results
+   * are reported. If the catalog is unknown, nothing is reported. A check that receives no result
+   * keeps its current status until that status expires.
    */
   void evaluate(RunningCheck running) {
     CheckSource.Alias alias = (CheckSource.Alias) running.source();
@@ -123,8 +123,8 @@ final class AliasChecks {
   }
 
   /**
-   * Returns the target's local checks. The alias check is excluded, because it would otherwise keep
-   * itself critical.
+   * Returns the target's local checks, excluding the alias itself. Otherwise a critical alias would
+   * see its own status and never recover.
    */
   private Optional<Stream<CheckReport>> localChecks(String id, String ownKey, String ownCheckId) {
     ServiceTable services = local.get().services();

@@ -7,15 +7,19 @@ import io.paceline.catalog.registry.HealthCheck;
 import java.util.Optional;
 
 /**
- * The current result of a check. The status changes only after enough consecutive better or worse
- * results. The output comes from the latest run with that status. This class reads no clock.
+ * Tracks a check's current status and output. The status changes only when a streak of results
+ * reaches the success or failure threshold. The output is taken from the latest run with the
+ * current status. This class does not depend on time.
  */
 final class CheckState {
   private final HealthCheck check;
 
   private CheckReport report;
 
-  /** The number of consecutive results better (negative) or worse (positive) than the status. */
+  /**
+   * The number of consecutive results that differ from the current status: positive if they are
+   * worse, negative if they are better.
+   */
   private int run;
 
   /** Creates the state with the given initial result. */
@@ -25,9 +29,9 @@ final class CheckState {
   }
 
   /**
-   * Returns the result of a check before its first run.
+   * Returns the initial result for a check that has not run yet.
    *
-   * @param before the result of the check that it replaces, if any
+   * @param before the last result of the check being replaced, if any
    */
   static CheckReport first(HealthCheck check, Optional<CheckReport> before) {
     return CheckReport.builder(

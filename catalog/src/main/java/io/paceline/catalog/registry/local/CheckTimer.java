@@ -1,8 +1,8 @@
 package io.paceline.catalog.registry.local;
 
 /**
- * The clock and threads of health checks. Scheduled and executed tasks run serially, in order, on
- * the timer thread. Callbacks run on other threads.
+ * Provides the clock and threads used by health checks. Tasks run sequentially on the timer thread,
+ * whether they are scheduled or submitted directly. Check callbacks run on worker threads.
  */
 interface CheckTimer extends AutoCloseable {
   /** A scheduled task that can be cancelled. */

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
-/** Collects the effects of one change, without modifying the registry's services. */
+/** Stages a single change without modifying the registry. */
 final class Draft implements RegistryDraft {
   private final String nodeName;
   private final LongSupplier epochMillis;
@@ -56,7 +56,7 @@ final class Draft implements RegistryDraft {
     FairShares.require(before, changed);
   }
 
-  // Reading.
+  // Queries.
 
   @Override
   public List<RegisteredService> services() {
@@ -124,7 +124,10 @@ final class Draft implements RegistryDraft {
     put(base.with(described, checks));
   }
 
-  /** Rejects an instance that sets reserved metadata, and otherwise marks it with its origin. */
+  /**
+   * Validates an instance and tags it with its origin. Throws if the instance sets reserved
+   * metadata.
+   */
   private ServiceInstance admit(Origin from, ServiceInstance instance) {
     instance.externalNode().ifPresent(MemberNode::requireNoRole);
     ServiceInstance marked = from.kind().mark(instance);
@@ -133,9 +136,9 @@ final class Draft implements RegistryDraft {
   }
 
   /**
-   * Fills in the node's name and the start of the warm-up. The warm-up starts now, unless the
-   * service was already registered in this run. A stored start time is ignored, because the process
-   * is cold.
+   * Fills in the node name and warm-up start time. Warm-up starts now unless the service has
+   * already been registered since startup. A start time restored from disk is ignored, because a
+   * restarted process has to warm up again.
    */
   private ServiceInstance filledIn(ServiceInstance instance, Optional<LocalService> old) {
     ServiceInstance.Builder ours = instance.toBuilder().node(nodeName);

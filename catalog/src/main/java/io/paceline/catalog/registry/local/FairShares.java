@@ -15,29 +15,29 @@ import java.util.Optional;
  * Prevents a client with limited permissions from exhausting the registry's memory.
  *
  * <p>Each record is charged to its tenant: the token or Kubernetes namespace that registered it. As
- * in {@link FairBudget}, a tenant may use at most as much as it leaves free. Memory for check
- * outputs and maintenance mode is reserved up front, so those updates succeed no matter how much
- * other tenants have registered since.
+ * in {@link FairBudget}, a tenant's usage may not exceed the remaining free memory. Memory for
+ * check output and maintenance mode is reserved up front, so those updates succeed no matter how
+ * much other tenants register later.
  */
 final class FairShares {
   /**
-   * The memory that all tenants share. The registry and the log each have a copy, and peers accept
-   * up to 16 MiB per member.
+   * The total memory available to tenants. The budget is halved because the registry and the log
+   * each keep a copy of every record. Peers accept up to 16 MiB per member.
    */
   static final long BYTES_MAX = HeapShare.REGISTRATIONS.bytesUpTo(32 << 20) / 2;
 
   private static final int OUTPUT_BYTES = 2 * CheckReport.OUTPUT_BYTES_MAX;
 
   /**
-   * The memory reserved for maintenance, which is enough for a reason of about 300 characters. A
-   * longer reason is charged to the tenant.
+   * The memory reserved for maintenance mode, enough for a reason of about 300 characters. Anything
+   * beyond that adds to the tenant's usage.
    */
   private static final int MAINTENANCE_BYTES = 1_536;
 
   private record Tenant(Origin.Kind kind, String name, Optional<ServiceToken> consulToken) {
     /**
-     * Returns the tenant that a service is charged to. The ID of a pod's instance begins with
-     * {@code pod:NAMESPACE:}.
+     * Returns the tenant that a service is charged to. For pods, the namespace is taken from the
+     * {@code pod:NAMESPACE:} prefix of the instance ID.
      */
     static Tenant of(LocalService service) {
       Origin origin = service.origin();
@@ -53,7 +53,8 @@ final class FairShares {
   private FairShares() {}
 
   /**
-   * Verifies that each tenant whose charge has grown stays within its share.
+   * Verifies that the changes do not push any tenant over its share. Tenants are checked only if
+   * their usage grows.
    *
    * @throws IllegalArgumentException if a tenant exceeds its share
    */
@@ -110,7 +111,9 @@ final class FairShares {
         + definitions;
   }
 
-  /** Returns the heap size of an instance in the log, which holds it both decoded and encoded. */
+  /**
+   * Estimates an instance's heap size in the log, which keeps both an encoded and a decoded copy.
+   */
   private static long size(ServiceInstance instance) {
     return 2 * HeapSize.of(instance);
   }

@@ -11,8 +11,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the checks of local services, indexed by service and id. It reports results and does not
- * modify services. Confined to the timer thread.
+ * Runs the health checks for local services, keyed by service and check ID. Results are reported to
+ * a listener; this class never modifies services. Confined to the timer thread.
  */
 final class HealthChecks {
   /** Receives check events on the timer thread. Implementations must not block. */
@@ -25,12 +25,14 @@ final class HealthChecks {
     void onResult(String serviceId, CheckReport result, boolean urgent);
 
     /**
-     * Called when a check has been critical for as long as its {@link HealthCheck#deregisterAfter}
-     * allows. Called again after the same time if the check still runs.
+     * Called when a check has been critical for its {@link HealthCheck#deregisterAfter} period.
+     * Repeats at that interval if the check is not stopped.
      */
     void onCriticalForTooLong(String serviceId, HealthCheck check);
 
-    /** Called when a result's expiry has moved well past the persisted one. */
+    /**
+     * Called when a result has been renewed and now expires well after its persisted expiry time.
+     */
     void onRenewed();
   }
 
@@ -58,10 +60,10 @@ final class HealthChecks {
   }
 
   /**
-   * Replaces the running checks of a service. Unchanged checks keep running; registering a TTL
-   * check again restarts its TTL, as in Consul.
+   * Replaces a service's running checks. Unchanged checks keep running. As in Consul,
+   * re-registering a TTL check resets its TTL.
    *
-   * @param restored the timers of the checks that continue after a restart, keyed by check ID
+   * @param restored the saved timers to resume from after a restart, keyed by check ID
    */
   void run(LocalService service, Map<String, CheckTimes> restored) {
     String id = service.key();
@@ -71,7 +73,9 @@ final class HealthChecks {
       RunningCheck running = before.get(check.id());
       if (running == null || !isSame(running.check(), check)) {
         if (running != null && check.isTtl()) {
-          listener.onRenewed(); // an unchanged registration is not stored
+          // Report the renewal so that the new expiry time is persisted. An unchanged registration
+          // does not trigger a write.
+          listener.onRenewed();
         }
         running = start(id, check, service.result(check), restored.get(check.id()));
       }
@@ -91,8 +95,8 @@ final class HealthChecks {
   }
 
   /**
-   * Returns the running checks that a service may keep. The result is empty if the service's ID
-   * previously had another owner.
+   * Returns the running checks that can be carried over to this registration, or an empty map if
+   * the service ID has changed owners.
    */
   private Map<String, RunningCheck> continuedBy(LocalService service) {
     Started started = byService.get(service.key());
@@ -101,7 +105,8 @@ final class HealthChecks {
         : Map.of();
   }
 
-  @SuppressWarnings("ReferenceEquality") // an equal but new TTL check restarts the TTL
+  // A new TTL check object resets the TTL, even if it is equal.
+  @SuppressWarnings("ReferenceEquality")
   private static boolean isSame(HealthCheck running, HealthCheck wanted) {
     return running == wanted
         || (!wanted.isTtl()
@@ -122,7 +127,10 @@ final class HealthChecks {
     return started;
   }
 
-  /** Returns the service with its current check timers, even for checks not yet started. */
+  /**
+   * Returns the service in its persistent form, including its check timers. Checks that have not
+   * started yet use their initial timer values.
+   */
   StoredService toStore(LocalService service, long epochMillis) {
     Map<String, RunningCheck> started = continuedBy(service);
     Map<String, CheckTimes> times = new HashMap<>();
@@ -165,7 +173,7 @@ final class HealthChecks {
   }
 
   /**
-   * Applies a result that the service reports to one of its TTL checks.
+   * Applies a reported result to a TTL check.
    *
    * @throws IllegalArgumentException if there is no such check
    */
@@ -178,7 +186,10 @@ final class HealthChecks {
     running.report(result);
   }
 
-  /** See {@link RunningCheck#inherit}. A check that does not run here is ignored. */
+  /**
+   * Calls {@link RunningCheck#inherit} on the matching check. Does nothing if the check is not
+   * running locally.
+   */
   void inherit(String serviceId, CheckReport last) {
     RunningCheck running = checksOf(serviceId).get(last.id());
     if (running != null) {

@@ -60,19 +60,22 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
 
   private static final int BATCH_CHANGES_MAX = 1 << 14;
 
-  /** Results that arrive within this time are stored together. */
+  /** The window for batching check results into a single disk write. */
   private static final Duration STORE_DELAY = Duration.ofMillis(100);
 
-  /** The minimum time between two writes of renewed deadlines, however many reports arrive. */
+  /**
+   * The minimum interval between disk writes for renewed check deadlines, regardless of how often
+   * checks report.
+   */
   private static final Duration RENEWAL_DELAY = Duration.ofSeconds(1);
 
   private static final Duration STORE_RETRY = Duration.ofSeconds(5);
   private static final Duration STORE_AT_CLOSE = Duration.ofSeconds(2);
 
   /**
-   * How long a result is held back if only its output changed (Consul: {@code
-   * check_update_interval}). An output with a timestamp would otherwise cost a broadcast, and wake
-   * every watcher, at each run.
+   * How long to defer publishing a result when only its output has changed (Consul: {@code
+   * check_update_interval}). Otherwise a check with a timestamp in its output would trigger a
+   * broadcast and wake every watcher on each run.
    */
   private static final Duration OUTPUT_DELAY = Duration.ofMinutes(5);
 
@@ -90,10 +93,16 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
   private final List<Supplier<CompletableFuture<Acknowledgements>>> acknowledgers =
       new CopyOnWriteArrayList<>();
 
-  /** The pending calls. {@link #close} has to fail them, because the timer drops its queue. */
+  /**
+   * Calls that have not completed yet. {@link #close} must fail them explicitly, because the timer
+   * discards queued tasks when it closes.
+   */
   private final Set<Call<?>> pending = ConcurrentHashMap.newKeySet();
 
-  /** Critical services queued for removal. Prevents duplicates while a disk write hangs. */
+  /**
+   * The IDs of critical services queued for deregistration. Prevents a service from being queued
+   * repeatedly while a disk write is stalled.
+   */
   private final Set<String> deregistering = ConcurrentHashMap.newKeySet();
 
   /** The current state. The timer thread replaces it, and any thread may read it. */
@@ -108,10 +117,13 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
 
   private boolean writing;
 
-  /** The size limit of a batch. It is lowered for a while after a batch has exceeded a limit. */
+  /**
+   * The maximum number of changes per batch. Temporarily reduced after a batch is rejected for
+   * exceeding a catalog limit.
+   */
   private int batchChangesMax = BATCH_CHANGES_MAX;
 
-  /** Completes when readers see everything published so far; never fails. */
+  /** Completes when everything published so far is visible to readers. Never fails. */
   private CompletableFuture<Void> published = Futures.DONE;
 
   private final Map<String, CheckTimer.Pending> deferredOutputs = new HashMap<>();
@@ -163,10 +175,10 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
     this.running = new HealthChecks(new Results(), aliases, timer, random, prober);
   }
 
-  // Reading.
+  // Queries.
 
   @Override
-  @SuppressWarnings("ReferenceEquality") // a state is replaced as a whole
+  @SuppressWarnings("ReferenceEquality") // RegistryState is immutable and replaced on every change
   public List<ServiceInstance> registrations() {
     RegistryState current = state;
     Shown last = shown;
@@ -225,7 +237,8 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
     writing = true;
     resultsUnstored = false;
     Futures.attempt(() -> reserve(batch))
-        // Run on the timer thread, so that a late reservation stores nothing after close().
+        // Store on the timer thread, so that nothing is written if the reservation completes after
+        // close().
         .thenComposeAsync(reservation -> store(batch, reservation), timer::execute)
         .whenComplete(
             (reservation, failure) -> timer.execute(() -> onWritten(batch, reservation, failure)));
@@ -239,7 +252,8 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
       } else {
         reject(batch, Futures.unwrap(failure));
       }
-    } catch (RuntimeException | Error e) { // a bug must not leave the callers waiting
+      // Fail the calls so that an unexpected exception does not leave callers hanging.
+    } catch (RuntimeException | Error e) {
       batch.calls.forEach(call -> call.fail(e));
       throw e;
     } finally {
@@ -263,7 +277,8 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
         changes.putAll(draft.changed());
         services = services.with(draft.changed());
       } catch (Throwable e) {
-        // This runs the caller's code, so even an Error is passed to the caller.
+        // The change function is caller-supplied, so report anything it throws to the caller,
+        // including Errors.
         call.fail(e);
       }
     }
@@ -333,12 +348,13 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
         .whenComplete((ok, failure) -> batch.calls.forEach(call -> call.complete(failure)));
   }
 
-  /** Handles a batch that does not fit or could not be stored. */
+  /** Handles a batch that exceeded a catalog limit or could not be stored. */
   private void reject(Batch batch, Throwable cause) {
     boolean overLimit = cause instanceof IllegalArgumentException;
     int size = batch.calls.size();
     if (overLimit && size > 1) {
-      batchChangesMax = size / 2; // to find the change that breaks a limit
+      // Retry with half the batch size to isolate the offending change.
+      batchChangesMax = size / 2;
       for (int i = size - 1; i >= 0; i--) {
         waiting.addFirst(batch.calls.get(i));
       }
@@ -359,7 +375,7 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
     }
   }
 
-  /** Changes the state, and starts and stops checks to match it. */
+  /** Applies the changes to the current state, starting and stopping checks as needed. */
   private void replace(Map<String, Optional<LocalService>> changes) {
     if (!changes.isEmpty()) {
       state = state.with(changes);
@@ -371,8 +387,8 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
   }
 
   /**
-   * Hands the current state of these services to the owner. The returned future completes when
-   * readers see that state.
+   * Publishes the current state of the given services through the owner. The returned future
+   * completes when that state is visible to readers.
    */
   private CompletableFuture<Void> publish(
       List<String> ids, Function<List<ServiceInstance>, CompletableFuture<Void>> publisher) {
@@ -493,7 +509,8 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
       LocalService critical = state.services().get(id);
       if (critical != null && !critical.isNode() && deregistering.add(id)) {
         LOG.warn("deregistering service {}: its {} was critical for too long", id, check);
-        // A change that is queued before this one may give the ID to another owner.
+        // Deregister by service rather than by ID, because an earlier queued change may reassign
+        // the ID to another owner.
         change(draft -> ((Draft) draft).deregister(critical))
             .whenComplete((existed, failure) -> deregistering.remove(id))
             .exceptionally(
@@ -533,11 +550,11 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
   // Restart and close.
 
   /**
-   * Restores stored services into an empty registry. A check keeps its last status unless the
-   * status has expired during the downtime. Services that exceed the catalog's limits are logged
+   * Restores stored services into an empty registry. Each check keeps its last status unless that
+   * status expired while the process was down. Services that exceed the catalog's limits are logged
    * and dropped.
    *
-   * @return a future that completes when every reader at this node sees the services
+   * @return a future that completes when the services are visible to all readers on this node
    */
   public CompletableFuture<Void> restore(Map<String, StoredService> stored) {
     hasRestored = true;
@@ -599,7 +616,7 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
             });
   }
 
-  /** Closes the registry. Its threads have ended when this method returns. Idempotent. */
+  /** Closes the registry and waits for its threads to terminate. Idempotent. */
   @Override
   public synchronized void close() {
     if (closed) {
@@ -633,8 +650,8 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
   }
 
   /**
-   * Runs a task on the timer thread. The returned future completes when readers see what the task
-   * published.
+   * Runs a task on the timer thread. The returned future completes when the task's changes are
+   * visible to readers.
    */
   private CompletableFuture<Void> runUntilPublished(Runnable task) {
     Call<Void> call = new Call<>(draft -> null);
@@ -687,14 +704,13 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
   }
 
   /**
-   * Changes that are reserved, stored and published together.
+   * A group of changes that are reserved, stored and published together.
    *
-   * @param changes the changed services, keyed by ID. An empty value means that the service is
-   *     removed
-   * @param modified the IDs to store and publish, excluding services that were registered again
-   *     without changes
-   * @param next the state after all changes
-   * @param withResults whether that state has results which are not stored yet
+   * @param changes the changed services, keyed by ID. An empty value indicates a removal
+   * @param modified the IDs to store and publish, excluding services that were re-registered
+   *     unchanged
+   * @param next the state after applying all changes
+   * @param withResults whether {@code next} contains check results that have not been stored yet
    */
   private record Batch(
       List<Call<?>> calls,
@@ -703,6 +719,8 @@ public final class LocalRegistry implements ManagedRegistry, AutoCloseable {
       RegistryState next,
       boolean withResults) {}
 
-  /** The services as readers see them. They are cached, because each health query reads them. */
+  /**
+   * The reader-visible service list for a given state. Cached because every health query needs it.
+   */
   private record Shown(RegistryState state, List<ServiceInstance> services) {}
 }

@@ -15,10 +15,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A registered service, and the changes that can be made to it.
+ * An immutable registered service, with methods for deriving updated copies.
  *
- * @param restored whether it was loaded from the data directory and not registered again since
- * @param restarting whether its drain was started by {@link Draft#drainUntilRestart}
+ * @param restored whether it was loaded from the data directory and has not been re-registered
+ *     since
+ * @param restarting whether it is draining because of {@link Draft#drainUntilRestart}
  */
 record LocalService(
     String key,
@@ -47,7 +48,7 @@ record LocalService(
         false);
   }
 
-  /** Returns a node without checks. */
+  /** Returns the placeholder service that represents the node, with no checks. */
   static LocalService node() {
     return new LocalService(
         NODE,
@@ -64,8 +65,8 @@ record LocalService(
   }
 
   /**
-   * Returns whether a registration with this ID has the same origin and service name. If not, the
-   * registration starts from an empty record and inherits nothing from the previous owner.
+   * Returns whether a new registration under this ID has the same origin and service name as this
+   * one. If not, it inherits no state from this registration.
    */
   boolean isContinuedBy(Origin from, ServiceInstance described) {
     return origin.equals(from) && Names.equal(instance.service(), described.service());
@@ -84,23 +85,26 @@ record LocalService(
     return new LocalService(key, origin, instance, checks, token, restored, value);
   }
 
-  /** Returns whether the updated instance keeps its {@link Draft#drainUntilRestart} drain. */
+  /**
+   * Returns whether a drain started by {@link Draft#drainUntilRestart} is still in effect in the
+   * updated instance.
+   */
   boolean isRestartingAs(ServiceInstance described) {
     return restarting && described.drainingUntil().equals(instance.drainingUntil());
   }
 
-  /** Returns the instance to store, without the state that must end with this process. */
+  /** Returns the instance to persist, omitting any drain that must not outlive this process. */
   ServiceInstance storedInstance() {
     return restarting ? instance.toBuilder().notDraining().build() : instance;
   }
 
-  // Checks that run here.
+  // Local checks.
 
   /**
-   * Returns a copy with this description and these checks. A check that replaces another inherits
-   * its result.
+   * Returns a copy with the given instance and checks. A check inherits the last result of the
+   * check it replaces.
    *
-   * @throws IllegalArgumentException if there are too many checks, duplicate ids, or an oversized
+   * @throws IllegalArgumentException if there are too many checks, duplicate IDs, or an oversized
    *     check
    */
   LocalService with(ServiceInstance described, List<HealthCheck> wanted) {
@@ -112,7 +116,8 @@ record LocalService(
     for (CheckReport given : described.checks()) {
       boolean ofNode = given.isNodeCheck() && described.externalNode().isEmpty();
       if (!ofNode && !running.contains(given.id())) {
-        results.add(given); // the result of a check that runs elsewhere
+        // Keep results from checks that run outside this registry.
+        results.add(given);
       }
     }
     wanted.forEach(check -> results.add(result(check)));
@@ -126,7 +131,7 @@ record LocalService(
         restarting);
   }
 
-  /** Verifies the number, the ids and the sizes of the checks. */
+  /** Verifies that the checks have unique IDs and are within the count and size limits. */
   static void requireValid(String key, List<HealthCheck> wanted) {
     boolean ofNode = key.equals(NODE);
     int max = ofNode ? NODE_CHECKS_MAX : CHECKS_MAX;
@@ -156,7 +161,10 @@ record LocalService(
         .sum();
   }
 
-  /** Returns the result of a local check, or of its replacement. */
+  /**
+   * Returns a report for the given check, carrying over the status and output of any local check
+   * with the same ID.
+   */
   CheckReport result(HealthCheck check) {
     boolean runs = checks.stream().anyMatch(known -> known.id().equals(check.id()));
     return CheckState.first(check, runs ? instance.check(check.id()) : Optional.empty());

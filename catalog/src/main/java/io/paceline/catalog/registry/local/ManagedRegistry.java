@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * The internal registry interface, which adds atomic changes, node checks, maintenance and tokens.
- * Wherever a method takes the ID of a service, {@link RegisteredService#NODE} stands for the node.
+ * The internal registry interface, which adds atomic changes, node checks, maintenance mode and
+ * tokens. Pass {@link RegisteredService#NODE} as the service ID to refer to the node itself.
  * Thread-safe.
  */
 public interface ManagedRegistry extends ServiceRegistry {
@@ -29,8 +29,8 @@ public interface ManagedRegistry extends ServiceRegistry {
   Optional<RegisteredService> service(String id);
 
   /**
-   * Returns the local checks, keyed by ID. The map is the same object until a check is added or
-   * removed. If several checks share an ID, the map contains the first.
+   * Returns the local checks, keyed by ID. The same map instance is returned until a check is added
+   * or removed. If several checks share an ID, the first one wins.
    */
   Map<String, RegisteredCheck> checks();
 
@@ -88,17 +88,17 @@ public interface ManagedRegistry extends ServiceRegistry {
   }
 
   /**
-   * Adds a receiver of this registry's services, such as the gossip peers or the Consul servers.
-   * Drains and {@link #acknowledged} wait for all receivers.
+   * Registers a source of acknowledgements, such as the gossip peers or the Consul servers. Drains
+   * and {@link #acknowledged} wait for all such sources.
    *
-   * @param acknowledger waits until the receiver has what was published before the call; it must
-   *     not block
+   * @param acknowledger returns a future that completes once everything published so far has been
+   *     received; must not block
    */
   void addAcknowledger(Supplier<CompletableFuture<Acknowledgements>> acknowledger);
 
   /**
-   * Takes over check results from another program that ran the same checks. Checks without a result
-   * inherit the status that the program reported, and maintenance mode carries over. Does nothing
+   * Imports check results from another program that previously ran the same checks. Checks that
+   * have no result yet adopt the imported status, and maintenance mode carries over. Does nothing
    * if this registry has restored its own state.
    *
    * @param results the check results, keyed by service ID. Results for unknown services and checks
@@ -106,6 +106,9 @@ public interface ManagedRegistry extends ServiceRegistry {
    */
   CompletableFuture<Void> inherit(Map<String, List<CheckReport>> results);
 
-  /** Completes when the registry's thread has run a task. It does not wait for the disk. */
+  /**
+   * Checks that the registry thread is responsive. The future completes once the thread has run a
+   * no-op task, without waiting for disk I/O.
+   */
   CompletableFuture<Void> ping();
 }

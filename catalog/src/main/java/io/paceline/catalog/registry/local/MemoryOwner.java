@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Publishes a registry's services to a source that has only one node. Nothing is persisted.
- * Thread-safe.
+ * Publishes a registry's services to an in-memory, single-node catalog source. Nothing is
+ * persisted. Thread-safe.
  */
 public final class MemoryOwner implements RegistryOwner {
   private final NodeEntry node;
@@ -30,9 +30,9 @@ public final class MemoryOwner implements RegistryOwner {
   private final Map<String, String> serviceById = new HashMap<>();
 
   /**
-   * Publishes the node, without any services.
+   * Creates an owner and publishes the node with no services.
    *
-   * @param aliased the catalog in which alias checks find their instances
+   * @param aliased the catalog used to look up alias check targets
    * @param validator rejects an instance by throwing {@link IllegalArgumentException}
    */
   public MemoryOwner(
@@ -82,7 +82,8 @@ public final class MemoryOwner implements RegistryOwner {
         snapshots.putNode(node.toBuilder().checks(NodeRecord.checks(instance)).build());
         continue;
       }
-      remove(instance.id()); // it may have been an instance of another service
+      // Remove the old entry first, in case the ID belonged to a different service.
+      remove(instance.id());
       serviceById.put(instance.id(), instance.service());
       snapshots.put(ServiceEntry.of(instance, node));
     }

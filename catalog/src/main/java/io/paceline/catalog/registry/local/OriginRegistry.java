@@ -14,21 +14,21 @@ import java.util.function.Function;
  * register with {@link Origin#JAVA}. Thread-safe.
  */
 public record OriginRegistry(ManagedRegistry registry, Origin.Kind kind) {
-  /** Applies a {@linkplain ManagedRegistry#change change} for an origin without a name. */
+  /** Applies a {@linkplain ManagedRegistry#change change} on behalf of an unnamed origin. */
   public <T> CompletableFuture<T> change(Function<? super RegistryDraft, T> change) {
     return change("", change);
   }
 
-  /** Applies a {@linkplain ManagedRegistry#change change} for the origin with this name. */
+  /** Applies a {@linkplain ManagedRegistry#change change} on behalf of the named origin. */
   public <T> CompletableFuture<T> change(String name, Function<? super RegistryDraft, T> change) {
     Origin origin = new Origin(kind, name);
     return registry.change(draft -> change.apply(((Draft) draft).from(origin)));
   }
 
   /**
-   * Like {@link #change(String, Function)}, for a client that may register only some services. The
-   * change fails with an {@link IllegalArgumentException} if that client would hold more of the
-   * registry's memory than it leaves free.
+   * Like {@link #change(String, Function)}, but enforces a memory quota for a client with limited
+   * permissions. The change fails with {@link IllegalArgumentException} if the client's usage would
+   * exceed the registry's remaining free memory.
    */
   public <T> CompletableFuture<T> changeWithinShare(
       String name, Function<? super RegistryDraft, T> change) {
@@ -41,12 +41,12 @@ public record OriginRegistry(ManagedRegistry registry, Origin.Kind kind) {
         });
   }
 
-  /** Returns a service of any origin by its ID. */
+  /** Returns the service with the given ID, regardless of its origin. */
   public Optional<RegisteredService> service(String id) {
     return registry.service(id);
   }
 
-  /** Returns whether the origin with this name has registered the service. */
+  /** Returns whether the service was registered by the named origin. */
   public boolean owns(String name, RegisteredService service) {
     return ((LocalService) service).origin().equals(new Origin(kind, name));
   }
@@ -55,7 +55,7 @@ public record OriginRegistry(ManagedRegistry registry, Origin.Kind kind) {
     return service.filter(one -> ((LocalService) one).origin().kind() == kind).isPresent();
   }
 
-  /** Registers a service without checks, for an origin without a name. */
+  /** Registers a service with no checks on behalf of an unnamed origin. */
   public CompletableFuture<Void> register(ServiceInstance instance) {
     return change(
         draft -> {
@@ -64,27 +64,32 @@ public record OriginRegistry(ManagedRegistry registry, Origin.Kind kind) {
         });
   }
 
-  /** Returns the instances with this kind of origin, in the order of their first registration. */
+  /**
+   * Returns the instances registered by this kind of origin, in the order they were first
+   * registered.
+   */
   public List<ServiceInstance> instances() {
     return registry.registrations().stream()
         .filter(instance -> owns(registry.service(instance.id())))
         .toList();
   }
 
-  /** Removes a service, unless another kind of origin has taken its ID in the meantime. */
+  /**
+   * Removes a service, unless its ID has since been re-registered by a different kind of origin.
+   */
   public CompletableFuture<Boolean> deregister(String id) {
     return registry.change(draft -> owns(draft.service(id)) && draft.deregister(id));
   }
 
-  /** Removes services restored from a previous run. Starts no thread if there are none. */
+  /**
+   * Removes services restored from a previous run. If there are none, returns without starting the
+   * registry thread.
+   */
   public CompletableFuture<Void> deregisterRestored() {
     return instances().isEmpty() ? Futures.DONE : deregisterAll();
   }
 
-  /**
-   * Removes all services with this kind of origin, including those whose registration is still
-   * under way.
-   */
+  /** Removes all services registered by this kind of origin, including pending registrations. */
   public CompletableFuture<Void> deregisterAll() {
     return registry.change(
         draft -> {

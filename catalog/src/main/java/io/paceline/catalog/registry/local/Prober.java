@@ -5,31 +5,31 @@ import io.paceline.catalog.registry.probe.Probe;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Runs the network probes of a registry. The {@code probes} module implements it. */
+/** Runs network probes for a registry. Implemented by the {@code probes} module. */
 @FunctionalInterface
 public interface Prober extends AutoCloseable {
   /**
-   * Probes once, without blocking the caller.
+   * Runs a single probe asynchronously.
    *
-   * @param timeout the time after which the caller cancels the run
-   * @return a future for the result. A failure counts as critical. Canceling the future aborts the
-   *     run and closes its socket
+   * @param timeout how long the caller will wait before canceling the probe
+   * @return the future result. A failed future counts as critical. Canceling the future aborts the
+   *     probe and closes its socket
    */
   CompletableFuture<CheckResult> run(Probe probe, Duration timeout);
 
   /**
-   * Holds an idle connection to the probe's target, to notice when the target's process exits (rule
-   * S5). If the server merely closes the connection, a new one is opened.
+   * Keeps an idle connection open to detect when the target process exits (rule S5). Reconnects if
+   * the server closes the connection but is still running.
    *
-   * @param timeout the timeout for opening a connection
-   * @return a future that completes when the watch ends, and never fails. Canceling it closes the
+   * @param timeout the connect timeout
+   * @return a future that completes when the watch ends. It never fails. Canceling it closes the
    *     connection
    */
   default CompletableFuture<WatchEnd> watch(Probe probe, Duration timeout) {
     return CompletableFuture.completedFuture(WatchEnd.UNSUITABLE);
   }
 
-  /** Why a {@link #watch} has ended. */
+  /** The reason a {@link #watch} ended. */
   enum WatchEnd {
     /** The connection was closed, and the server did not accept another one. */
     LOST,

@@ -5,8 +5,8 @@ import io.paceline.catalog.registry.HealthCheck;
 /**
  * A health check that runs in this process.
  *
- * @param serviceId the ID of the check's service, or {@link RegisteredService#NODE} for a check of
- *     the whole node, which applies to every service on the node
+ * @param serviceId the ID of the service being checked, or {@link RegisteredService#NODE} for a
+ *     node check. Node checks apply to every service on the node
  */
 public record RegisteredCheck(String serviceId, HealthCheck check) {
   /** Returns the check's ID within its service. */
@@ -14,7 +14,7 @@ public record RegisteredCheck(String serviceId, HealthCheck check) {
     return check.id();
   }
 
-  /** Returns whether the check belongs to the node instead of a service. */
+  /** Returns whether this is a node check rather than a service check. */
   public boolean isOfNode() {
     return serviceId.equals(RegisteredService.NODE);
   }

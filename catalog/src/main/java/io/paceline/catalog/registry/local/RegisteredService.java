@@ -10,7 +10,7 @@ import java.util.Optional;
  * represented as a service under {@link #NODE}: it has checks but is not published. Immutable.
  */
 public interface RegisteredService {
-  /** The ID that stands for the node wherever the ID of a service is expected. */
+  /** The special service ID that refers to the node itself. */
   String NODE = "";
 
   /**
@@ -25,14 +25,12 @@ public interface RegisteredService {
   /** Returns the service's id, or {@link #NODE}. */
   String key();
 
-  /** Returns the instance with the last result of each check, except for node checks. */
+  /** Returns the instance, including its latest check results. Node checks are not included. */
   ServiceInstance instance();
 
   /** Returns the checks that run locally. */
   List<HealthCheck> checks();
 
-  /**
-   * Returns the service's own token for Consul, if it has one; see {@link RegistryDraft#setToken}.
-   */
+  /** Returns the service-specific Consul token, if any. See {@link RegistryDraft#setToken}. */
   Optional<ServiceToken> token();
 }

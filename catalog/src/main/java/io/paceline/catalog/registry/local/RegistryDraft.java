@@ -12,17 +12,19 @@ import java.util.function.UnaryOperator;
  * accepted. Only for use within {@link ManagedRegistry#change}.
  */
 public interface RegistryDraft {
-  // Reading.
+  // Queries.
 
-  /** Returns all services in the order of their first registration, without the node. */
+  /**
+   * Returns all services in the order they were first registered. The node itself is not included.
+   */
   List<RegisteredService> services();
 
   /** Returns the service with the given ID, or the node for {@link RegisteredService#NODE}. */
   Optional<RegisteredService> service(String id);
 
   /**
-   * Returns the previous registration of this instance: the one with the same ID, service name and
-   * origin. Only carry checks over from that registration, because any other with this ID has a
+   * Returns the existing registration with the same ID, service name and origin, if any. Use this
+   * method when carrying checks over, because a registration that matches only by ID belongs to a
    * different owner.
    */
   Optional<RegisteredService> predecessor(ServiceInstance instance);
@@ -30,8 +32,8 @@ public interface RegistryDraft {
   // Services.
 
   /**
-   * See {@link ManagedRegistry#register(ServiceInstance, List)}. If the previous registration was
-   * in maintenance mode, the service stays in it.
+   * See {@link ManagedRegistry#register(ServiceInstance, List)}. Re-registering a service preserves
+   * maintenance mode.
    */
   void register(ServiceInstance instance, List<HealthCheck> checks);
 
@@ -45,9 +47,9 @@ public interface RegistryDraft {
   void update(String id, UnaryOperator<ServiceInstance> change);
 
   /**
-   * Drains a service whose process is about to stop, and that may not register itself when it
-   * starts again. Unlike {@link ManagedRegistry#drain}, this drain ends automatically when the
-   * service recovers from being critical, or after the given time. The drain is not stored.
+   * Drains a service that is about to stop and might not re-register when it restarts. Unlike
+   * {@link ManagedRegistry#drain}, this drain ends automatically when the service recovers from
+   * critical status or the given time elapses. The drain is not persisted.
    */
   void drainUntilRestart(String id, Duration time);
 

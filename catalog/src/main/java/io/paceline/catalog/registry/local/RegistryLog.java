@@ -20,7 +20,7 @@ final class RegistryLog {
 
   private RegistryLog() {}
 
-  /** Logs a change of a service. A repeated registration logs nothing. */
+  /** Logs a change to a service. Nothing is logged if the service is re-registered unchanged. */
   static void onChange(String key, Optional<LocalService> before, Optional<LocalService> now) {
     if (now.isEmpty()) {
       before.ifPresent(service -> LOG.info("deregistered {}", subject(key)));
@@ -48,7 +48,9 @@ final class RegistryLog {
     }
   }
 
-  /** Warns if a name is not a DNS label. Consul also accepts such a name with a warning. */
+  /**
+   * Warns if the service name is not a valid DNS label. As in Consul, the name is still accepted.
+   */
   private static void warnIfNoLabel(String service) {
     if (service.contains(".") || service.getBytes(UTF_8).length > LABEL_BYTES_MAX) {
       LOG.warn(

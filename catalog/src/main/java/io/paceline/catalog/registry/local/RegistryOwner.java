@@ -8,56 +8,56 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Where a registry's services are stored and published, such as a gossip node or a node in Consul's
- * catalog. The checks of the node are published like a service, as a {@code NodeRecord}. No method
- * may block. A future may complete on any thread, because the registry attaches no blocking
- * callbacks.
+ * The backend that stores and publishes a registry's services, such as a gossip node or a node in
+ * the Consul catalog. Node checks are published as a pseudo-service (see {@code NodeRecord}).
+ * Methods must not block. Futures may complete on any thread, because the registry's callbacks
+ * never block.
  */
 public interface RegistryOwner {
   /**
-   * Returns the catalog in which alias checks find the instances of other nodes. Its snapshots must
-   * contain all services. This method is not called until such a check exists.
+   * Returns the catalog that alias checks use to look up instances on other nodes. Its snapshots
+   * must contain all services. Not called until an alias check targets another node.
    */
   ServiceCatalog catalog();
 
   /**
-   * Validates a single instance that a change registers or updates.
+   * Validates an instance that is being registered or updated.
    *
-   * @throws IllegalArgumentException if the instance violates a rule. The message names the rule,
-   *     and the change fails with this exception
+   * @throws IllegalArgumentException if the instance is invalid, with a message that identifies the
+   *     violated rule. The change fails with this exception
    */
   default void validate(ServiceInstance instance) {}
 
   /**
-   * Atomically reserves catalog capacity for the changes. No reader sees the changes yet. The
-   * registry publishes or releases each reservation before it makes the next.
+   * Atomically reserves catalog capacity for the changes, without making them visible to readers.
+   * The registry publishes or releases each reservation before making the next.
    *
-   * @return a future for the reservation. If a limit is exceeded, the future fails with an {@link
-   *     IllegalArgumentException} that names the limit, or this method throws that exception
-   *     directly
+   * @return a future for the reservation. If a limit is exceeded, an {@link
+   *     IllegalArgumentException} naming the limit is either thrown directly or reported through
+   *     the future
    */
   CompletableFuture<Reservation> reserve(
       List<ServiceInstance> registered, List<String> deregistered);
 
   /**
-   * Stores the whole registry, if there is a data directory.
+   * Persists the whole registry, if there is a data directory.
    *
-   * @param services makes a copy of all services, so an owner that stores nothing should not call
-   *     it. It must not be called after this method has returned
-   * @return a future that completes when the write is durable; on failure, the previous content
-   *     remains
+   * @param services supplies the services to persist. It copies every service, so call it only if
+   *     needed, and never after this method returns
+   * @return a future that completes when the write is durable. If the write fails, the previous
+   *     contents are preserved
    */
   CompletableFuture<Void> store(Supplier<Map<String, StoredService>> services);
 
   /**
-   * Publishes services that need no reservation because they were admitted before: they have new
-   * check results, or are restored. Publications take effect in the order of the calls.
+   * Publishes previously accepted services without a new reservation. Used for new check results
+   * and for services restored from disk. Calls take effect in order.
    *
-   * @return a future that completes when every reader at this node sees the services
+   * @return a future that completes when the services are visible to all readers on this node
    */
   CompletableFuture<Void> publishStored(List<ServiceInstance> services);
 
-  /** Returns the exception for changes after the registry is closed. */
+  /** Returns the exception used to reject changes once the registry is closed. */
   default IllegalStateException closed() {
     return new IllegalStateException("the node is closed");
   }
@@ -65,11 +65,11 @@ public interface RegistryOwner {
   /** Catalog capacity held by one call to {@link #reserve}. */
   interface Reservation {
     /**
-     * Publishes the changes, all at once.
+     * Publishes the changes atomically.
      *
      * @param latest the registered services, with their latest check results
-     * @return a future that completes when every reader at this node sees the changes. It fails
-     *     only if the owner has stopped
+     * @return a future that completes when the changes are visible to all readers on this node. It
+     *     fails only if the owner has stopped
      */
     CompletableFuture<Void> publish(List<ServiceInstance> latest);
 

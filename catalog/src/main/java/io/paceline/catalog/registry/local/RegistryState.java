@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  * An immutable snapshot of a registry.
  *
  * @param services the services, including the node if it has checks
- * @param checks the local checks, keyed by ID. The map is the same object until a check is added or
- *     removed
- * @param allDrainingUntil the end of the node-wide drain, which is set once the node is stopping.
- *     Readers see it, but it is not stored
+ * @param checks the local checks, keyed by ID. The same map instance is reused until a check is
+ *     added or removed
+ * @param allDrainingUntil the deadline for the node-wide drain, set when the node begins shutting
+ *     down. It is visible to readers but not persisted
  */
 record RegistryState(
     ServiceTable services,
@@ -57,7 +57,8 @@ record RegistryState(
     return new RegistryState(now, Collections.unmodifiableMap(all), allDrainingUntil);
   }
 
-  @SuppressWarnings("ReferenceEquality") // an equal but new TTL check replaces the running one
+  // A new TTL check object replaces the old one even if equal.
+  @SuppressWarnings("ReferenceEquality")
   private static boolean areSame(List<HealthCheck> before, List<HealthCheck> now) {
     return before.size() == now.size()
         && IntStream.range(0, now.size()).allMatch(i -> before.get(i) == now.get(i));
@@ -130,8 +131,8 @@ record RegistryState(
   }
 
   /**
-   * Returns whether an instance runs on another host, so that this node's health says nothing about
-   * the instance.
+   * Returns whether an instance runs on another host and is therefore unaffected by this node's
+   * health.
    */
   private static boolean runsElsewhere(ServiceInstance instance) {
     return instance.externalNode().isPresent() || Origin.Kind.MDNS.marks(instance);

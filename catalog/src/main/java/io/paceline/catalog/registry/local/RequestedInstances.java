@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Tracks an application's registrations, and generates IDs for instances registered with only a
+ * Tracks an application's registrations and generates IDs for instances registered with only a
  * service name and port. Not thread-safe.
  *
- * @param <T> what the caller keeps for each instance
+ * @param <T> the type of request object stored for each instance
  */
 public final class RequestedInstances<T> {
   private final ManagedRegistry registry;
@@ -19,8 +19,8 @@ public final class RequestedInstances<T> {
   private final Map<String, T> byId = new HashMap<>();
 
   /**
-   * Creates an empty set. The function returns an instance as the application gave it, without the
-   * fields that the registry adds.
+   * Creates an empty set. {@code instanceOf} must return the instance as the application supplied
+   * it, without the fields added by the registry.
    */
   public RequestedInstances(ManagedRegistry registry, Function<T, ServiceInstance> instanceOf) {
     this.registry = registry;
@@ -28,9 +28,9 @@ public final class RequestedInstances<T> {
   }
 
   /**
-   * Returns the instance that was requested with just this service and port, or a new one with an
-   * unused ID. IDs are numbered instead of derived from the port, so that after a restart on other
-   * ports, the new instances replace those that a crash has left in Consul.
+   * Returns the instance previously registered with only this service name and port, or a new
+   * instance with an unused ID. IDs are sequential rather than port-based. That way, a process that
+   * crashes and restarts on different ports overwrites its stale entries in Consul.
    */
   public ServiceInstance instanceFor(String service, int port) {
     forgetDeregistered();
@@ -53,18 +53,18 @@ public final class RequestedInstances<T> {
     return registry.registrations().stream().anyMatch(other -> Names.equal(other.id(), id));
   }
 
-  /** Returns the request that owns an ID. */
+  /** Returns the request currently registered under the given ID, if any. */
   public Optional<T> get(String id) {
     return Optional.ofNullable(byId.get(id)).filter(request -> registry.service(id).isPresent());
   }
 
-  /** Records a request that the registry has accepted. It replaces the one with the same ID. */
+  /** Records a request accepted by the registry, replacing any earlier request with the same ID. */
   public void put(T request) {
     forgetDeregistered();
     byId.put(instanceOf.apply(request).id(), request);
   }
 
-  /** Forgets a request, unless another one has replaced it. */
+  /** Removes a request, unless it has already been replaced. */
   public void remove(T request) {
     byId.remove(instanceOf.apply(request).id(), request);
   }

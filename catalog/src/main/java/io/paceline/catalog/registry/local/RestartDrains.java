@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends the drains of {@link RegistryDraft#drainUntilRestart}. Confined to the timer thread. */
+/** Ends drains started by {@link RegistryDraft#drainUntilRestart}. Confined to the timer thread. */
 final class RestartDrains {
   private static final Logger LOG = LoggerFactory.getLogger(RestartDrains.class);
 
@@ -60,8 +60,8 @@ final class RestartDrains {
   }
 
   /**
-   * Ends the drain that lasts until the given time. If a queued change begins another drain first,
-   * that drain continues.
+   * Ends the service's drain if its deadline still equals {@code until}. This avoids canceling a
+   * newer drain started by a change that was already queued.
    */
   private void end(String id, Instant until) {
     registry

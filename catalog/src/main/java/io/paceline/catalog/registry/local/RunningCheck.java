@@ -26,31 +26,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Schedules one check until it is stopped, applies its results, and tracks how long it has been
+ * Runs one health check until it is stopped, applies its results, and tracks how long it has been
  * critical. If no new result arrives in time, for any reason, the check turns critical (rule R7).
- * Confined to the timer thread; a callback runs on a worker, and a probe runs in the prober.
+ * Confined to the timer thread, although callbacks run on worker threads and probes run in the
+ * prober.
  */
 final class RunningCheck {
 
   private static final Logger LOG = LoggerFactory.getLogger(RunningCheck.class);
   private static final Pending NOTHING = () -> {};
-  private static final String EXPIRED = "TTL expired"; // Consul's text
+  private static final String EXPIRED = "TTL expired"; // same message as Consul
 
   /**
-   * How late a result may be. A process that is busy or paused for a moment must not fail a check
-   * with a short interval.
+   * The grace period for late results. It prevents a brief pause or load spike in this process from
+   * failing a check that has a short interval.
    */
   private static final Duration LATENESS_MAX = Duration.ofSeconds(5);
 
   /**
-   * How often the timers of a non-TTL check are persisted. To compensate, a stored result stays
-   * valid for two extra periods, and the check runs immediately after a restart.
+   * How often a non-TTL check's timers are persisted. Because the stored expiry time can lag
+   * behind, it is extended by two periods, and the check runs immediately after a restart.
    */
   private static final long STORE_PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private static final Duration VALIDITY_MAX = Duration.ofDays(150 * 365); // fits in nanoseconds
+  // Small enough to convert to nanoseconds without overflowing a long.
+  private static final Duration VALIDITY_MAX = Duration.ofDays(150 * 365);
 
-  /** After a lost connection, runs are at least this far apart until the check passes again. */
+  /** The minimum delay between runs while polling for recovery after a lost connection. */
   private static final long RECOVERY_DELAY_MIN_NANOS = MILLISECONDS.toNanos(100);
 
   private final String serviceId;
@@ -86,15 +88,15 @@ final class RunningCheck {
   private OptionalLong lostAtNanos = OptionalLong.empty();
 
   /**
-   * Whether another run is needed, because the connection was lost during a run whose response may
-   * predate the loss.
+   * Whether to run again as soon as the current run finishes. Set when the connection is lost
+   * mid-run, because that run's result may already be out of date.
    */
   private boolean runDue;
 
   private boolean hasResult;
   private boolean stopped;
 
-  /** Creates a check that is not started yet, with {@code last} as its initial result. */
+  /** Creates an unstarted check with {@code last} as its initial result. */
   RunningCheck(
       String serviceId,
       HealthCheck check,
@@ -133,7 +135,10 @@ final class RunningCheck {
     return source;
   }
 
-  /** Starts the check. A TTL begins now, and any other check runs within its first interval. */
+  /**
+   * Starts the check. A TTL check starts counting down immediately. Other checks first run at a
+   * random point within one interval.
+   */
   void start() {
     expireIn(validityNanos(check));
     storedExpiresAtNanos = expiresAtNanos;
@@ -172,17 +177,21 @@ final class RunningCheck {
     abandon();
   }
 
-  /** Applies the result of a TTL or alias check, to which no thresholds apply. */
+  /** Applies the result of a TTL or alias check, bypassing the success and failure thresholds. */
   void report(CheckResult result) {
     set(result);
     renew();
   }
 
-  /** Adopts the status left by another program, unless this check already has a result. */
+  /**
+   * Adopts the last status from the program that previously ran this check, unless the check
+   * already has a result.
+   */
   void inherit(HealthStatus status) {
     if (!hasResult) {
       report(CheckResult.of(status, ""));
-      announced = null; // the first output is published at once
+      // Force the first real output to be published immediately.
+      announced = null;
     }
   }
 
@@ -195,7 +204,10 @@ final class RunningCheck {
 
   // Expiry.
 
-  /** Returns how long a result stays valid. Two intervals allow for jitter and a skipped run. */
+  /**
+   * Returns how long a result stays valid. Periodic checks are allowed two intervals to cover
+   * jitter and one skipped run.
+   */
   private static long validityNanos(HealthCheck check) {
     Duration validity =
         check.isTtl()
@@ -263,10 +275,11 @@ final class RunningCheck {
   // Probes and callbacks.
 
   private void run() {
-    // Do this first, so that a failure cannot stop the check.
+    // Schedule the next run first, so that an exception below cannot stop the check permanently.
     nextRun = timer.schedule(delayNanos(), this::run);
     if (busy) {
-      // A run that is still awaited is within its timeout, which may exceed the interval.
+      // Report a failure only if the previous run has timed out. The timeout may be longer than the
+      // interval.
       if (awaited == null) {
         onResult(CheckResult.critical("the previous run has not ended yet"));
       }
@@ -280,8 +293,8 @@ final class RunningCheck {
   }
 
   /**
-   * Handles the loss of the watched connection, which means that the target's process has probably
-   * ended.
+   * Called when the watched connection is lost, which usually means that the target process has
+   * exited.
    */
   private void onLost() {
     lostAtNanos = OptionalLong.of(timer.nanoTime());
@@ -298,9 +311,9 @@ final class RunningCheck {
   }
 
   /**
-   * Returns the delay until the next run. A target that has exited is probably restarting, so it is
-   * polled sooner, after an eighth of its downtime so far. Otherwise the check could stay critical
-   * for a whole interval while a rolling deployment stops the next instance.
+   * Returns the delay until the next run. A target that has exited is probably restarting, so the
+   * delay is shortened to one eighth of its downtime so far. Otherwise the check could stay
+   * critical for a whole interval while a rolling deployment stops the next instance.
    */
   private long delayNanos() {
     if (lostAtNanos.isEmpty()) {
@@ -338,12 +351,13 @@ final class RunningCheck {
     timeout = timer.schedule(check.timeout().toNanos(), () -> onTimeout(run));
   }
 
-  /** Returns the result of a run that has ended. Any failure is critical. */
+  /** Returns the result of a completed run, converting any exception to a critical result. */
   private CheckResult resultOf(Future<CheckResult> run) {
     try {
       return requireNonNullElse(run.get(), CheckResult.critical("the callback returned null"));
     } catch (ExecutionException | InterruptedException e) {
-      // Log the stack trace, because the message alone does not locate the error.
+      // Log Errors with their stack trace, because the message alone does not show where they were
+      // thrown.
       if (e.getCause() instanceof Error error) {
         LOG.error("{} threw an error; marking the check as critical", check, error);
       }
@@ -365,7 +379,9 @@ final class RunningCheck {
       boolean unreachable =
           run instanceof CompletableFuture<?> probe && probe.isCompletedExceptionally();
       if (unreachable && lostAtNanos.isPresent()) {
-        set(resultOf(run)); // thresholds tolerate a brief failure, but this process is gone
+        // Bypass the failure threshold. It exists for transient failures, but the target process
+        // has exited.
+        set(resultOf(run));
       }
       onResult(resultOf(run));
     }
@@ -425,7 +441,10 @@ final class RunningCheck {
     announced = state.status();
   }
 
-  /** Runs the deregistration timer while the check is critical. The timer restarts after firing. */
+  /**
+   * Starts the deregistration timer if the check is critical, and cancels it otherwise. The timer
+   * restarts each time it fires.
+   */
   private void updateReaper() {
     if (state.status() != HealthStatus.CRITICAL) {
       reaper.cancel();

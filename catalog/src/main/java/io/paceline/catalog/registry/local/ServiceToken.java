@@ -3,8 +3,8 @@ package io.paceline.catalog.registry.local;
 import com.google.auto.value.AutoValue;
 
 /**
- * The ACL token with which a local service is written to Consul. It is not part of the instance, so
- * it is never gossiped or shown. It is stored only in the data directory.
+ * The ACL token used to write a local service to Consul. It is kept separate from the instance so
+ * that it is never gossiped or displayed. It is persisted only in the data directory.
  */
 @AutoValue
 public abstract class ServiceToken {
@@ -29,7 +29,7 @@ public abstract class ServiceToken {
   /** Returns the secret ID. */
   public abstract String secret();
 
-  /** Returns a text that omits the secret. */
+  /** Returns a string with the secret redacted. */
   @Override
   public final String toString() {
     return "ServiceToken[hidden]";

@@ -14,8 +14,8 @@ import java.util.Set;
 /**
  * A service as persisted in the data directory.
  *
- * @param times the timers, keyed by check ID. A result without timers is not trusted after a
- *     restart
+ * @param times the timers, keyed by check ID. If a check has no timers, its result is treated as
+ *     expired after a restart
  */
 public record StoredService(
     String key,
@@ -29,16 +29,16 @@ public record StoredService(
   private static final Set<String> LOCAL_TYPES =
       Set.of("ttl", "http", "tcp", "udp", "grpc", "h2ping", "alias", "callback", "script");
 
-  /** Copies the checks and their times. */
+  /** Makes defensive copies of the collections. */
   public StoredService {
     checks = List.copyOf(checks);
     times = Map.copyOf(times);
   }
 
   /**
-   * Returns the service's state after the downtime. A result is critical if it has expired
-   * meanwhile, or if its check could not be stored. Results of checks that run elsewhere are
-   * unchanged.
+   * Returns a copy adjusted for the time the process was down. A check becomes critical if its
+   * result has expired or its definition could not be persisted. Checks that run outside this
+   * registry are unchanged.
    */
   StoredService at(long nowMillis) {
     ServiceInstance.Builder now = instance.toBuilder();
@@ -50,8 +50,8 @@ public record StoredService(
         CheckTimes aged =
             times.getOrDefault(result.id(), new CheckTimes(nowMillis, 0, 0)).at(nowMillis);
         if (aged.validMillis() <= 0 && result.status() != HealthStatus.CRITICAL) {
-          // Downtime counts as critical time for an expired TTL, but not for a probe that never
-          // ran.
+          // An expired TTL check counts as critical from the moment it expired. Other checks count
+          // only from now, since they could not run while the process was down.
           boolean ttl = check.get().isTtl();
           now.putCheck(
               critical(result, ttl ? RunningCheck.ttlExpired(result.output()) : NOT_CHECKED));

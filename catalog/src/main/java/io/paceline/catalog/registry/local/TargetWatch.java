@@ -7,13 +7,14 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a check holds an idle connection to its target (rule S5). The connection is held
- * while the target responds, unless the target has proved unsuitable. Confined to the timer thread.
+ * Manages a check's idle connection to its target (rule S5). The connection stays open while the
+ * target is responding, unless the target cannot handle idle connections. Confined to the timer
+ * thread.
  */
 final class TargetWatch {
   /**
-   * The maximum backoff, in check runs. A busy server can look single-threaded, so the watch is
-   * retried after 1, 4, 16, ... runs.
+   * The maximum backoff between connection attempts, in check runs. A server that appears
+   * single-threaded may just be busy, so the watch is retried after 1, 4, 16, ... runs.
    */
   private static final int RUNS_BETWEEN_TRIES_MAX = 4_096;
 
@@ -35,7 +36,7 @@ final class TargetWatch {
     this.onLost = onLost;
   }
 
-  /** Records that a run of the check has succeeded. */
+  /** Called after each successful check run. */
   void onResponded() {
     if (runsToSkip > 0) {
       runsToSkip--;
@@ -47,8 +48,9 @@ final class TargetWatch {
   }
 
   /**
-   * Releases the connection, because a run has failed or the check has stopped. The held connection
-   * may be what blocks the server, and the next server at that address may be another program.
+   * Closes the connection when a run fails or the check stops, since the idle connection itself may
+   * be blocking the server. Also resets the backoff, because a different program may take over the
+   * address.
    */
   void release() {
     if (held != null) {
@@ -66,7 +68,9 @@ final class TargetWatch {
     }
     held = null;
     if (end == WatchEnd.LOST) {
-      runsToSkip = 1; // skips the immediate rerun, so that a server cannot cause a loop
+      // Don't reconnect on the rerun triggered below, or a server that keeps dropping the
+      // connection could cause a tight loop.
+      runsToSkip = 1;
       onLost.run();
     } else {
       runsToSkip = runsBetweenTries - 1;

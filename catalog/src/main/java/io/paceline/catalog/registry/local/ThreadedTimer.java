@@ -11,9 +11,9 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One timer thread, and a worker for each callback that is running. A check runs one callback at a
- * time, so the number of checks limits the number of workers. All threads are daemons and end when
- * they are idle for a while. Thread-safe.
+ * A timer backed by one scheduler thread plus one worker thread per running callback. Each check
+ * runs one callback at a time, so the number of workers is bounded by the number of checks. All
+ * threads are daemons and exit after an idle timeout. Thread-safe.
  */
 final class ThreadedTimer implements CheckTimer {
   private static final long IDLE_SECONDS = 30;
@@ -30,7 +30,8 @@ final class ThreadedTimer implements CheckTimer {
     timer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
     timer.allowCoreThreadTimeOut(true);
     timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-    // Unbounded and without a queue, so that hung callbacks cannot make healthy ones time out.
+    // Use an unbounded pool with no queue, so that healthy callbacks never time out waiting behind
+    // hung ones.
     workers =
         new ThreadPoolExecutor(
             0,
@@ -66,7 +67,8 @@ final class ThreadedTimer implements CheckTimer {
       Future<?> future = timer.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
       return () -> future.cancel(false);
     } catch (RejectedExecutionException e) {
-      return () -> {}; // the caller was running when the timer was closed
+      // The timer was closed concurrently, so there is nothing to cancel.
+      return () -> {};
     }
   }
 
@@ -75,7 +77,10 @@ final class ThreadedTimer implements CheckTimer {
     offer(workers, task);
   }
 
-  /** Interrupts callbacks and stops all threads, except those that ignore the interrupt. */
+  /**
+   * Interrupts running callbacks and stops all threads. A callback that ignores interruption keeps
+   * its thread alive.
+   */
   @Override
   public void close() {
     timer.shutdownNow();

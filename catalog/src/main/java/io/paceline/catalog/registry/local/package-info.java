@@ -1,6 +1,6 @@
 /**
- * Keeps the services of this process: stores them, publishes them, and runs their health checks.
- * Start with {@link io.paceline.catalog.registry.local.LocalRegistry}. Not API.
+ * Stores, publishes and health-checks this process's services. Start with {@link
+ * io.paceline.catalog.registry.local.LocalRegistry}. Not public API.
  */
 @NullMarked
 package io.paceline.catalog.registry.local;

@@ -5,23 +5,29 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The source of a check's results, and how it is serialized in the check definition. */
+/**
+ * Describes where a check's results come from. Sources are serialized as part of the check
+ * definition.
+ */
 public sealed interface CheckSource
     permits CheckSource.Ttl, CheckSource.Callback, CheckSource.Alias, Probe {
   /** The service reports the results itself. */
   record Ttl() implements CheckSource {}
 
-  /** Application code returns the results. Such a check has no definition. */
+  /** Results come from an application callback. This source cannot be serialized. */
   record Callback() implements CheckSource {}
 
-  /** Marks a callback that runs a program. Its check has the type {@code script}, as in Consul. */
+  /**
+   * Marker interface for callbacks that run an external program. As in Consul, the check type is
+   * {@code script}.
+   */
   interface Script {}
 
   /**
-   * The results follow the health of another instance, or of a node.
+   * Mirrors the health of another instance or a node.
    *
    * @param node the target's node, or an empty string for the local node
-   * @param serviceId the target's ID, or an empty string to follow the node as a whole
+   * @param serviceId the target's ID, or an empty string to mirror the node's overall health
    */
   record Alias(String node, String serviceId) implements CheckSource {}
 
@@ -30,7 +36,7 @@ public sealed interface CheckSource
     throw new IllegalArgumentException("only HTTP, TCP, gRPC and H2PING checks can use TLS");
   }
 
-  /** Adds the keys of this source, except for {@code type}, to a definition. */
+  /** Writes this source's settings to a check definition. Does not write the {@code type} key. */
   default void writeTo(Map<String, String> definition) {
     if (this instanceof Probe.Http http) {
       HttpCheckRequest request = http.request();
@@ -71,7 +77,7 @@ public sealed interface CheckSource
   }
 
   /**
-   * Returns the source that a definition describes.
+   * Parses a source from a check definition.
    *
    * @throws IllegalArgumentException if a key is missing or invalid
    */
@@ -117,7 +123,7 @@ public sealed interface CheckSource
     return Probe.target(text(definition, "host"), Integer.parseInt(text(definition, "port")));
   }
 
-  /** Returns the value of a key that a definition must have. */
+  /** Returns the value of a required key, throwing if it is missing. */
   static String text(Map<String, String> definition, String key) {
     String value = definition.get(key);
     if (value == null) {

@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * The request of an HTTP check (RFC 9112). Error messages quote neither URLs nor header values,
- * which may hold secrets.
+ * The request sent by an HTTP check (RFC 9112). URLs and header values are left out of error
+ * messages because they may contain secrets.
  */
 public record HttpCheckRequest(String method, URI uri, Map<String, String> headers, String body) {
   private static final Pattern TOKEN = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
 
-  /** Characters that Go and browsers accept in a URL, and that {@link URI} rejects. */
+  /** Matches URL characters that {@link URI} rejects but Go and browsers accept. */
   private static final Pattern UNSAFE =
       Pattern.compile("[ \"<>\\\\^`{|}]|%(?!\\p{XDigit}{2})|(?<=[^/:]/[^?]{0,999})[\\[\\]]");
 
@@ -74,14 +74,14 @@ public record HttpCheckRequest(String method, URI uri, Map<String, String> heade
     }
   }
 
-  /** Returns the URL's host and port as they are written. */
+  /** Returns the host and port exactly as they appear in the URL. */
   public String hostHeader() {
     return hostHeader(uri);
   }
 
   /**
-   * Returns a URL's host and port. It avoids {@link URI#getHost}, which rejects the underscores
-   * that container names may have.
+   * Returns a URL's host and port. Avoids {@link URI#getHost} because it rejects underscores, which
+   * can occur in container names.
    */
   private static String hostHeader(URI uri) {
     return uri.getRawAuthority().substring(uri.getRawAuthority().lastIndexOf('@') + 1);

@@ -6,11 +6,11 @@ import javax.net.ssl.SNIHostName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protocol and the target of a network check. Without {@link Tls} settings, the probe is
- * unencrypted.
+ * The protocol and target of a network check. A probe is unencrypted unless it has {@link Tls}
+ * settings.
  */
 public sealed interface Probe extends CheckSource {
-  /** Returns a host and a port that a probe can connect to. */
+  /** Returns a probe target for the given host and port, after validating the port. */
   static HostAndPort target(String host, int port) {
     if (port < 1 || port > 65_535) {
       throw new IllegalArgumentException("port (" + port + ") must be 1 to 65535");
@@ -19,7 +19,7 @@ public sealed interface Probe extends CheckSource {
   }
 
   /**
-   * An HTTP request.
+   * A probe that sends an HTTP request.
    *
    * @param tls the settings for {@code https} URLs, including redirect targets
    */
@@ -30,7 +30,7 @@ public sealed interface Probe extends CheckSource {
     }
   }
 
-  /** A TCP connection and, with TLS, its handshake. */
+  /** A probe that opens a TCP connection and optionally performs a TLS handshake. */
   record Tcp(HostAndPort target, @Nullable Tls tls) implements Probe {
     @Override
     public Probe withTls(Tls value) {
@@ -42,12 +42,12 @@ public sealed interface Probe extends CheckSource {
   record Udp(HostAndPort target) implements Probe {}
 
   /**
-   * A call to gRPC's health service.
+   * A probe that calls the gRPC health service.
    *
-   * @param service the name to check, or an empty string to check the server as a whole
+   * @param service the service name to check, or an empty string to check the server as a whole
    */
   record Grpc(HostAndPort target, String service, @Nullable Tls tls) implements Probe {
-    /** Checks the length of the name. */
+    /** Validates the service name length. */
     public Grpc {
       if (service.length() > 255) {
         throw new IllegalArgumentException(
@@ -61,7 +61,7 @@ public sealed interface Probe extends CheckSource {
     }
   }
 
-  /** An HTTP/2 PING frame. */
+  /** A probe that sends an HTTP/2 PING frame. */
   record H2Ping(HostAndPort target, @Nullable Tls tls) implements Probe {
     @Override
     public Probe withTls(Tls value) {
@@ -70,11 +70,10 @@ public sealed interface Probe extends CheckSource {
   }
 
   /**
-   * How a probe uses TLS.
+   * TLS settings for a probe.
    *
-   * @param verifies whether to verify the certificate chain and the host name
-   * @param serverName the server name, or an empty string to use the host that the probe connects
-   *     to
+   * @param verifies whether to verify the certificate chain and host name
+   * @param serverName the server name, or an empty string to use the probe's target host
    */
   record Tls(boolean verifies, String serverName) {
     /** The default settings for an HTTPS check. */

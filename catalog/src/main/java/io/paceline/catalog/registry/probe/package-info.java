@@ -1,6 +1,6 @@
 /**
- * Describes the sources of check results, including network probes. The {@code probes} module runs
- * the probes. Not API.
+ * Defines the sources of check results, including network probes. The probes themselves are run by
+ * the {@code probes} module. Not public API.
  */
 @NullMarked
 package io.paceline.catalog.registry.probe;
