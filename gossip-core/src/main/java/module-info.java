@@ -1,8 +1,9 @@
 /**
- * Cluster membership on the memberlist and Serf protocol, and a service catalog that is replicated
- * by gossip. Start with {@link io.paceline.gossip.GossipNode}.
+ * Provides cluster membership based on the memberlist and Serf protocols, and a gossip-replicated
+ * service catalog. Start with {@link io.paceline.gossip.GossipNode}.
  */
-// Our other modules are compiled later. Micrometer has no module descriptor.
+// These warnings are expected: the qualified exports name modules that are compiled later, and
+// Micrometer has no module descriptor.
 @SuppressWarnings({"module", "requires-automatic"})
 module io.paceline.gossip {
   requires static java.compiler; // for @Generated
@@ -23,7 +24,7 @@ module io.paceline.gossip {
   exports io.paceline.gossip;
   exports io.paceline.gossip.cluster;
 
-  // Not API.
+  // The remaining packages are internal and not part of the public API.
   exports io.paceline.gossip.embedded to
       io.paceline,
       io.paceline.consul,

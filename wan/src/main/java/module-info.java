@@ -2,7 +2,8 @@
  * The links between datacenters. This module has no API: applications configure the links on {@code
  * Paceline.Builder}.
  */
-@SuppressWarnings("module") // The modules that use it are compiled later.
+// The targets of the qualified exports are compiled after this module.
+@SuppressWarnings("module")
 module io.paceline.wan {
   requires static java.compiler; // for @Generated
   requires transitive io.paceline.gossip;

@@ -19,15 +19,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exposes the metrics of a node in a Micrometer registry: {@code new
- * GossipMeters(node).bindTo(registry)}. This is the only class of this module that needs
- * Micrometer, which is an optional dependency. Thread-safe.
+ * Exposes a node's metrics in a Micrometer registry: {@code new
+ * GossipMeters(node).bindTo(registry)}. Micrometer is an optional dependency, and no other class in
+ * this module needs it. Thread-safe.
  *
- * <p>Metrics are read from the node at most once a second for each registry. If the node is closed
- * or does not respond within a second, the last values are reported.
+ * <p>Each registry reads from the node at most once per second. If the node is closed or does not
+ * respond within a second, the last known values are reported.
  */
-@SuppressWarnings(
-    "exports") // Micrometer is optional, so this module cannot require it for its users.
+@SuppressWarnings("exports") // Micrometer is optional, so it is not required transitively
 public final class GossipMeters implements MeterBinder {
   private static final Logger LOG = LoggerFactory.getLogger(GossipMeters.class);
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -59,8 +58,8 @@ public final class GossipMeters implements MeterBinder {
   }
 
   /**
-   * The meters registered in one registry. The gauges reference this object, which keeps it from
-   * being garbage collected.
+   * The meters for a single registry. The gauges hold strong references to this object so that it
+   * is not garbage collected.
    */
   private final class Binding {
     private final MeterRegistry registry;
@@ -80,8 +79,8 @@ public final class GossipMeters implements MeterBinder {
     }
 
     /**
-     * Reads the metrics, and adds or removes meters. A fault counter appears when that fault first
-     * occurs, and links and datacenters come and go.
+     * Reads the metrics and adds or removes meters to match. The set changes over time, because
+     * fault counters are created on first use and links and datacenters come and go.
      */
     synchronized void refresh() {
       List<Metric> metrics = metrics();

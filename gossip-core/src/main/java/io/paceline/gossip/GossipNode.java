@@ -33,15 +33,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of a gossip cluster that runs in this process. It discovers peers, detects their
- * failures, and shares the service catalog with other Paceline nodes. It is a full member of a Serf
- * cluster. It is thread-safe, and several nodes may run in one JVM. Do not implement this
- * interface: later releases may add methods.
+ * An in-process member of a gossip cluster. It discovers peers, detects their failures, and shares
+ * the service catalog with other Paceline nodes. It can also be a full member of a Serf cluster.
+ * Nodes are thread-safe, and several may run in one JVM. Do not implement this interface, as future
+ * releases may add methods.
  *
  * <p>Callbacks on the returned futures run on a shared daemon thread unless you specify an
- * executor. Methods throw immediately if an argument is invalid. A future fails if the state of the
- * node prevents the operation, or if the Lamport time (up to 8 more bytes) pushes a message over
- * its size limit.
+ * executor. Methods throw immediately if an argument is invalid. A future fails if the node's state
+ * does not allow the operation, or if adding the Lamport timestamp (up to 8 bytes) pushes a message
+ * over its size limit.
  */
 public interface GossipNode extends AutoCloseable {
   /**
@@ -63,14 +63,14 @@ public interface GossipNode extends AutoCloseable {
   InetSocketAddress address();
 
   /**
-   * Joins a cluster through the given seeds, each written as {@code HOST} or {@code HOST:PORT}. The
-   * future returns the number of seeds reached, which is 0 if they resolve only to this node's
-   * address. It fails with an {@link IOException} if none could be reached. In either case, the
-   * seeds are resolved again in the background: every 15 seconds, less often in a large cluster,
-   * and every few seconds while none is reached.
+   * Joins a cluster through the given seeds, each in the form {@code HOST} or {@code HOST:PORT}.
+   * The future completes with the number of seeds reached, or 0 if they all resolve to this node's
+   * own address. It fails with an {@link IOException} if none could be reached. Either way, the
+   * node keeps re-resolving the seeds in the background. It does so every few seconds while none is
+   * reachable, and otherwise every 15 seconds (less often in large clusters).
    *
-   * <p>If this node was a single-node cluster, its catalog is unknown until the joined cluster's
-   * catalog has arrived, or the attempt has failed. Wait for this future, then for {@code
+   * <p>If this node was a single-node cluster, its catalog is in the unknown state until the new
+   * cluster's catalog arrives or the join fails. Wait for this future first, then for {@code
    * catalog().ready()}.
    *
    * @throws IllegalArgumentException if a seed is malformed
@@ -78,12 +78,12 @@ public interface GossipNode extends AutoCloseable {
   CompletableFuture<Integer> join(List<String> seeds);
 
   /**
-   * Returns the address of the process that won a name conflict, if the node has closed itself for
-   * that reason; see {@link MembershipListener#onNameLost}.
+   * Returns the other process's address if this node shut down after losing a name conflict. See
+   * {@link MembershipListener#onNameLost}.
    */
   Optional<InetSocketAddress> nameConflictWinner();
 
-  /** Returns all members in any status, ordered by name. */
+  /** Returns all members regardless of status, ordered by name. */
   List<Member> members();
 
   /** Returns the local member. */
@@ -93,13 +93,12 @@ public interface GossipNode extends AutoCloseable {
   Optional<Member> member(String name);
 
   /**
-   * Returns the service catalog that the Paceline members of the cluster share. It omits the
-   * services of members that have failed or left. Once the node is closed, the catalog rejects
-   * lookups.
+   * Returns the service catalog shared by the cluster's Paceline members. It excludes services on
+   * members that have failed or left. Once the node is closed, the catalog rejects lookups.
    */
   ServiceCatalog catalog();
 
-  /** Returns the registry of the services that this node owns. */
+  /** Returns the registry for this node's own services. */
   ServiceRegistry registry();
 
   /**
@@ -128,8 +127,8 @@ public interface GossipNode extends AutoCloseable {
   CompletableFuture<Void> fireEvent(String name, byte[] payload, boolean coalesce);
 
   /**
-   * Sends a query to the members, including this node. The future completes with the responses
-   * after the request's timeout. It fails if 256 queries are already running.
+   * Sends a query to the cluster, including this node. When the request's timeout elapses, the
+   * future completes with the responses received. It fails if 256 queries are already running.
    *
    * @throws IllegalArgumentException if the encoded query exceeds 1,024 bytes or has a reserved
    *     name
@@ -147,76 +146,83 @@ public interface GossipNode extends AutoCloseable {
       QueryRequest request, Consumer<? super QueryProgress> listener, Executor executor);
 
   /**
-   * Handles the queries with this name that target this node, until the subscription is closed.
-   * Queries without a handler are still acknowledged. While 256 handler calls are pending, further
-   * queries are dropped. The handler runs on a shared daemon thread, one query at a time. It may
-   * respond later, on another thread, or not at all. Its exceptions are logged.
+   * Registers a handler for incoming queries with the given name. Close the subscription to remove
+   * it. Queries without a handler are still acknowledged. If 256 handler calls are already pending,
+   * further queries are dropped. The handler runs on a shared daemon thread, one query at a time.
+   * It may respond later, from another thread, or not at all. Any exceptions it throws are logged.
    *
    * @throws IllegalArgumentException if the name is reserved or already has a handler
    */
   Subscription handleQuery(String name, Consumer<? super Query> handler);
 
-  /** Like {@link #handleQuery(String, Consumer)}, but on an executor, possibly in parallel. */
+  /**
+   * Like {@link #handleQuery(String, Consumer)}, but runs the handler on the given executor. Calls
+   * may be concurrent.
+   */
   Subscription handleQuery(String name, Consumer<? super Query> handler, Executor executor);
 
   /**
-   * Lists the gossip keys of all members.
+   * Lists the gossip keys installed across the cluster.
    *
-   * <p>Like the other key operations, it queries every member and waits for all responses, up to
-   * the query timeout of a few seconds. The report contains the errors of individual members. The
+   * <p>Like the other key operations, this queries every member and waits until all have responded
+   * or the query times out after a few seconds. Per-member errors are included in the report. The
    * future fails with {@link IllegalStateException} if this node has no keys.
    */
   CompletableFuture<KeyringReport> listKeys();
 
   /**
-   * Adds a key for decryption on all members. To rotate keys, install the new key, use it, then
-   * remove the old key. After each step, continue only if the report {@linkplain
-   * KeyringReport#isComplete is complete}.
+   * Installs a key on all members so that they can decrypt with it. To rotate keys, install the new
+   * key, make it the primary, then remove the old key. After each step, continue only if the report
+   * {@linkplain KeyringReport#isComplete is complete}.
    *
-   * @throws IllegalArgumentException if the key does not have 16, 24 or 32 bytes
+   * @throws IllegalArgumentException if the key is not 16, 24 or 32 bytes long
    */
   CompletableFuture<KeyringReport> installKey(byte[] key);
 
   /**
-   * Makes an installed key the primary key, which encrypts outgoing messages, on all members.
+   * Makes an installed key the primary key on all members. The primary key encrypts outgoing
+   * messages.
    *
-   * @throws IllegalArgumentException if the key does not have 16, 24 or 32 bytes
+   * @throws IllegalArgumentException if the key is not 16, 24 or 32 bytes long
    */
   CompletableFuture<KeyringReport> useKey(byte[] key);
 
   /**
-   * Removes a key from all members. Members reject the removal of their primary key.
+   * Removes a key from all members. A member refuses to remove its primary key.
    *
-   * @throws IllegalArgumentException if the key does not have 16, 24 or 32 bytes
+   * @throws IllegalArgumentException if the key is not 16, 24 or 32 bytes long
    */
   CompletableFuture<KeyringReport> removeKey(byte[] key);
 
   /**
-   * Marks a failed member as left, so that peers stop reconnecting to it. An alive member is shown
-   * as leaving until it refutes the leave. The future completes when the new status is visible on
-   * this node; it fails with {@link IllegalArgumentException} if no member has that name.
+   * Marks a failed member as left so that peers stop trying to reconnect to it. If the member is
+   * actually alive, it is shown as leaving until it refutes the leave. The future completes when
+   * the new status is visible on this node, or fails with {@link IllegalArgumentException} if there
+   * is no such member.
    *
-   * @param prune whether all members should also remove the member from their lists immediately,
-   *     instead of after a day. This can be repeated for a member that the local node has already
-   *     removed, in case peers missed the broadcast
+   * @param prune whether to also remove the member from every member list immediately, instead of
+   *     after a day. If peers missed the broadcast, you can prune the member again even though this
+   *     node has already removed it
    */
   CompletableFuture<Void> forceLeave(String name, boolean prune);
 
   /**
-   * Treats the currently reachable members as the whole cluster. The node stops waiting for seeds,
-   * former peers and lost peers that do not respond, so its catalog becomes current and reports
-   * their services as absent. It still dials them, and merges with them if they return.
+   * Treats the currently reachable members as the whole cluster. The node stops waiting for
+   * unresponsive seeds, former peers and lost peers, so its catalog becomes current and reports
+   * their services as absent. It keeps trying to connect to them, and merges with them if they
+   * return.
    *
-   * <p>Call this method only if those members are gone. A node cannot distinguish that from a
-   * network partition, unless their hosts refuse connections. The call has no effect if the node is
-   * not waiting for any member.
+   * <p>Call this method only if you know that those members are gone. Unless their hosts refuse
+   * connections, the node cannot tell whether they are gone or just partitioned. Has no effect if
+   * the node is not waiting for any member.
    */
   CompletableFuture<Void> bootstrap();
 
   /**
-   * Returns the estimated round trip between two members, from their network coordinates (Vivaldi).
-   * The estimate is absent until both members have acked a ping from this node; the node's own
-   * coordinate is always known. Members that do not run Serf have no coordinates.
+   * Estimates the round-trip time between two members from their Vivaldi network coordinates. The
+   * result is empty unless both coordinates are known. This node always knows its own coordinate,
+   * and learns a peer's when the peer acks a ping. Members that do not run Serf have no
+   * coordinates.
    */
   CompletableFuture<Optional<Duration>> rtt(String a, String b);
 
@@ -234,12 +240,12 @@ public interface GossipNode extends AutoCloseable {
   CompletableFuture<Void> leave();
 
   /**
-   * Drains and leaves as {@link #leave} does, then calls {@link #abort}. If the node has peers,
-   * this method blocks for a few seconds, at most 5 seconds for each of the two steps. An interrupt
-   * during the call ends the wait. This method is idempotent, and listeners may call it.
+   * Drains and leaves like {@link #leave}, then calls {@link #abort}. If the node has peers, this
+   * blocks for up to 5 seconds while draining and up to 5 more while leaving. Interrupting the
+   * thread cuts the wait short. This method is idempotent and safe to call from a listener.
    *
-   * <p>After a leave, a restarted node rejoins only if it has seeds. If it finds no peer through
-   * the seeds, it tries its stored peers.
+   * <p>A node that is restarted after leaving rejoins only if seeds are configured. If it finds no
+   * peers through the seeds, it falls back to its stored peers.
    */
   @Override
   void close();
@@ -291,8 +297,8 @@ public interface GossipNode extends AutoCloseable {
     }
 
     /**
-     * Sets the members to join through, each as {@code HOST} or {@code HOST:PORT}. Default: none,
-     * so the node starts a cluster of its own.
+     * Sets the seed members to join, each as {@code HOST} or {@code HOST:PORT}. By default there
+     * are none, and the node starts a new cluster.
      */
     public Builder join(String... seeds) {
       config.join(seeds);
@@ -300,15 +306,17 @@ public interface GossipNode extends AutoCloseable {
     }
 
     /**
-     * Adds a custom source of seeds, in addition to those from {@link #join} and from earlier
-     * calls.
+     * Adds a custom seed provider. It supplements the seeds passed to {@link #join} and any
+     * providers added earlier.
      */
     public Builder seedProvider(SeedProvider provider) {
       seedProviders.add(Objects.requireNonNull(provider, "provider"));
       return this;
     }
 
-    /** Sets the label that keeps clusters on one network apart. Default: none. */
+    /**
+     * Sets the label that separates this cluster from others on the same network. Default: none.
+     */
     public Builder cluster(String label) {
       config.cluster(label);
       return this;
@@ -322,7 +330,7 @@ public interface GossipNode extends AutoCloseable {
       return this;
     }
 
-    /** Adds or replaces a tag of this member. All tags together are limited to 512 bytes. */
+    /** Adds or replaces a tag on this member. Tags are limited to 512 bytes in total. */
     public Builder tag(String key, String value) {
       config.tag(key, value);
       return this;
@@ -337,18 +345,19 @@ public interface GossipNode extends AutoCloseable {
       return this;
     }
 
-    /** Sets how long peers that have failed or left are remembered. Default: 24 hours. */
+    /** Sets how long to remember peers that have failed or left. Default: 24 hours. */
     public Builder reconnectTimeout(Duration timeout) {
       config.reconnectTimeout(timeout);
       return this;
     }
 
     /**
-     * Sets the cluster's AES key: 16, 24 or 32 bytes in Base64, or a JSON array of such keys with
-     * the primary first. Default: none, which confines gossip to this host.
+     * Sets the cluster's AES key, given as 16, 24 or 32 bytes in Base64, or as a JSON array of such
+     * keys with the primary first. By default there is no key, and gossip is restricted to this
+     * host.
      *
-     * @throws IllegalArgumentException if the text has neither form. The message does not quote the
-     *     text
+     * @throws IllegalArgumentException if the text is in neither format. The message does not
+     *     include the text
      */
     public Builder key(String text) {
       config.key(text);
@@ -356,8 +365,8 @@ public interface GossipNode extends AutoCloseable {
     }
 
     /**
-     * Sets how strictly a node with a key encrypts its gossip. Lower it only while enabling
-     * encryption on a running cluster. Default: {@code REQUIRE}.
+     * Sets how strictly encryption is enforced when a key is configured. Relax this only while
+     * enabling encryption on a running cluster. Default: {@code REQUIRE}.
      */
     public Builder encryption(Encryption encryption) {
       config.encryption(encryption);

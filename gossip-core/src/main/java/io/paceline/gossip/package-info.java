@@ -1,4 +1,6 @@
-/** A member of a gossip cluster in this process. Start with {@code GossipNode.builder}. */
+/**
+ * Runs a gossip cluster member inside this process. The entry point is {@code GossipNode.builder}.
+ */
 @NullMarked
 package io.paceline.gossip;
 

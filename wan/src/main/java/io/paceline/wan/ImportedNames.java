@@ -16,13 +16,14 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * The services that a member imports, because they were queried or are retained. A name is never
- * refused. The table stays bounded, because it keeps only the queried names that a directory lists,
- * and the engine limits those. Thread-safe.
+ * Tracks the names of the services that a member imports because they were queried or retained. New
+ * names are always accepted. The table is still bounded, because queried names that appear in no
+ * service directory are evicted, and the engine limits directory sizes. Thread-safe.
  */
 final class ImportedNames {
   /**
-   * When this many names have been queried, eviction of the names that no directory lists begins.
+   * The number of queried names at which eviction starts. Only names that appear in no service
+   * directory are evicted.
    */
   static final int EVICTION_SIZE = 1_024;
 
@@ -47,7 +48,7 @@ final class ImportedNames {
     this.onChanged = onChanged;
   }
 
-  /** Records a query, and returns whether the name is valid. */
+  /** Records a query for the service and returns whether its name is valid. */
   boolean request(String service) {
     String name = Names.lowerCase(service);
     if (!queried.containsKey(name)) {
@@ -76,7 +77,9 @@ final class ImportedNames {
     return Names.isValid(name) ? hold(change -> count(name, change)) : () -> {};
   }
 
-  /** Increments a count, and returns a subscription that decrements the count when first closed. */
+  /**
+   * Increments a reference count and returns a subscription that decrements it when first closed.
+   */
   private static Subscription hold(IntConsumer count) {
     count.accept(1);
     AtomicBoolean closed = new AtomicBoolean();
@@ -90,7 +93,8 @@ final class ImportedNames {
   private synchronized void count(String name, int change) {
     boolean first = retained.merge(name, change, Integer::sum) == change;
     if (first || retained.remove(name, 0)) {
-      // Opposite changes cancel out, so that they do not pile up while no engine takes them.
+      // Let an addition and a removal cancel out, so that changes don't pile up when there is no
+      // engine to consume them.
       if (!changes.remove(name, !first)) {
         changes.put(name, first);
       }
@@ -98,7 +102,7 @@ final class ImportedNames {
     }
   }
 
-  /** Returns the names that have become wanted (true) or unwanted (false) since the last call. */
+  /** Returns the names added (true) or removed (false) since the last call. */
   synchronized Map<String, Boolean> takeChanges() {
     Map<String, Boolean> taken = changes;
     changes = new LinkedHashMap<>();
@@ -127,7 +131,7 @@ final class ImportedNames {
     return scansRetained > 0;
   }
 
-  /** Ends a scan that is no longer queried. */
+  /** Releases the scan started by {@code requestAll} if it has not been requested recently. */
   synchronized void expire() {
     if (scanQueriedNanos.isPresent()
         && clockNanos.getAsLong() - scanQueriedNanos.getAsLong() > ALL_NANOS) {

@@ -61,8 +61,8 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
   private volatile @Nullable Subscription sourceWatch;
 
   /**
-   * Whether this member joined a pool that had no gateway. No datacenters were linked at that
-   * point, so the member need not wait for any while a new gateway starts.
+   * Whether the pool had no gateway when this member joined. If so, no datacenters were linked at
+   * the time, and the member need not wait for any when a gateway starts later.
    */
   private volatile boolean wasUnlinked;
 
@@ -165,7 +165,7 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
     }
   }
 
-  /** Schedules an update of the engine, because one of its inputs has changed. */
+  /** Schedules an engine update. Called when one of the engine's inputs changes. */
   private void feedSoon() {
     WanDriver running = driver;
     if (running != null && started && !feedDue.getAndSet(true)) {
@@ -229,7 +229,7 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
   private void publish(WanEngine engine) {
     if (engine.datacenters() != datacenters || !freshness.isCurrent()) {
       datacenters = engine.datacenters();
-      // Written after the list, because readers read them in the opposite order.
+      // Write freshness after the datacenter list, because readers check freshness first.
       freshness = Freshness.CURRENT;
       listeners.forEach(Runnable::run);
     }
@@ -241,7 +241,7 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
         .anyMatch(each -> !each.freshness().isUnknown() && each.mayHave(service));
   }
 
-  // The next two methods run in every lookup, and do not allocate.
+  // The next two methods are called on every lookup, so they avoid allocating.
 
   private boolean mayExist(String service) {
     boolean may = !freshness.isCurrent();
@@ -272,11 +272,11 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
   }
 
   /**
-   * Returns whether the node has finished starting: it has joined its cluster, knows what the
-   * linked datacenters export, and has the services of {@link WanConfig#imports}. Datacenters that
-   * do not respond delay this by at most 20 seconds. Once the node has finished starting, the
-   * result stays true. It is also true while the node cannot find its cluster, because there is
-   * nothing to wait for then.
+   * Returns whether the node has finished starting, meaning that it has joined its cluster, learned
+   * what the linked datacenters export, and loaded the services in {@link WanConfig#imports}.
+   * Unresponsive datacenters delay startup by at most 20 seconds. Once startup is complete, this
+   * method always returns true. It also returns true while the node cannot find its cluster, since
+   * there is nothing to wait for in that case.
    */
   public boolean isReady() {
     if (!ready && isJoined()) {
@@ -290,8 +290,8 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
   }
 
   /**
-   * Returns whether the member cannot find its cluster. It then learns of no linked datacenter, so
-   * it has nothing to wait for.
+   * Returns true if the member cannot find its cluster. Such a member cannot discover linked
+   * datacenters either, so it has nothing to wait for.
    */
   private boolean cannotFindCluster() {
     Freshness pool = node().events().state().catalog().freshness();
@@ -344,12 +344,12 @@ public final class Wan implements DatacenterLinks, RemoteCatalogs, EngineOwner {
 
   /**
    * Exports services from the given catalog instead of the gossip catalog. Call this method once,
-   * when that catalog has loaded; until then, the node does not serve as a gateway. While the
-   * catalog is not current, other datacenters use the second gateway, or else mark this datacenter
-   * stale.
+   * after the catalog has loaded; until then, the node does not serve as a gateway. Whenever the
+   * catalog is not current, other datacenters switch to the second gateway or, failing that, mark
+   * this datacenter stale.
    *
    * @throws IllegalStateException if {@link WanConfig.Builder#externalSource} is not set, or if
-   *     this method was called before
+   *     this method has already been called
    */
   public synchronized void exportFrom(CatalogFront external) {
     if (!config.externalSource() || source != null) {

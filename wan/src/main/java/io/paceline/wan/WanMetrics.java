@@ -70,8 +70,8 @@ final class WanMetrics {
   private final List<Metric> metrics = new ArrayList<>();
 
   /**
-   * Returns the metrics. There are none while the node knows no gateway, no other datacenter and no
-   * problem.
+   * Returns the metrics, or an empty list if there are no known gateways, remote datacenters or
+   * problems.
    */
   static List<Metric> of(WanStatus status, RemoteCatalogs wan) {
     List<RemoteDatacenter> remotes = wan.datacenters();

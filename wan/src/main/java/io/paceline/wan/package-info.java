@@ -1,6 +1,6 @@
 /**
- * Connects a gossip node to the links between datacenters. Start with {@link io.paceline.wan.Wan}.
- * Not API.
+ * Links a gossip node to other datacenters. Start with {@link io.paceline.wan.Wan}. Not part of the
+ * public API.
  */
 @NullMarked
 package io.paceline.wan;

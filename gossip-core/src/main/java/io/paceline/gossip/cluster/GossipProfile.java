@@ -1,14 +1,16 @@
 package io.paceline.gossip.cluster;
 
 /**
- * The timing of gossip and failure detection (Serf: {@code -profile}). All members of a cluster
- * must use the same profile.
+ * Timing presets for gossip and failure detection (Serf: {@code -profile}). All members of a
+ * cluster must use the same profile.
  */
 public enum GossipProfile {
-  /** The timing for a local network, which Serf and Consul use by default: one probe per second. */
+  /**
+   * Tuned for local networks, with one probe per second. This is the default in Serf and Consul.
+   */
   LAN,
-  /** The timing for a single cluster with long round trips: one probe every five seconds. */
+  /** Tuned for a cluster that spans high-latency links, with one probe every five seconds. */
   WAN,
-  /** The timing for a single host, for development and tests. */
+  /** Tuned for development and testing on a single host. */
   LOCAL
 }

@@ -39,20 +39,18 @@ public abstract class KeyringReport {
    */
   public abstract List<String> unresponsive();
 
-  /**
-   * Returns the error message of each member on which the operation failed, in order of arrival.
-   */
+  /** Returns the reported error messages, keyed by member name, in order of arrival. */
   public abstract Map<String, String> errors();
 
   /**
-   * Returns how many members have each key, indexed by the key's base64 text. The map is populated
-   * only when keys are listed.
+   * Returns a map from each Base64-encoded key to the number of members that have it installed.
+   * Populated only when listing keys.
    */
   public abstract Map<String, Integer> keyCounts();
 
   /**
-   * Returns how many members encrypt with each key, indexed by the key's base64 text. The map is
-   * populated only when keys are listed.
+   * Returns a map from each Base64-encoded key to the number of members that use it as their
+   * primary key. Populated only when listing keys.
    */
   public abstract Map<String, Integer> primaryKeyCounts();
 

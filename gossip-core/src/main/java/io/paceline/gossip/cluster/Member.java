@@ -40,21 +40,21 @@ public abstract class Member {
   public abstract MemberStatus status();
 
   /**
-   * Returns whether the member is suspected of having failed, and has not refuted the suspicion
-   * yet.
+   * Returns whether the member is suspected of having failed and has not yet refuted the suspicion.
    */
   public abstract boolean suspect();
 
   /**
-   * Returns whether the member is suspect with evidence of a crash: its connections were closed,
-   * and it does not ack. Its instances are hidden until it refutes the suspicion.
+   * Returns whether the member is suspect and appears to have crashed, meaning that its connections
+   * were closed and it is not sending acks. Its instances are hidden until it refutes the
+   * suspicion.
    */
   public abstract boolean crashed();
 
-  /** Returns the versions of memberlist's protocol that the member supports. */
+  /** Returns the memberlist protocol versions that the member supports. */
   public abstract VersionRange protocolVersions();
 
-  /** Returns the versions of Serf's protocol that the member supports (memberlist: delegate). */
+  /** Returns the Serf protocol versions that the member supports (memberlist: delegate). */
   public abstract VersionRange delegateVersions();
 
   /**
@@ -137,7 +137,7 @@ public abstract class Member {
     abstract Member autoBuild();
   }
 
-  /** The versions of one protocol, as a {@link Member} announces them. Immutable. */
+  /** The range of protocol versions that a {@link Member} advertises. Immutable. */
   @AutoValue
   public abstract static class VersionRange {
 

@@ -13,12 +13,12 @@ public enum MemberStatus {
   /** The failure detector has declared the member dead. */
   FAILED;
 
-  /** Returns whether the member is alive or leaving, in which case its services are shown. */
+  /** Returns whether the member is alive or leaving, in which case its services are visible. */
   public boolean isUp() {
     return this == ALIVE || this == LEAVING;
   }
 
-  /** Returns the status as Serf spells it, for example {@code alive}. */
+  /** Returns Serf's name for this status, such as {@code alive}. */
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -12,7 +12,7 @@ public abstract sealed class MembershipEvent {
     this.member = requireNonNull(member, "member");
   }
 
-  /** Returns the member as it is after the event. */
+  /** Returns the member's state after the event. */
   public final Member member() {
     return member;
   }
@@ -34,7 +34,7 @@ public abstract sealed class MembershipEvent {
     return getClass().getSimpleName() + "[member=" + member + "]";
   }
 
-  /** A member is new, or is back after it failed or left (Serf: member-join). */
+  /** A member joined, or rejoined after failing or leaving (Serf: member-join). */
   public static final class Joined extends MembershipEvent {
     private Joined(Member member) {
       super(member);

@@ -3,25 +3,25 @@ package io.paceline.gossip.cluster;
 import java.net.InetSocketAddress;
 
 /**
- * Receives the events of the cluster. A listener is called with one event at a time, in the order
- * in which the local node learned of them, and never on the event loop. Exceptions are logged; the
- * listener keeps receiving events. A slow listener does not delay other listeners; its events are
- * coalesced per member. Events that the executor rejects are delivered with the next event.
+ * Receives cluster events. Events are delivered one at a time, in the order the local node learned
+ * of them, and never on the event loop. If a listener throws, the exception is logged and delivery
+ * continues. A slow listener does not delay others, but its events are coalesced per member. If the
+ * executor rejects a delivery, it is retried when the next event arrives.
  */
 @FunctionalInterface
 public interface MembershipListener {
   /** Called for each membership change. */
   void onMembership(MembershipEvent event);
 
-  /** Called for each user event, including those that this node has fired. */
+  /** Called for each user event, including events fired by this node. */
   default void onUserEvent(UserEvent event) {}
 
   /**
-   * Called when this node has lost a name conflict with another process. The node closes itself, as
-   * a Serf agent does. It rejects registrations from now on, because the services of two processes
-   * with one name would hide each other. Restart it with another name.
+   * Called when this node loses a name conflict with another process. Like a Serf agent, the node
+   * shuts down. It also rejects further registrations, because two processes with the same name
+   * would hide each other's services. Restart the node under a different name.
    *
-   * @param winner the address of the other process
+   * @param winner the other process's address
    */
   default void onNameLost(InetSocketAddress winner) {}
 }

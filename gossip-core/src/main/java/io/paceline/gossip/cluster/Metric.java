@@ -4,7 +4,7 @@ import com.google.auto.value.AutoValue;
 import io.paceline.common.collect.OrderedMap;
 import java.util.Map;
 
-/** One metric of a node; {@code docs/reference/metrics.md} lists them. Immutable. */
+/** A node metric. See {@code docs/reference/metrics.md} for the full list. Immutable. */
 @AutoValue
 public abstract class Metric {
   Metric() {}
@@ -18,16 +18,13 @@ public abstract class Metric {
   /** Returns the name in Micrometer's dotted form, such as {@code paceline.gossip.members}. */
   public abstract String name();
 
-  /**
-   * Returns what the metric means, as plain text. All metrics with one name have the same
-   * description.
-   */
+  /** Returns a plain-text description. Metrics with the same name share the same description. */
   public abstract String description();
 
   /** Returns the tags, which distinguish metrics with the same name. */
   public abstract Map<String, String> tags();
 
-  /** Returns the kind of the metric, which says how to interpret its value. */
+  /** Returns the metric type, which determines how to interpret the value. */
   public abstract Kind kind();
 
   /** Returns the current value. */
@@ -47,8 +44,8 @@ public abstract class Metric {
     /** A current value that can rise and fall. */
     GAUGE,
     /**
-     * Counts observations of at most {@code le} seconds, where {@code le} is a tag; {@code +Inf}
-     * counts all. Buckets with the same name form a histogram.
+     * A cumulative histogram bucket. The {@code le} tag holds the inclusive upper bound in seconds,
+     * or {@code +Inf} to count all observations. Buckets with the same name form a histogram.
      */
     BUCKET,
     /** The sum of all observations in the histogram with this name, in nanoseconds. */

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A query received from a member, possibly the local one. It accepts one response before its
+ * A query received from a member, possibly the local one. It can be answered once, before its
  * deadline. Thread-safe.
  */
 public interface Query {

@@ -56,7 +56,7 @@ public sealed interface QueryProgress {
     /** Returns the members that acknowledged the query, in order of arrival. */
     public abstract Set<String> acknowledged();
 
-    /** Returns the response of each member, in order of arrival. */
+    /** Returns each member's response, in order of arrival. */
     public abstract Map<String, Bytes> responses();
 
     /** Returns a summary with the ack and response counts. */

@@ -23,7 +23,10 @@ public abstract class QueryRequest {
   /** Returns the application's payload. */
   public abstract Bytes payload();
 
-  /** Returns the names of the targeted members. If the list is empty, names are not filtered. */
+  /**
+   * Returns the names of the targeted members, or an empty list if the query is not filtered by
+   * name.
+   */
   public abstract List<String> nodeFilter();
 
   /**
@@ -79,7 +82,7 @@ public abstract class QueryRequest {
     public abstract Builder payload(Bytes value);
 
     /**
-     * Targets only the members with the given names. Further calls add names.
+     * Restricts the query to members with the given names. Repeated calls add to the list.
      *
      * @throws IllegalArgumentException if no name is given
      */
@@ -91,11 +94,12 @@ public abstract class QueryRequest {
     }
 
     /**
-     * Targets only the members whose tag matches. Further calls add conditions.
+     * Restricts the query to members with a matching tag. If called more than once, all filters
+     * must match.
      *
-     * @param expression a regular expression in RE2's syntax, which may match anywhere in the
-     *     value. A member without the tag counts as having an empty value
-     * @throws IllegalArgumentException if the expression is malformed or too costly
+     * @param expression an RE2 regular expression, which may match anywhere in the value. A missing
+     *     tag is treated as an empty value
+     * @throws IllegalArgumentException if the expression is malformed or too complex
      */
     public Builder filterTag(String tag, String expression) {
       if (BoundedPattern.compile(expression).isEmpty()) {
@@ -106,7 +110,9 @@ public abstract class QueryRequest {
           Stream.concat(tagFilters().stream(), Stream.of(Map.entry(tag, expression))).toList());
     }
 
-    /** Sets whether members acknowledge receipt, which costs one packet each. Default: true. */
+    /**
+     * Sets whether members acknowledge receipt, at a cost of one packet per member. Default: true.
+     */
     public abstract Builder ack(boolean value);
 
     /** Sets the number of relayed copies of each response, 0 to 5. Default: 0. */

@@ -14,7 +14,7 @@ public abstract class UserEvent {
     return new AutoValue_UserEvent(lTime, name, payload, coalesce);
   }
 
-  /** Returns the event's Lamport time. A later event from the same sender has a higher one. */
+  /** Returns the event's Lamport time, which increases with each event from the same sender. */
   public abstract long lTime();
 
   /** Returns the event's name. */

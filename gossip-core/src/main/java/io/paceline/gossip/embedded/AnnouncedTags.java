@@ -19,10 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Combines the user's tags with the reserved ones that the node sets while it runs, so that
- * changing one kind keeps the other. All tags share a 512-byte limit. The list of incomplete
- * services is unbounded, so it only gets the remaining space and never causes another tag update to
- * fail. Thread-safe.
+ * Merges user tags with the reserved tags that the node sets at runtime, so that updating one set
+ * does not overwrite the other. All tags share a 512-byte limit. The list of incomplete services
+ * can be arbitrarily long, so it is trimmed to the remaining space and never causes another tag
+ * update to fail. Thread-safe.
  */
 final class AnnouncedTags {
   private static final Logger LOG = LoggerFactory.getLogger(AnnouncedTags.class);
@@ -42,8 +42,8 @@ final class AnnouncedTags {
       new TreeMap<>(Map.of(CatalogProtocol.INCOMPLETE_TAG, "", CatalogProtocol.RESTART_TAG, ""));
 
   /**
-   * Creates the tags. If a later update is invalid, {@code withFixedTags} throws and nothing is
-   * changed.
+   * Creates the tag set. {@code withFixedTags} also validates each update; if it throws, the tags
+   * are left unchanged.
    */
   AnnouncedTags(
       Map<String, String> own,

@@ -155,12 +155,13 @@ public final class DefaultGossipNode implements GossipNode {
     driver.start(
         (out, sizer) -> new LayeredEngine(engineConfig, sizer, random, keys, out, driver.heap()));
     driver.commands(List.of(new Command.ExpectCluster(config.hasSeeds(), previous))).join();
-    catalog.restore(store.lastRegistrations()).join(); // before any other request
+    // Restore saved registrations before accepting any other request.
+    catalog.restore(store.lastRegistrations()).join();
   }
 
   /**
-   * Returns the stored state of the previous run. A node that has left, and is restarted without
-   * seeds, is meant to start a cluster of its own.
+   * Returns the state saved by the previous run. It is ignored if the node left and was restarted
+   * without seeds, because such a node should start a new cluster.
    */
   private PreviousRun previousRun() throws IOException {
     PreviousRun stored = store.previousRun();
@@ -169,7 +170,7 @@ public final class DefaultGossipNode implements GossipNode {
         : stored;
   }
 
-  /** Starts a node as {@link GossipNode.Builder#start} describes. */
+  /** Starts a node. See {@link GossipNode.Builder#start}. */
   public static DefaultGossipNode start(GossipConfig config) throws IOException {
     DefaultGossipNode node = bind(config);
     node.startGossip();
@@ -177,9 +178,9 @@ public final class DefaultGossipNode implements GossipNode {
   }
 
   /**
-   * Binds the ports like {@link #start}, and fails in the same ways, but stays invisible to peers
-   * until {@link #startGossip} is called. In between, a process can start other servers that may
-   * fail.
+   * Binds the ports like {@link #start}, with the same failure modes, but keeps the node invisible
+   * to peers until {@link #startGossip} is called. This lets a process make sure that its other
+   * servers start before it joins the cluster.
    */
   public static DefaultGossipNode bind(GossipConfig config) throws IOException {
     return bind(config, DatacenterLinks.NONE);
@@ -204,7 +205,7 @@ public final class DefaultGossipNode implements GossipNode {
   }
 
   /**
-   * Starts responding to peers, and joins the cluster in the background. Call this method once,
+   * Starts responding to peers and joins the cluster in the background. Call this method once,
    * after {@link #bind}.
    */
   public void startGossip() {
@@ -277,16 +278,16 @@ public final class DefaultGossipNode implements GossipNode {
     return catalog.registry();
   }
 
-  /** Returns the driver, through which the test kit reaches the node's sockets and threads. */
+  /** Returns the driver. Used by the test kit to access the node's sockets and threads. */
   @SuppressWarnings("exports")
   public NettyDriver driver() {
     return driver;
   }
 
   /**
-   * Returns the estimated round trips from a member, using the coordinates known to this node.
-   * There are no estimates if that member is unknown or has not acked a ping from this node. While
-   * they are in use, the estimates are at most a second old.
+   * Returns estimated round-trip times from the given member, based on the coordinates known to
+   * this node. There are no estimates if the member is unknown or has not acked a ping from this
+   * node. Estimates are refreshed about once a second while in use.
    *
    * @param member the member's exact name
    */
@@ -311,12 +312,12 @@ public final class DefaultGossipNode implements GossipNode {
 
   /**
    * Declares that this member may have more instances of the given services than it has registered.
-   * Use it when the instances are imported from a source that has not responded yet, such as
-   * multicast DNS. All members then show these services as unknown instead of absent, until a later
-   * call for the same source omits them. A name that has a comma, or does not fit in the member's
-   * tags, is logged instead.
+   * Use this when importing instances from a source that has not responded yet, such as multicast
+   * DNS. All members then report these services as unknown rather than absent, until a later call
+   * for the same source omits them. Names that contain a comma or do not fit in the member's tags
+   * are logged and skipped.
    *
-   * @param source an arbitrary name that distinguishes this source from others
+   * @param source an arbitrary name that identifies the source
    */
   public CompletableFuture<Void> setIncompleteServices(String source, Set<String> services) {
     return announcedTags.setIncomplete(source, services);
@@ -421,8 +422,8 @@ public final class DefaultGossipNode implements GossipNode {
   }
 
   /**
-   * Reports the names of the members that have {@link #coordinates}: once now, and again whenever
-   * they change. The listener gets one call at a time.
+   * Watches the set of members that have {@link #coordinates}. The listener receives their names
+   * initially and whenever the set changes. It is never called concurrently.
    */
   public Subscription watchCoordinates(Consumer<? super Set<String>> listener, Executor executor) {
     requireNonNull(listener, "listener");
@@ -439,19 +440,19 @@ public final class DefaultGossipNode implements GossipNode {
   }
 
   /**
-   * Returns the problems that currently prevent this node from reaching its peers: a firewall that
-   * blocks UDP or TCP, and seed errors while its catalog is not current. It also reports each
-   * memory limit that is almost reached. The messages are meant for operators, and their wording
-   * may change.
+   * Returns the problems that currently keep this node from reaching its peers, namely a firewall
+   * blocking UDP or TCP, and seed errors if the catalog is not current. Also reports any memory
+   * limits that are nearly reached. The messages are meant for operators, and their wording may
+   * change.
    */
   public CompletableFuture<List<String>> problems() {
     return driver.read(engine -> NodeProblems.of(engine, events.seeds(), driver.heap()));
   }
 
   /**
-   * Returns messages for operators about gossip that was rejected in the last two minutes, because
-   * its sender has a different key or label. Any host can trigger these warnings, so unlike {@link
-   * #problems} they do not show that something is wrong with this node. Their wording may change.
+   * Returns operator warnings about gossip rejected in the last two minutes because of a key or
+   * label mismatch. Unlike {@link #problems}, these do not necessarily indicate a fault in this
+   * node, since any host can trigger them. Their wording may change.
    */
   public List<String> warnings() {
     return NodeProblems.warnings(driver);
@@ -484,13 +485,14 @@ public final class DefaultGossipNode implements GossipNode {
   }
 
   /**
-   * Announces that this member is about to {@link #abort} and restart under the same name. Peers do
-   * not probe it until it is back or the grace period has passed, so its services stay in the
+   * Announces that this member is about to {@link #abort} and restart under the same name. Peers
+   * stop probing it until it returns or the grace period expires, so its services stay in the
    * catalog. Serf and Consul members ignore the announcement. The future completes after three
-   * gossip intervals, by which time the node has sent the broadcast.
+   * gossip intervals, by which time the broadcast has been sent.
    *
-   * <p>This method is meant for an {@linkplain GossipConfig#agent agent}. The services of any other
-   * node end with its process, so peers treat its shutdown as a crash despite the announcement.
+   * <p>This method is only useful on an {@linkplain GossipConfig#agent agent}. On other nodes,
+   * services die with the process, so peers treat the shutdown as a crash regardless of the
+   * announcement.
    *
    * @param grace the grace period, from one second to one minute
    * @throws IllegalArgumentException if the grace period is out of range
@@ -572,8 +574,8 @@ public final class DefaultGossipNode implements GossipNode {
   }
 
   /**
-   * Runs a task on another thread if the caller is the event loop, which cannot block on its own
-   * broadcasts or its own termination.
+   * Runs a blocking task, moving it to a new thread if called from the event loop. The event loop
+   * cannot wait for its own broadcasts or termination.
    */
   private void offLoop(Runnable task) {
     if (driver.isLoopThread()) {

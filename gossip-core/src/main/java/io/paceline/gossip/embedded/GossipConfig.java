@@ -46,12 +46,12 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The configuration of a {@link DefaultGossipNode}: the settings of {@link GossipNode.Builder}, and
- * those that only Paceline's own modules use. Immutable.
+ * Configuration for a {@link DefaultGossipNode}. Includes the {@link GossipNode.Builder} settings
+ * plus internal settings used by other Paceline modules. Immutable.
  */
 @AutoValue
 public abstract class GossipConfig {
-  /** The default gossip port of memberlist and Serf. */
+  /** The default gossip port, as in memberlist and Serf. */
   public static final int DEFAULT_PORT = PeerAddress.DEFAULT_PORT;
 
   static {
@@ -83,7 +83,7 @@ public abstract class GossipConfig {
         .serviceValidator(instance -> {});
   }
 
-  /** Returns a builder with the timing for a single host, for development and tests. */
+  /** Returns a builder with timings tuned for development and testing on a single host. */
   public static Builder local(String name) {
     return lan(name).profile(GossipProfile.LOCAL);
   }
@@ -108,33 +108,37 @@ public abstract class GossipConfig {
   /** Returns the interface or CIDR block that the node monitors for address changes. */
   public abstract Optional<String> network();
 
-  /** Returns the members to join through. Their names are resolved again while the node runs. */
+  /** Returns the seed members. Their host names are periodically re-resolved. */
   public abstract List<String> join();
 
-  /** Returns the additional sources of seeds, which are queried repeatedly while the node runs. */
+  /** Returns the seed providers, which are polled for as long as the node runs. */
   public abstract List<SeedProvider> seedProviders();
 
   /** Returns the node's initial tags, which take at most 512 bytes when encoded. */
   public abstract Map<String, String> tags();
 
-  /** Returns the timers and limits of failure detection and gossip. */
+  /** Returns the timings and limits for failure detection and gossip. */
   public abstract SwimConfig swim();
 
   /**
-   * Returns how often the cluster dials a failed member (Serf: ReconnectInterval). Default: 30 s.
+   * Returns how often the cluster tries to reconnect to a failed member (Serf: ReconnectInterval).
+   * Default: 30 s.
    */
   abstract Optional<Duration> reconnectInterval();
 
   /**
-   * Returns how long a member that has failed or left is remembered (Serf: ReconnectTimeout,
+   * Returns how long to remember a member that has failed or left (Serf: ReconnectTimeout,
    * TombstoneTimeout). Default: 24 hours, or three days for a failed member of Consul's LAN pool.
    */
   public abstract Optional<Duration> reconnectTimeout();
 
-  /** Returns how long {@link GossipNode#close} waits for the drain, and then for the leave. */
+  /**
+   * Returns the timeout that {@link GossipNode#close} applies separately to draining and to
+   * leaving.
+   */
   public abstract Duration leaveTimeout();
 
-  /** Returns how strictly a node with keys encrypts its gossip. */
+  /** Returns how strictly encryption is enforced when keys are configured. */
   public abstract Encryption encryption();
 
   /** Returns whether unencrypted gossip is allowed on a non-loopback address. */
@@ -157,7 +161,7 @@ public abstract class GossipConfig {
    */
   public abstract Optional<Path> dataDir();
 
-  /** Returns the datacenter whose Consul LAN pool the node joins. */
+  /** Returns the Consul datacenter name, if the node joins a Consul LAN pool. */
   public abstract Optional<String> consulLanPool();
 
   abstract List<Bytes> keys();
@@ -174,7 +178,7 @@ public abstract class GossipConfig {
         .formatted(node(), DisplayText.of(bind()), join());
   }
 
-  // ---- the settings of each layer ----
+  // ---- per-layer settings ----
 
   final GossipSecurity security() {
     return new GossipSecurity(keys(), encryption(), allowUnencrypted());
@@ -215,7 +219,7 @@ public abstract class GossipConfig {
   }
 
   /**
-   * Returns the tags that are announced to peers, given the node's own tags and those of its links.
+   * Returns the full set of tags to announce, combining the node's own tags with its link tags.
    *
    * @throws IllegalArgumentException if the tags are too large, or Consul would reject one of them
    */
@@ -232,7 +236,9 @@ public abstract class GossipConfig {
       all.put(CatalogProtocol.AGENT_TAG, "1");
     }
     all.put(CatalogProtocol.RELEASE_TAG, release());
-    if (agent()) { // reserves room, so that other tags cannot prevent a graceful restart
+    // Check that the restart tag would also fit, so that other tags cannot prevent a graceful
+    // restart.
+    if (agent()) {
       Map<String, String> restarting = new LinkedHashMap<>(all);
       restarting.put(
           CatalogProtocol.RESTART_TAG, Long.toString(RestartingPeers.GRACE_MAX.toSeconds()));
@@ -292,7 +298,8 @@ public abstract class GossipConfig {
     requireNoZone(advertise().orElse(bind()).getAddress());
     security().requireEncryption(bind());
     seedProviders().forEach(this::requireSeparable);
-    announced(tags(), Map.of()); // validates them together with the added tags
+    // Validate the user's tags together with the ones that the node adds.
+    announced(tags(), Map.of());
     if (consulLanPool().isPresent() && cluster().isPresent()) {
       throw new IllegalArgumentException(
           "Consul's pool does not support a label: " + cluster().get());
@@ -300,8 +307,8 @@ public abstract class GossipConfig {
   }
 
   /**
-   * Rejects a provider that lists other clusters unless a key or a label separates them. Otherwise
-   * all unprotected clusters on a network would merge.
+   * Requires a key or a label if the provider may list members of other clusters. Otherwise, all
+   * unprotected clusters on a network would merge.
    */
   private void requireSeparable(SeedProvider provider) {
     boolean encrypted = !keys().isEmpty() && encryption() == Encryption.REQUIRE;
@@ -336,7 +343,10 @@ public abstract class GossipConfig {
     requireAllowed("advertised address", address.getAddress());
   }
 
-  /** Rejects an IPv6 zone. Messages cannot carry one, and zones are local to a host (RFC 4007). */
+  /**
+   * Rejects link-local IPv6 addresses. They need a zone ID, which gossip messages cannot carry and
+   * which is only meaningful on one host (RFC 4007).
+   */
   private static void requireNoZone(InetAddress advertised) {
     if (advertised instanceof Inet6Address && advertised.isLinkLocalAddress()) {
       throw new IllegalArgumentException(
@@ -374,9 +384,9 @@ public abstract class GossipConfig {
   }
 
   /**
-   * Rejects a seed on another host if the node is bound to loopback, and so cannot reach it. Seed
-   * names are resolved here only for such a node. An unresolvable name is accepted, because it may
-   * resolve later.
+   * Rejects remote seeds if the node is bound to loopback, since it could not reach them. Seed
+   * names are resolved only in that case. Unresolvable names are accepted because they may resolve
+   * later.
    */
   final void requireReachableSeeds() {
     InetAddress bound = bind().getAddress();
@@ -425,8 +435,8 @@ public abstract class GossipConfig {
     public abstract Builder bind(InetSocketAddress value);
 
     /**
-     * Sets the host name or IP address to listen on, resolved immediately. Port 0 selects a free
-     * port.
+     * Sets the host and port to listen on. A host name is resolved immediately. Port 0 selects a
+     * free port.
      */
     public Builder bind(String host, int port) {
       return bind(new InetSocketAddress(host, port));
@@ -435,21 +445,21 @@ public abstract class GossipConfig {
     /** Sets the address to advertise from behind a NAT. See {@link GossipConfig#advertise()}. */
     public abstract Builder advertise(InetSocketAddress value);
 
-    /** Sets the host name or IP address to advertise, resolved immediately. */
+    /** Sets the host and port to advertise. A host name is resolved immediately. */
     public Builder advertise(String host, int port) {
       return advertise(new InetSocketAddress(host, port));
     }
 
     /**
-     * Sets the network interface or CIDR block, such as {@code eth0} or {@code 10.0.0.0/8}, that
-     * the node monitors for changes to this host's address. This is the network from which {@code
-     * bind} was selected, or {@code advertise} if the node is bound to a wildcard. Default: none.
+     * Sets the network interface or CIDR block to monitor for address changes, such as {@code eth0}
+     * or {@code 10.0.0.0/8}. This should be the network that contains the {@code bind} address (or
+     * the {@code advertise} address, for a wildcard bind). Default: none.
      */
     public abstract Builder network(String value);
 
     /**
-     * Replaces the seeds, each given as {@code HOST} or {@code HOST:PORT}. Default: none, so the
-     * node starts a cluster of its own.
+     * Replaces the seeds, each given as {@code HOST} or {@code HOST:PORT}. By default there are
+     * none, and the node starts a new cluster.
      */
     public abstract Builder join(List<String> value);
 
@@ -458,15 +468,12 @@ public abstract class GossipConfig {
       return join(List.of(value));
     }
 
-    /**
-     * Replaces the seed providers, whose seeds are used in addition to {@link #join}. Default:
-     * none.
-     */
+    /** Replaces the seed providers, which supplement the {@link #join} seeds. Default: none. */
     public abstract Builder seedProviders(List<SeedProvider> value);
 
     public abstract Builder tags(Map<String, String> value);
 
-    /** Adds or replaces one tag. {@link #build} rejects tags of more than 512 bytes in total. */
+    /** Adds or replaces a tag. {@link #build} fails if the tags exceed 512 bytes in total. */
     public Builder tag(String key, String value) {
       Map<String, String> tags = new LinkedHashMap<>(tags());
       tags.put(key, value);
@@ -483,10 +490,10 @@ public abstract class GossipConfig {
           });
     }
 
-    /** Replaces all timers of the profile, for tests. */
+    /** Overrides all of the profile's timings. For tests only. */
     public abstract Builder swim(SwimConfig value);
 
-    /** Replaces the profile's probe interval and timeout, for tests. */
+    /** Overrides the profile's probe interval and timeout. For tests only. */
     public Builder probe(Duration interval, Duration timeout) {
       SwimConfig.Probe old = swim().probe();
       return swim(
@@ -496,7 +503,7 @@ public abstract class GossipConfig {
                       interval, timeout, old.indirectChecks(), old.healthMultiplierMax())));
     }
 
-    /** Sets how often the cluster dials a failed member, for tests. */
+    /** Sets how often the cluster tries to reconnect to a failed member. For tests only. */
     public abstract Builder reconnectInterval(Duration value);
 
     public abstract Builder reconnectTimeout(Duration value);
@@ -507,26 +514,26 @@ public abstract class GossipConfig {
     }
 
     /**
-     * Sets several keys, with the primary key first. All keys are used for decryption, and only the
-     * primary key is used for encryption. If the node has a data directory, later key rotations
-     * survive a restart, until different keys are configured here.
+     * Sets the keyring, with the primary key first. All keys are used for decryption, but only the
+     * primary is used for encryption. If the node has a data directory, rotated keys persist across
+     * restarts until this setting is changed.
      */
     public abstract Builder keys(List<Bytes> value);
 
     /**
-     * Sets the {@link #keys} from text as {@code paceline keygen} writes it: either one key in
-     * base64, or a JSON array of such keys (Serf's keyring format).
+     * Parses the {@link #keys} from {@code paceline keygen} output, which is either a single Base64
+     * key or a JSON array of them (Serf's keyring format).
      *
-     * @throws IllegalArgumentException if the text has neither form. The message does not quote the
-     *     text
+     * @throws IllegalArgumentException if the text is in neither format. The message does not
+     *     include the text
      */
     public Builder key(String text) {
       return keys(KeyringFile.parse(text).keys());
     }
 
     /**
-     * Sets how strictly a node with keys encrypts its gossip. Default: {@link Encryption#REQUIRE}.
-     * Lower it only while enabling encryption on a running cluster.
+     * Sets how strictly encryption is enforced when keys are configured. Default: {@link
+     * Encryption#REQUIRE}. Relax this only while enabling encryption on a running cluster.
      */
     public abstract Builder encryption(Encryption value);
 
@@ -542,7 +549,9 @@ public abstract class GossipConfig {
      */
     public abstract Builder allowUnencrypted(boolean value);
 
-    /** Sets the label that keeps clusters on a shared network apart. Default: none. */
+    /**
+     * Sets the label that separates this cluster from others on the same network. Default: none.
+     */
     public Builder cluster(String value) {
       return cluster(Arguments.unlessEmpty("label", value));
     }
@@ -551,10 +560,10 @@ public abstract class GossipConfig {
     public abstract Builder compression(boolean value);
 
     /**
-     * Sets whether the node's services run in other processes, and therefore outlive this one. If
-     * so, peers keep the services until they declare the node dead, so a quick restart leaves no
-     * gap. Otherwise peers hide them within milliseconds after this process has died, and the data
-     * directory does not keep them. Default: false.
+     * Sets whether the node's services run in other processes and can therefore outlive this one.
+     * If true, peers keep the services until they declare the node dead, so a quick restart causes
+     * no interruption. If false, peers hide the services within milliseconds of this process dying,
+     * and the services are not saved in the data directory. Default: false.
      */
     public abstract Builder agent(boolean value);
 
@@ -565,31 +574,31 @@ public abstract class GossipConfig {
     public abstract Builder dataDir(Path value);
 
     /**
-     * Makes the node a client in Consul's LAN pool. The servers then register it in their catalog,
-     * with a {@code serfHealth} check. Use the servers' {@code encrypt} value as the key. Seeds
-     * without a port use 8301. Of Consul's tags, only {@code id} and {@code build} can be
-     * overridden.
+     * Makes the node a client in Consul's LAN pool, so that the servers register it in their
+     * catalog with a {@code serfHealth} check. Use the servers' {@code encrypt} value as the key.
+     * The default seed port becomes 8301. The only Consul tags that can be overridden are {@code
+     * id} and {@code build}.
      */
     public abstract Builder consulLanPool(String datacenter);
 
     /**
-     * Restricts the addresses that health checks may connect to, for nodes that accept check
-     * definitions from clients. Default: all addresses. A host name is resolved on each run. Unless
-     * all of its addresses are allowed, the result is critical and nothing is sent. The predicate
-     * must not block.
+     * Restricts the addresses that health checks may connect to. Intended for nodes that accept
+     * check definitions from clients. Host names are resolved each time a check runs. If any
+     * resulting address is not allowed, the check is marked critical without sending anything. The
+     * predicate must not block. Default: all addresses.
      */
     public abstract Builder checkTargets(Predicate<? super InetAddress> value);
 
     /**
-     * Sets a validator for each local service that is registered or updated. Use it if the services
-     * must also fit another catalog. If the validator throws, the change fails with that exception.
-     * The validator must not block. Default: none.
+     * Sets a validator that runs whenever a local service is registered or updated. Use it if
+     * services must also satisfy another catalog's rules. If the validator throws, the change fails
+     * with that exception. The validator must not block. Default: none.
      */
     public abstract Builder serviceValidator(Consumer<ServiceInstance> value);
 
     /**
-     * Sets how long {@link GossipNode#close} waits for the drain, and then again for the leave.
-     * Zero skips both. Default: 5 s.
+     * Sets the timeout that {@link GossipNode#close} applies separately to draining and to leaving.
+     * Zero skips both steps. Default: 5 s.
      */
     public abstract Builder leaveTimeout(Duration value);
 

@@ -1,6 +1,6 @@
 /**
- * The implementation of {@code GossipNode}, with the settings and operations that only Paceline's
- * own modules use.
+ * The {@code GossipNode} implementation, including internal settings and operations used by other
+ * Paceline modules.
  */
 @NullMarked
 package io.paceline.gossip.embedded;

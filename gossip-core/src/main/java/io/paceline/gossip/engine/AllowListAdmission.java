@@ -5,7 +5,7 @@ import io.paceline.gossip.swim.AdmissionPolicy;
 import java.net.InetAddress;
 import java.util.function.Predicate;
 
-/** Admits the members whose address is allowed (memberlist: {@code CIDRsAllowed}). */
+/** Admits a member only if its address is on the allow-list (memberlist: {@code CIDRsAllowed}). */
 record AllowListAdmission(Predicate<InetAddress> allowList, boolean isAuthenticated)
     implements AdmissionPolicy {
   @Override

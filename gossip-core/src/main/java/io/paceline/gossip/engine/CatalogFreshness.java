@@ -11,21 +11,20 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines the freshness of a member's catalog (rules F2 and F4). It is derived after every input
- * from three questions: has the node found its cluster ({@link ClusterSearch}), is it isolated
- * ({@link MajorityCheck}), and has it caught up with its peers' logs? If any of these shows a
- * problem, the catalog is unknown until the member is ready, and stale from then on.
+ * Determines the freshness of a member's catalog (rules F2 and F4). After every input, this class
+ * checks that the node has found its cluster ({@link ClusterSearch}), is not isolated ({@link
+ * MajorityCheck}), and has caught up with its peers' logs. If any check fails, the catalog is
+ * marked unknown, or stale if the member has already become ready.
  */
 public final class CatalogFreshness {
   /**
-   * The gap between two inputs that indicates that the process was paused. Even an idle engine has
-   * an input every few seconds, and after this long, peers have declared the member dead.
+   * A gap this long between inputs means that the process was paused, since even an idle engine
+   * gets an input every few seconds. By this point, peers will have declared the member dead.
    */
   static final Duration PAUSE = Duration.ofSeconds(10);
 
   /**
-   * The duration after which a cluster search counts as long. By then, peers may have joined
-   * through this node.
+   * If the cluster search takes this long, peers may have joined through this node in the meantime.
    */
   private static final Duration LONG_SEARCH = Duration.ofSeconds(2);
 
@@ -80,7 +79,7 @@ public final class CatalogFreshness {
     catalog.catchUp(nowNanos);
   }
 
-  /** Makes the catalog unknown again if a one-member cluster is told to join another cluster. */
+  /** Resets the catalog to unknown when a single-node cluster is told to join another cluster. */
   void onJoin(long nowNanos) {
     if (ready && staleSinceNanos == null && !catalog.hasCapablePeer()) {
       expectCluster(nowNanos, false, PreviousRun.UNKNOWN);
@@ -107,7 +106,8 @@ public final class CatalogFreshness {
     }
     catalog.knowsMembers(search.state() == State.OVER && !isolated && !stopped);
     if (!catalog.isCatchingUp()) {
-      search.end(); // a peer with a complete catalog has found the cluster
+      // Catching up from a peer with a complete catalog means that the cluster has been found.
+      search.end();
     }
     ready = ready || !catalog.isCatchingUp() || hasWaitedLongEnough(nowNanos);
     publish(problem(nowNanos, isolated), isolatedSince == null ? lastInputNanos : isolatedSince);
@@ -129,8 +129,8 @@ public final class CatalogFreshness {
   }
 
   /**
-   * Returns whether to serve an incomplete catalog. A member that is rejected by its seeds never
-   * serves one, so that a rollout with the wrong key halts.
+   * Returns whether to give up waiting and serve an incomplete catalog. Always false if the seeds
+   * reject this member, so that a rollout with the wrong key halts.
    */
   private boolean hasWaitedLongEnough(long nowNanos) {
     return search.isOlderThan(ClusterSearch.TIMEOUT, nowNanos)

@@ -5,12 +5,15 @@ import java.time.Duration;
 import java.util.stream.Collectors;
 
 /**
- * Decides whether a starting node is still looking for its cluster (rule F3). Until the search is
- * over, the node never reports that a service doesn't exist. {@link #decide} contains the whole
- * policy.
+ * Tracks whether a newly started node is still looking for its cluster (rule F3). Until the search
+ * is over, the node never reports that a service doesn't exist. All of the decision logic is in
+ * {@link #decide}.
  */
 final class ClusterSearch {
-  /** The search timeout. It covers four attempts by a peer that has this node as its seed. */
+  /**
+   * The search timeout. Long enough for four join attempts by a peer that uses this node as its
+   * seed.
+   */
   static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   enum State {
@@ -40,8 +43,8 @@ final class ClusterSearch {
   }
 
   /**
-   * Starts a search. If the node needs no seed and has no former peer, the search ends when the
-   * seeds have been tried once.
+   * Starts a search. If no seed is required and there are no former peers, the search ends after
+   * each seed has been tried once.
    */
   void begin(boolean needsSeed, PreviousRun previous) {
     this.state = State.NOT_STARTED;
@@ -63,11 +66,12 @@ final class ClusterSearch {
   }
 
   /**
-   * Updates a running search after each engine input.
+   * Advances the search. Called after each engine input.
    *
    * @param peersUp how many peers are alive or suspect
-   * @param verifying whether new members are waiting for their first ack. The first peers to
-   *     respond may be Serf agents, which would make an empty catalog look complete
+   * @param verifying whether any new members have yet to ack a ping. The search waits for them
+   *     because the first peers to respond may be plain Serf agents, making an empty catalog look
+   *     complete
    */
   void update(long nowNanos, int peersUp, boolean verifying) {
     if (state == State.NOT_STARTED) {
@@ -107,8 +111,8 @@ final class ClusterSearch {
   }
 
   /**
-   * Returns whether the node has found its cluster. An arbitrary peer is not enough, because it may
-   * have joined through this node and be equally isolated.
+   * Returns whether the node has found its cluster. Having a peer is not enough, because that peer
+   * may have joined through this node and be just as isolated.
    */
   private boolean hasFoundCluster(long nowNanos, int peersUp) {
     int expected = formerPeers.mayBeRunning();
@@ -120,9 +124,9 @@ final class ClusterSearch {
   }
 
   /**
-   * Returns whether the ports of the missing members are closed. A timeout proves nothing, because
-   * a partition looks the same. A cluster may also run without its seeds, so closed seed ports
-   * count as evidence only if other members would dial this node.
+   * Returns whether the missing members are known to be down because their ports are closed.
+   * Timeouts don't count, since a partition would cause them too. A cluster can also outlive its
+   * seeds, so closed seed ports count only if any running members would have contacted this node.
    */
   private boolean noOtherMemberRuns(int peersUp) {
     if (previous.hadCluster()) {
@@ -133,8 +137,9 @@ final class ClusterSearch {
   }
 
   /**
-   * Returns the seed errors, as clauses to append to a message. The text suggests a bootstrap only
-   * if no process runs at a seed, because a bootstrap would otherwise start a second cluster.
+   * Returns the seed errors, formatted for appending to a message. Suggests bootstrapping only if
+   * no seed rejected this node. A rejection means that a member is running, so bootstrapping would
+   * create a second cluster.
    */
   String diagnosis() {
     return seeds.failures().stream().map(failure -> "; " + failure).collect(Collectors.joining())

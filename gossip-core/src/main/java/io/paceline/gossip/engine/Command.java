@@ -16,28 +16,29 @@ import java.util.Map;
  */
 public sealed interface Command {
   /**
-   * Sent right after startup if the node expects to have peers. Its catalog is then unknown until
-   * the cluster's catalog has arrived. {@link Join} and {@link Rejoin} follow.
+   * Sent right after startup if the node expects to have peers, and followed by {@link Join} and
+   * {@link Rejoin}. Marks the catalog as unknown until the cluster's catalog arrives.
    */
   record ExpectCluster(boolean hasSeeds, PreviousRun previous) implements Command {}
 
   /**
-   * Stop waiting for seeds and lost peers, and treat the members that respond as the whole cluster.
+   * Stops waiting for seeds and lost peers, and treats the reachable members as the whole cluster.
    */
   record Bootstrap() implements Command {}
 
-  /** The engine is about to be stopped, so its last catalog must not claim to be current. */
+  /** Signals that the engine is about to stop, so that its final catalog is not marked current. */
   record Stop() implements Command {}
 
   /**
-   * Join through these seeds, and keep trying. The keys are the names for {@link Outbox#resolve}.
+   * Joins through the given seeds, retrying indefinitely. The map keys are the names passed to
+   * {@link Outbox#resolve}.
    */
   record Join(Map<String, SeedKind> seeds) implements Command {
     public Join {
       seeds = OrderedMap.copyOf(seeds);
     }
 
-    /** Joins through seeds that are written as {@code HOST} or {@code HOST:PORT}. */
+    /** Joins through the given seeds, each in the form {@code HOST} or {@code HOST:PORT}. */
     public Join(List<String> hosts) {
       this(hosts, Map.of());
     }
@@ -56,86 +57,87 @@ public sealed interface Command {
   }
 
   /**
-   * Ping the former peers of {@link ExpectCluster} by name, and join through those that ack.
-   * Retries are frequent while no peer is alive, and occasional afterwards. They stop after a day,
-   * because unlike seeds these peers may never return.
+   * Pings the former peers listed in {@link ExpectCluster} by name and joins through any that ack.
+   * Retries frequently until a peer is alive, then less often. Gives up after a day because, unlike
+   * seeds, these peers may never return.
    */
   record Rejoin() implements Command {}
 
-  /** Leave gracefully; {@link EngineEvent.LeaveFinished} reports completion. */
+  /** Leaves the cluster gracefully. {@link EngineEvent.LeaveFinished} reports completion. */
   record Leave() implements Command {}
 
-  /** Probe a peer ahead of schedule, unless it is dead or the rate limit is reached. */
+  /** Probes a peer ahead of schedule, unless it is dead or the rate limit has been reached. */
   record Probe(String name) implements Command {}
 
-  /** Advertise another address. */
+  /** Changes the advertised address. */
   record Advertise(PeerAddress address) implements Command {}
 
-  /** Replace the local member's tags. */
+  /** Replaces the local member's tags. */
   record SetTags(Map<String, String> tags) implements Command {
     public SetTags {
       tags = OrderedMap.copyOf(tags);
     }
   }
 
-  /** Register or replace a service of the local node. */
+  /** Registers or replaces a local service. */
   record Register(ServiceInstance instance) implements Command {}
 
-  /** Deregister a service of the local node by its id; nothing happens if there is none. */
+  /** Deregisters the local service with the given ID, if there is one. */
   record Deregister(String id) implements Command {}
 
   /**
-   * Atomically reserve capacity for a batch of local service changes. Only one reservation exists
-   * at a time.
+   * Atomically reserves capacity for a batch of local service changes. Only one reservation can
+   * exist at a time.
    */
   record Reserve(List<ServiceInstance> registered, List<String> deregistered) implements Command {}
 
   /**
-   * Publish the reserved changes. The services are passed again, with their latest check results.
+   * Publishes the reserved changes. The services are passed again so that they include the latest
+   * check results.
    */
   record PublishReserved(List<ServiceInstance> latest) implements Command {}
 
-  /** Drop the reserved changes. */
+  /** Discards the reserved changes. */
   record Release() implements Command {}
 
   /**
-   * Wait until the peers have the local services; {@link EngineEvent.Acknowledged} reports the
+   * Waits for peers to acknowledge the local services. {@link EngineEvent.Acknowledged} reports the
    * result.
    *
-   * @param token the owner's identifier for this wait
+   * @param token a caller-chosen correlation ID
    */
   record AwaitAcks(long token) implements Command {}
 
   /** The response to {@link EngineEvent.DeliveryAwaited}. */
   record Delivered() implements Command {}
 
-  /** Send a user event to all members. */
+  /** Sends a user event to all members. */
   record FireEvent(String name, Bytes payload, boolean coalesce) implements Command {}
 
   /**
-   * Send a query; {@link EngineEvent.QueryProgressed} reports the results.
+   * Sends a query. {@link EngineEvent.QueryProgressed} reports the results.
    *
-   * @param token the owner's identifier for this query
+   * @param token a caller-chosen correlation ID
    */
   record Ask(long token, QueryRequest request) implements Command {}
 
   /**
-   * Respond to the query with this {@link io.paceline.gossip.serf.ReceivedQuery#number}. The
-   * command is rejected with an {@link IllegalStateException} if the query has timed out or already
-   * has a response.
+   * Responds to the query with the given {@link io.paceline.gossip.serf.ReceivedQuery#number}.
+   * Rejected with an {@link IllegalStateException} if the query has timed out or has already been
+   * answered.
    */
   record Respond(long query, Bytes payload) implements Command {}
 
   /**
-   * List or change the keys of all members; {@link EngineEvent.KeysOperated} reports the result.
+   * Lists or changes the keys on all members. {@link EngineEvent.KeysOperated} reports the result.
    *
-   * @param token the owner's identifier for this operation
+   * @param token a caller-chosen correlation ID
    * @param key the key to operate on, or empty when listing keys
    */
   record OperateKeys(long token, KeyOperation operation, Bytes key) implements Command {}
 
   /**
-   * Mark a failed member as left. If prune is set, also remove the member from all member lists.
+   * Marks a failed member as left. If {@code prune} is set, also removes it from every member list.
    */
   record ForceLeave(String name, boolean prune) implements Command {}
 }

@@ -15,7 +15,10 @@ import java.util.function.Predicate;
 public abstract class EngineConfig {
   EngineConfig() {}
 
-  /** Returns a builder with the defaults for the given timing, for a node without stored state. */
+  /**
+   * Returns a builder with the given values and defaults for the rest. The defaults assume no
+   * stored state.
+   */
   public static Builder builder(
       String name, PeerAddress address, Map<String, String> tags, SwimConfig swim) {
     return new AutoValue_EngineConfig.Builder()
@@ -38,7 +41,7 @@ public abstract class EngineConfig {
   /** Returns the local member's tags. The engine adds the catalog's own tag to them. */
   public abstract Map<String, String> tags();
 
-  /** Returns the timing of failure detection and gossip. */
+  /** Returns the timings for failure detection and gossip. */
   public abstract SwimConfig swim();
 
   public abstract SerfConfig serf();
@@ -46,13 +49,16 @@ public abstract class EngineConfig {
   /** Returns a predicate that tests whether a member's address is allowed. */
   public abstract Predicate<InetAddress> allowList();
 
-  /** Returns whether the driver delivers only messages encrypted with a key of the cluster. */
+  /** Returns whether the driver only delivers messages that were encrypted with a cluster key. */
   public abstract boolean authenticated();
 
-  /** Returns the catalog epoch of this node's previous run, or 0 if it is unknown. */
+  /** Returns the catalog epoch from this node's previous run, or 0 if unknown. */
   public abstract long lastEpoch();
 
-  /** Returns the wall-clock startup time. It is used only to limit forged Lamport times. */
+  /**
+   * Returns the wall-clock startup time. Used only to put an upper bound on Lamport times, as a
+   * defense against forged values.
+   */
   public abstract Instant startTime();
 
   @AutoValue.Builder

@@ -10,19 +10,19 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.serf.ReceivedQuery;
 import java.util.Optional;
 
-/** An event that the engine reports to its owner, in order. */
+/** An event that the engine reports to its owner. Events are reported in order. */
 public sealed interface EngineEvent {
   /** A membership change occurred. */
   record Membership(MembershipEvent event) implements EngineEvent {}
 
-  /** A user event arrived, or was fired here. */
+  /** A user event was received from a peer or fired locally. */
   record UserEventReceived(UserEvent event) implements EngineEvent {}
 
   /**
-   * A seed's address was tried.
+   * An attempt to join through one of a seed's addresses has finished.
    *
-   * @param error the error message, or empty if the push/pull was merged
-   * @param pending how many other addresses of the seed have no result yet
+   * @param error the error message, or empty if the push/pull succeeded
+   * @param pending how many of the seed's other addresses are still being tried
    */
   record SeedTried(String seed, PeerAddress address, Optional<String> error, int pending)
       implements EngineEvent {}
@@ -39,13 +39,13 @@ public sealed interface EngineEvent {
   record TransportBlocked(String peer, PeerAddress to, Transport transport)
       implements EngineEvent {}
 
-  /** A seed lists only the local address, so there is no peer to join yet. */
+  /** A seed resolved only to the local address, so there is no peer to join yet. */
   record SeedIsLocal(String seed) implements EngineEvent {}
 
   /** The leave broadcasts have finished or timed out. */
   record LeaveFinished() implements EngineEvent {}
 
-  /** A query arrived that {@link Command.Respond} may answer. */
+  /** A query was received. It can be answered with {@link Command.Respond}. */
   record QueryReceived(ReceivedQuery query) implements EngineEvent {}
 
   /** Progress of a query that this node sent. */
@@ -65,12 +65,12 @@ public sealed interface EngineEvent {
   record Acknowledged(long token, Acknowledgements outcome) implements EngineEvent {}
 
   /**
-   * Acks to peers are being held back. The owner releases them with {@link Command.Delivered}, once
-   * its listeners have the catalog that was published with this event. The event is not repeated
-   * until then.
+   * The engine is holding back acks to peers. The owner must release them with {@link
+   * Command.Delivered} once its listeners have received the catalog published with this event. The
+   * event is not fired again until then.
    */
   record DeliveryAwaited() implements EngineEvent {}
 
-  /** The local catalog log has started this epoch, which should be persisted. */
+  /** The local catalog log has started a new epoch, which should be persisted. */
   record EpochChosen(long epoch) implements EngineEvent {}
 }

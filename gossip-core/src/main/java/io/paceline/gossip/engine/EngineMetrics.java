@@ -11,17 +11,17 @@ import java.util.Map;
  * A snapshot of an engine's counters and queue lengths.
  *
  * @param swim the failure detector counters
- * @param dropped peer messages that the Serf layer dropped, by reason
+ * @param dropped the number of peer messages dropped by the Serf layer, by reason
  * @param catalog the catalog counters
- * @param rejected the worst freshness of the services whose changes are being rejected
- * @param queued queued broadcasts, by queue
+ * @param rejected the worst freshness among services whose changes are being rejected
+ * @param queued the number of broadcasts in each queue
  * @param healthScore the local health score (memberlist: awareness); 0 is healthy
- * @param userEvents the user events delivered to listeners
- * @param queriesReceived the queries passed to the application
- * @param queriesSent the queries that the application sent
- * @param pushPullsMerged the push/pulls that this node started and merged
- * @param pushPullsFailed the push/pulls that this node started and that failed
- * @param roundTrips the round trips of the direct pings that were acked
+ * @param userEvents the number of user events delivered to listeners
+ * @param queriesReceived the number of queries passed to the application
+ * @param queriesSent the number of queries sent by the application
+ * @param pushPullsMerged the number of successful push/pulls initiated by this node
+ * @param pushPullsFailed the number of failed push/pulls initiated by this node
+ * @param roundTrips the round-trip times for acked direct pings
  */
 public record EngineMetrics(
     Map<SwimCounter, Long> swim,
@@ -38,10 +38,9 @@ public record EngineMetrics(
     RoundTrips roundTrips) {
 
   /**
-   * A histogram of the round-trip times of direct pings.
+   * A histogram of round-trip times for direct pings.
    *
-   * @param atMost for each of {@link #BOUNDS_NANOS}, the number of round trips that did not exceed
-   *     that bound
+   * @param atMost the cumulative count for each upper bound in {@link #BOUNDS_NANOS}
    * @param count the total number of round trips
    * @param sumNanos the sum of all round-trip times
    */

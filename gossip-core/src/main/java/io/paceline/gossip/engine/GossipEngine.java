@@ -14,26 +14,27 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * One node's gossip: membership, failure detection, events and the service catalog. It is passive:
- * inputs carry the time, and output goes to an {@link Outbox}. It is confined to one thread.
+ * A node's gossip state machine, covering membership, failure detection, events and the service
+ * catalog. It does nothing on its own. Callers pass the current time with each input, and all
+ * output goes to an {@link Outbox}. Confined to a single thread.
  *
- * <p>The same inputs must give the same output, so that the simulator can replay a seed. No layer
- * may depend on an iteration order that differs between runs.
+ * <p>Implementations must be deterministic so that the simulator can replay a run from its random
+ * seed. In particular, no layer may depend on an iteration order that varies between runs.
  *
- * <p>After a pause, the owner must drain its sockets before it calls {@link #onDeadline}. Acks that
- * have already arrived are then read before any member is suspected.
+ * <p>After a pause, the owner must drain its sockets before calling {@link #onDeadline}, so that
+ * pending acks are processed before any member is suspected.
  */
 public interface GossipEngine {
-  /** Starts the engine. This call must be the first input. */
+  /** Starts the engine. Must be called before any other input. */
   void start(long nowNanos);
 
-  /** Handles the messages of one packet; {@code from} is the datagram's source. */
+  /** Handles the messages in a packet; {@code from} is the datagram's source address. */
   void onPacket(long nowNanos, PeerAddress from, List<Message> parts);
 
-  /** Handles one message of a stream, which either side may have opened. */
+  /** Handles a message received on an incoming or outgoing stream. */
   void onStream(long nowNanos, StreamId stream, Message message);
 
-  /** Handles the end of a stream that the engine did not close itself. */
+  /** Called when a stream closes, unless the engine closed it. */
   void onStreamClosed(long nowNanos, StreamId stream, CloseReason reason);
 
   /** Records that an outgoing stream is still making progress on a large message. */
@@ -47,7 +48,7 @@ public interface GossipEngine {
    */
   void onCommand(long nowNanos, Command command);
 
-  /** Handles the addresses of a seed. The list is empty if the seed could not be resolved. */
+  /** Handles the result of resolving a seed. The list is empty if resolution failed. */
   void onResolved(long nowNanos, String seed, List<PeerAddress> addresses);
 
   /** Runs the timers that are due. A late call is safe; an early call does nothing. */
@@ -60,7 +61,7 @@ public interface GossipEngine {
   long nextDeadline();
 
   /**
-   * Returns all members in any status, ordered by name. The same instance is returned until
+   * Returns all members regardless of status, ordered by name. The same instance is returned until
    * something changes.
    */
   List<Member> members();
@@ -70,7 +71,7 @@ public interface GossipEngine {
   /** Returns the visible catalog. The same instance is returned until something changes. */
   CatalogSnapshot catalog();
 
-  /** Returns the suspicion history of a member, oldest first. */
+  /** Returns a member's suspicion history, oldest first. */
   List<SuspicionRecord> suspicionHistory(String member);
 
   /** Returns the names of the alive or suspect peers for which the given transport is blocked. */

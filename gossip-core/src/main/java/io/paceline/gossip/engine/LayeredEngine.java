@@ -53,8 +53,8 @@ import org.jspecify.annotations.Nullable;
 public final class LayeredEngine implements GossipEngine {
 
   /**
-   * The limit on direct and indirect pings in one packet. Peers normally send only one, and a
-   * packet full of pings would cause hundreds of acks.
+   * The maximum number of direct and indirect pings to accept per packet. Peers normally send only
+   * one, and a packet full of pings would trigger hundreds of acks.
    */
   private static final int PINGS_MAX = 16;
 
@@ -87,6 +87,8 @@ public final class LayeredEngine implements GossipEngine {
   private final Map<String, Long> blockedReportedNanos = new LinkedHashMap<>();
 
   /**
+   * Creates an engine.
+   *
    * @param random the engine's only source of randomness
    * @param keys the key manager, or null if gossip is not encrypted
    */
@@ -141,8 +143,8 @@ public final class LayeredEngine implements GossipEngine {
   // ---- inputs ----
 
   /**
-   * Handles one input, and then runs the steps that must follow every input, because any layer may
-   * have queued a broadcast.
+   * Handles an input and then runs the after-input hooks. Every input needs them, because any layer
+   * may have queued a broadcast.
    */
   private void input(long nowNanos, Runnable transition) {
     transition.run();
@@ -181,8 +183,8 @@ public final class LayeredEngine implements GossipEngine {
   }
 
   /**
-   * Returns the messages of a packet, without the pings beyond the limit. Reports each ping whose
-   * sender advertises a different IP address from the one it sends from.
+   * Returns a packet's messages with any excess pings removed. Also reports pings whose advertised
+   * IP address does not match the source address.
    */
   private List<Message> limitPings(PeerAddress from, List<Message> parts) {
     List<Message> accepted = new ArrayList<>(parts.size());
@@ -206,8 +208,8 @@ public final class LayeredEngine implements GossipEngine {
   }
 
   /**
-   * Returns whether a ping came from this host. A member that binds all addresses sends from
-   * loopback to a peer that binds only loopback.
+   * Returns whether a ping came over loopback from another member on this host. A member bound to
+   * the wildcard address uses a loopback source address when it pings a peer bound to loopback.
    */
   private static boolean isFromThisHost(PeerAddress from, Ping ping) {
     PeerAddress advertised = ping.source();
@@ -289,7 +291,8 @@ public final class LayeredEngine implements GossipEngine {
   @Override
   public void onCommand(long nowNanos, Command command) {
     input(nowNanos, () -> execute(nowNanos, command));
-    onDeadline(nowNanos); // its broadcasts are sent in the same batch
+    // Run timers now so that the command's broadcasts go out in the same batch.
+    onDeadline(nowNanos);
   }
 
   private void execute(long nowNanos, Command command) {
@@ -414,14 +417,14 @@ public final class LayeredEngine implements GossipEngine {
     return serf.membersWithCoordinate();
   }
 
-  // ---- the output of the layers ----
+  // ---- layer output ----
 
   /**
-   * Forwards SWIM's events to the Serf layer, which knows members by their tags, and to the
-   * catalog, which knows them as owners of services.
+   * Forwards SWIM events to the Serf layer, which tracks each member's tags, and to the catalog,
+   * which tracks each member's services.
    */
   private final class SwimOutput implements SwimDelegate {
-    /** The type byte of a user message. */
+    /** The size of a user message's type prefix. */
     private static final int USER_BYTES = 1;
 
     @Override
@@ -447,8 +450,8 @@ public final class LayeredEngine implements GossipEngine {
     }
 
     /**
-     * Returns whether the Serf layer has broadcasts. The catalog is excluded, because it broadcasts
-     * on its own timers, and only to members that support it.
+     * Returns whether the Serf layer has pending broadcasts. Catalog broadcasts don't count,
+     * because they run on separate timers and go only to members that support the catalog.
      */
     @Override
     public boolean hasBroadcasts() {
@@ -496,7 +499,8 @@ public final class LayeredEngine implements GossipEngine {
 
     @Override
     public void onDown(long nowNanos, SwimMember member) {
-      // This comes first, because the Serf layer may know that the member has left.
+      // Update the majority check first, because the Serf layer may then report that the member
+      // left gracefully.
       swim.majority().onStateChanged(nowNanos, member);
       serf.onDown(nowNanos, member);
       restarting.onDown(member.name());
@@ -590,7 +594,7 @@ public final class LayeredEngine implements GossipEngine {
     }
   }
 
-  /** Sends the catalog's messages as user messages of the SWIM layer. */
+  /** Sends catalog messages as SWIM user messages. */
   private final class CatalogOutput implements CatalogOutbox {
 
     @Override

@@ -4,9 +4,9 @@ import io.paceline.gossip.message.PeerAddress;
 import java.util.List;
 
 /**
- * What a node remembers about its cluster from before the restart.
+ * Cluster state saved by the node's previous run.
  *
- * @param peers the former peers, starting with those most likely to be running
+ * @param peers the former peers, ordered from most to least likely to be running
  */
 public record PreviousRun(Kind kind, List<Peer> peers) {
   /** The value used when the node has no data directory. */
@@ -14,18 +14,18 @@ public record PreviousRun(Kind kind, List<Peer> peers) {
 
   /** How the previous run ended. */
   public enum Kind {
-    /** No peer is stored, so this may be the first start or a restart. */
+    /** No peers were stored, so this could be either a first start or a restart. */
     UNKNOWN,
     /** The node belonged to a cluster, possibly as its last remaining member. */
     MEMBER,
-    /** The node was a member of a cluster, and has left it. */
+    /** The node left its cluster. */
     LEFT
   }
 
   /**
-   * A former peer, and its last address.
+   * A former peer and its last known address.
    *
-   * @param mayRun false if the node had accepted that this peer has failed
+   * @param mayRun false if the node had already concluded that this peer was down
    */
   public record Peer(String name, PeerAddress address, boolean mayRun) {}
 

@@ -14,17 +14,18 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * Rejoins the cluster of the previous run without a seed (Serf: rejoin from the snapshot). It pings
- * each remembered peer until a member with that name is known; then the Serf layer takes over. Only
- * a peer that acks is joined, because its address may now belong to another cluster.
+ * Rejoins the previous run's cluster without using a seed (Serf: rejoin from the snapshot). Pings
+ * each former peer until it appears in the member list, at which point the Serf layer takes over. A
+ * peer must ack before it is joined, because its address may now belong to another cluster.
  *
- * <p>While no peer is alive, it pings a few former peers every {@link #INTERVAL_ALONE}. After a
- * total outage the first node to return reaches no peer, but later ones ping it. Once a peer is
- * alive, this node pings one former peer every {@link #INTERVAL_WITH_PEERS}, because two halves of
- * a cluster may have restarted separately. All delays are jittered between 50 and 100 %.
+ * <p>While no peer is alive, a few former peers are pinged every {@link #INTERVAL_ALONE}. After a
+ * total outage, the first node to return finds no peers, but later nodes find it. Once a peer is
+ * alive, one former peer is still pinged every {@link #INTERVAL_WITH_PEERS}, in case two halves of
+ * the cluster restarted separately. Each delay is jittered to between 50% and 100% of its nominal
+ * value.
  *
- * <p>A node that has left may have been moved to another cluster, and must not merge the two
- * clusters. It pings its former peers only while its seeds have led to no peer.
+ * <p>A node that left its cluster may since have been moved to another. To avoid merging the two,
+ * it pings former peers only until it finds a peer through its seeds.
  */
 final class Rejoiner {
   static final Duration INTERVAL_ALONE = Duration.ofSeconds(8);
@@ -43,12 +44,15 @@ final class Rejoiner {
   private final List<Peer> missing = new ArrayList<>();
 
   /**
-   * The former peers that may still be running, because their hosts did not refuse the last ping.
-   * They are ordered by the time of their last ping, oldest first.
+   * Former peers that may still be running because their last ping was not refused. The least
+   * recently pinged peer comes first.
    */
   private final Set<Peer> unaccounted = new LinkedHashSet<>();
 
-  /** The peers whose ping in the first round has not failed. The next round clears this set. */
+  /**
+   * Peers pinged in the first round, minus any whose ping has failed. Cleared when the next round
+   * starts.
+   */
   private final Set<Peer> firstTargets = new HashSet<>();
 
   private boolean hasLeft;
@@ -72,17 +76,17 @@ final class Rejoiner {
     return peer.mayRun() && !peer.address().equals(swim.local().address());
   }
 
-  /** Returns how many former peers may be running, including those that have been found. */
+  /** Returns how many former peers may be running, including ones already found. */
   int mayBeRunning() {
     return unaccounted.size();
   }
 
-  /** Returns whether there are former peers, but the node has not begun to gossip yet. */
+  /** Returns true if there are former peers to ping but gossip has not started yet. */
   boolean awaitsStart() {
     return !started && !missing.isEmpty();
   }
 
-  /** Returns whether the first pings are about to be sent, or may still lead to a join. */
+  /** Returns whether the first round of pings is still pending or could still result in a join. */
   boolean isTrying() {
     return awaitsStart() || !firstTargets.isEmpty();
   }
@@ -107,7 +111,7 @@ final class Rejoiner {
     ping(nowNanos, count);
   }
 
-  /** Sends one round of pings, and returns their targets. */
+  /** Sends a round of pings and returns the peers that were pinged. */
   private List<Peer> ping(long nowNanos, int count) {
     missing.removeIf(peer -> swim.member(peer.name()) != null);
     boolean tooOld = nowNanos - sinceNanos >= GIVE_UP_AFTER.toNanos();
@@ -145,8 +149,8 @@ final class Rejoiner {
   }
 
   /**
-   * Records a refused connection and pings one more peer, so that the shutdown of a large cluster
-   * is confirmed within seconds.
+   * Records a refused connection and immediately pings the next peer, so that even a large cluster
+   * can be confirmed down within seconds.
    */
   private void onRefused(long nowNanos, Peer peer) {
     unaccounted.remove(peer);

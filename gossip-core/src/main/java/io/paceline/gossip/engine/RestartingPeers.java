@@ -6,9 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Tracks the peers that have announced a restart, so that they are not probed during their grace
- * period (rule S4). The announcement is a tag, so the restarted process withdraws it with its first
- * alive message. Confined to the engine's thread.
+ * Tracks peers that have announced a restart, so that they are not probed during their grace period
+ * (rule S4). The announcement is a member tag, so the restarted process's first alive message
+ * clears it. Confined to the engine's thread.
  */
 public final class RestartingPeers {
   /** Limits how long a forged or mistaken tag can hide a crash. */
@@ -19,8 +19,8 @@ public final class RestartingPeers {
   RestartingPeers() {}
 
   /**
-   * Records the tags of an alive or suspect peer. Repeating the tag does not extend the grace
-   * period.
+   * Checks an alive or suspect peer's tags for a restart announcement. Repeating the announcement
+   * does not extend the grace period.
    */
   void onUp(long nowNanos, String peer, Map<String, String> tags) {
     String seconds = tags.get(CatalogProtocol.RESTART_TAG);

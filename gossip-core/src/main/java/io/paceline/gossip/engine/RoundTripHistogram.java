@@ -4,13 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A histogram of round-trip times. Recording updates one bucket and the sum; cumulative counts are
- * computed on the rare reads. Not thread-safe.
+ * A histogram of round-trip times. Recording a sample updates only one bucket and the sum.
+ * Cumulative counts are computed on demand, since reads are rare. Not thread-safe.
  */
 final class RoundTripHistogram {
   private static final List<Long> BOUNDS = EngineMetrics.RoundTrips.BOUNDS_NANOS;
 
-  /** The count for each bucket. The last bucket counts the times that exceed the highest bound. */
+  /**
+   * The count for each bucket. The last is an overflow bucket for samples above the highest bound.
+   */
   private final long[] cells = new long[BOUNDS.size() + 1];
 
   private long sumNanos;

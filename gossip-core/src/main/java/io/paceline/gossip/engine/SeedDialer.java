@@ -18,22 +18,22 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Dials the addresses of seeds, and joins through them with a push/pull. A dial waits for the
- * previous one only if that dial is transferring data. The reason is that a connection that was
- * opened while the network was partitioned hangs until its timeout, and TCP's own retries back off.
- * The halves of a partition thus merge within ten seconds after it heals.
+ * Dials seed addresses and joins through them with a push/pull. A connection opened during a
+ * network partition hangs until it times out, and TCP's own retries back off. A new dial therefore
+ * waits for an earlier one only if that one is transferring data. This lets the two sides merge
+ * within ten seconds of the partition healing.
  *
- * <p>The address of a member that has failed or left may have been given to a member of another
- * cluster, and a push/pull would merge the two clusters. So the former member is first pinged by
- * its name. If it does not ack, another process is joined there only if
+ * <p>After a member fails or leaves, its address may be reassigned to a member of another cluster,
+ * and a push/pull would then merge the two clusters. To prevent this, the dialer first pings the
+ * former member by name. If there is no ack, it joins the new process at that address only if:
  *
  * <ul>
  *   <li>the seed is a host name or provider that still lists the address after the former member's
  *       record has expired from all DNS caches, or
- *   <li>the seed is an IP address, and the process there knows a member of this cluster, or is
- *       found alone twice. It is then the former member's successor under a new name. An empty
- *       push/pull is used for this check, because it gets a normal response without disclosing any
- *       member.
+ *   <li>the seed is an IP address, and the process either knows a member of this cluster or has no
+ *       peers on two separate checks. Such a process is taken to be the former member's replacement
+ *       under a new name. The check uses an empty push/pull, which gets a normal response without
+ *       revealing any of our members.
  * </ul>
  */
 final class SeedDialer {
@@ -46,21 +46,24 @@ final class SeedDialer {
   private static final int PAUSE_DOUBLINGS_MAX = 2;
 
   /**
-   * The redial interval for an address that responds but is not a member's, such as a load
-   * balancer.
+   * The redial interval for an address that responds but is not advertised by any member, such as a
+   * load balancer.
    */
   private static final Duration REVISIT = Duration.ofSeconds(60);
 
   /**
-   * Replaces {@link #REVISIT} while the seed leads to an alive member, because the address may be a
-   * second address of that member.
+   * Used instead of {@link #REVISIT} while an alive member is reachable through the seed, because
+   * the address may just be another route to that member.
    */
   private static final Duration REVISIT_WITH_PEERS = Duration.ofMinutes(10);
 
-  /** The minimum time between two dials, so that an address that two seeds list is dialed once. */
+  /**
+   * The minimum time between dials to the same address. Prevents duplicate dials when two seeds
+   * share an address.
+   */
   private static final Duration PAUSE_MIN = Duration.ofMillis(100);
 
-  /** How long resolvers may still serve the address of a process that is gone. */
+  /** How long DNS caches may keep returning a process's address after it is gone. */
   private static final Duration DNS_CACHED_MAX = Duration.ofSeconds(30);
 
   /**
@@ -78,11 +81,11 @@ final class SeedDialer {
      * connection because it has no backend.
      */
     SILENCE,
-    /** The host has refused the connection, so no member runs there. */
+    /** The connection was refused, so no member is running at the address. */
     VACANCY,
     /**
-     * The remote process lists only this node, so the address leads back to this node through a NAT
-     * or proxy.
+     * The remote member list contains only this node, meaning that we dialed ourselves through a
+     * NAT or proxy.
      */
     LOCAL,
     /**
@@ -90,18 +93,21 @@ final class SeedDialer {
      * key.
      */
     REJECTION,
-    /** The process was joined. */
+    /** The join succeeded. */
     PEER
   }
 
-  /** The state of the dials to one address. */
+  /** The dial state for a single address. */
   private static final class Target {
     final PeerAddress address;
 
     /** Dials in progress, including push/pulls. */
     int inProgress;
 
-    /** Whether a dial is in progress, and none has completed since the address was last idle. */
+    /**
+     * Whether we are still waiting for the first result from the current group of overlapping
+     * dials.
+     */
     boolean awaited;
 
     boolean dialed;
@@ -109,10 +115,13 @@ final class SeedDialer {
     int failures;
     Finding finding = Finding.SILENCE;
 
-    /** Whether the address responded although no member advertises it. */
+    /** Whether a join through this address succeeded even though no member advertises it. */
     boolean reached;
 
-    /** The name of the process that was found alone at the address, and when it was first found. */
+    /**
+     * The name of the process seen at this address with no peers, and when it was first seen that
+     * way.
+     */
     String foundAlone = "";
 
     long foundAloneNanos;
@@ -128,8 +137,8 @@ final class SeedDialer {
   private final Map<PeerAddress, Target> targets = new HashMap<>();
 
   /**
-   * Creates a dialer. {@code tried} receives each dialed address and its error, which is empty if
-   * the push/pull succeeded.
+   * Creates a dialer. {@code tried} is called after each dial with the address and the error, if
+   * any.
    */
   SeedDialer(
       SerfProtocol serf, SwimProtocol swim, BiConsumer<PeerAddress, Optional<String>> tried) {
@@ -153,8 +162,8 @@ final class SeedDialer {
   }
 
   /**
-   * Returns the member that an address leads to. A peer on this host that binds all addresses is
-   * reached on loopback, but advertises the same IP address as this node.
+   * Returns the member reachable at an address. A loopback address also matches a member that
+   * advertises this node's IP address with that port, as a wildcard-bound peer on this host would.
    */
   private @Nullable SwimMember memberAt(PeerAddress address) {
     SwimMember member = swim.memberAt(address);
@@ -165,7 +174,7 @@ final class SeedDialer {
   }
 
   /**
-   * Returns whether the address leads to a peer at the moment, possibly through a load balancer.
+   * Returns whether a peer is currently reachable at the address, possibly through a load balancer.
    */
   boolean isPeer(long nowNanos, PeerAddress address) {
     Target target = targets.get(address);
@@ -173,13 +182,13 @@ final class SeedDialer {
         || (target != null && target.reached && nowNanos - target.dialedNanos < REVISIT.toNanos());
   }
 
-  /** Returns whether an address has been dialed, but there is no result yet. */
+  /** Returns whether a dial to the address is still awaiting a result. */
   boolean isAwaited(PeerAddress address) {
     Target target = targets.get(address);
     return target != null && target.awaited;
   }
 
-  /** Returns whether the last completed dial of an address has failed. */
+  /** Returns whether the last completed dial to the address failed. */
   boolean hasFailed(PeerAddress address) {
     Target target = targets.get(address);
     return target != null && target.failures > 0;
@@ -196,12 +205,11 @@ final class SeedDialer {
   }
 
   /**
-   * Dials an address, unless it was dialed too recently or too many dials to it hang.
+   * Dials an address, unless it was dialed too recently or has too many dials in progress.
    *
-   * @param isIpAddress whether the seed is an IP address, not a host name
-   * @param urgent whether the seed leads to no peer at the moment
-   * @param first whether only the first dial is wanted, because its response may still be on its
-   *     way
+   * @param isIpAddress whether the seed is an IP address rather than a host name
+   * @param urgent true if no peer is currently reachable through the seed
+   * @param first true to skip this dial if another is in progress and may still get a response
    */
   void dial(
       long nowNanos, PeerAddress address, boolean isIpAddress, boolean urgent, boolean first) {
@@ -235,7 +243,7 @@ final class SeedDialer {
     serf.join(nowNanos, target.address, (now, failure) -> onPushPullDone(target, failure));
   }
 
-  // ---- the address of a member that has failed or left ----
+  // ---- addresses of former members ----
 
   private void verify(long nowNanos, Target target, FormerMember former, boolean isIpAddress) {
     boolean pinged =
@@ -259,7 +267,8 @@ final class SeedDialer {
                 fail(target, finding, former.name() + " no longer responds at this address");
               }
             });
-    if (!pinged) { // a ping for that name is already in progress, so leave it to the next dial
+    // A ping to this member is already in progress, so skip this dial and let the next one retry.
+    if (!pinged) {
       target.inProgress--;
     }
   }
@@ -268,7 +277,7 @@ final class SeedDialer {
     return nowNanos - former.departedAtNanos() >= DNS_CACHED_MAX.toNanos();
   }
 
-  /** Handles the member list of an inspected process. */
+  /** Decides whether to join the process at a former member's address, based on its member list. */
   private void onInspected(long nowNanos, Target target, List<PushPullNode> nodes) {
     List<String> alive =
         nodes.stream()

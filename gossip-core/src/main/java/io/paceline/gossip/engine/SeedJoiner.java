@@ -21,21 +21,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins the cluster through seeds, and resolves them for as long as the node runs. Each address of
- * a seed that belongs to no alive member is dialed by {@link SeedDialer}; the local address is
- * skipped. So a node may start before its seeds, before its network, or before its DNS records are
- * complete, and the halves of a partition find each other again.
+ * Joins the cluster through seeds and keeps re-resolving them for as long as the node runs. {@link
+ * SeedDialer} dials every seed address that does not belong to this node or another alive member.
+ * This lets a node start before its seeds, its network or its DNS records are ready, and lets the
+ * two sides of a partition find each other again.
  *
- * <p>While a seed leads to no peer it is resolved and dialed every {@link #RETRY}. The first few
- * retries come sooner, because nodes that start together, as after a power outage, miss their seeds
- * only by a moment. Once a seed leads to a peer, or lists the local address only, its name is
- * resolved every {@link #REFRESH}, and less often in a large cluster. All waits are jittered, so
- * that many nodes do not dial one seed at once.
+ * <p>Until a peer is reachable through a seed, the seed is resolved and dialed every {@link
+ * #RETRY}. The first few retries are faster, because nodes that start together (after a power
+ * outage, for example) only narrowly miss their seeds. Once a seed yields a peer or resolves only
+ * to the local address, it is re-resolved every {@link #REFRESH}, or less often in large clusters.
+ * All delays are jittered so that nodes do not all dial the same seed at once.
  *
- * <p>Each seed has one timer, so an idle member with a working seed rarely wakes.
+ * <p>Each seed has a single timer, so an idle member with a working seed rarely wakes up.
  *
- * <p>In a {@linkplain SeedKind#SHARED_LIST shared list}, an address that could not be joined is
- * assumed to belong to another cluster. It does not delay readiness, and is retried with the longer
+ * <p>In a {@linkplain SeedKind#SHARED_LIST shared list}, an address that cannot be joined is
+ * assumed to belong to another cluster. It does not delay readiness and is retried with a longer
  * backoff.
  */
 final class SeedJoiner {
@@ -50,7 +50,7 @@ final class SeedJoiner {
    */
   private static final Duration RETRY_ON_THIS_HOST = Duration.ofSeconds(1);
 
-  /** The timeout of a lookup. */
+  /** The timeout for resolving a seed. */
   private static final Duration LOOKUP_MAX = Duration.ofSeconds(60);
 
   private static final int ADDRESSES_MAX = 1024;
@@ -63,7 +63,7 @@ final class SeedJoiner {
     final Backoff backoff = Backoff.withoutJitter(FIRST_RETRY, RETRY);
 
     /**
-     * The refresh timer, which is set only while the seed is settled. For an unsettled seed, a
+     * The refresh timer. Set only while the seed is settled (see {@code isSettled}); otherwise a
      * retry is scheduled instead.
      */
     DeadlineQueue.@Nullable Timer refresh;
@@ -71,10 +71,10 @@ final class SeedJoiner {
     List<PeerAddress> addresses = List.of();
     boolean resolving;
 
-    /** Whether the attempt that {@link #join} began has no result yet. */
+    /** Whether the attempt started by {@link #join} is still in progress. */
     boolean trying;
 
-    /** The reason why the last attempt failed, or empty if it did not fail. */
+    /** The error from the last attempt, if it failed. */
     Optional<String> failure = Optional.empty();
 
     long askedNanos;
@@ -99,7 +99,7 @@ final class SeedJoiner {
     this.dialer = new SeedDialer(serf, swim, this::onTried);
   }
 
-  /** Tries the given seeds immediately, including those that are already known. */
+  /** Tries the given seeds immediately, even if they are already known. */
   void join(long nowNanos, Map<String, SeedKind> kinds) {
     kinds.forEach(
         (name, kind) -> {
@@ -118,12 +118,12 @@ final class SeedJoiner {
     return !seeds.isEmpty();
   }
 
-  /** Returns whether an attempt that {@link #join} began has no result yet. */
+  /** Returns whether any attempt started by {@link #join} is still in progress. */
   boolean isTrying() {
     return seeds.values().stream().anyMatch(seed -> seed.trying);
   }
 
-  /** Returns the error messages of the first few seeds that could not be joined. */
+  /** Returns the errors for the first few seeds that could not be joined. */
   List<String> failures() {
     return seeds.values().stream()
         .flatMap(seed -> seed.failure.stream())
@@ -131,7 +131,7 @@ final class SeedJoiner {
         .toList();
   }
 
-  /** Returns whether a seed has an address that leads to a peer. */
+  /** Returns whether a peer is reachable through any seed. */
   boolean leadToPeer(long nowNanos) {
     return seeds.values().stream()
         .flatMap(seed -> withoutLocal(seed.addresses).stream())
@@ -139,14 +139,14 @@ final class SeedJoiner {
   }
 
   /**
-   * Returns whether there are seeds, and each shows that this node is the only member of its
-   * cluster.
+   * Returns true if there is at least one seed and every seed lists this node as the cluster's only
+   * member.
    */
   boolean listOnlyLocal() {
     return !seeds.isEmpty() && seeds.values().stream().allMatch(this::listsOnlyLocal);
   }
 
-  /** Returns whether this node is a seed itself, under any address. */
+  /** Returns whether any seed points to this node, directly or through another address. */
   boolean includeLocal() {
     return seeds.values().stream().anyMatch(this::listsLocal);
   }
@@ -159,7 +159,7 @@ final class SeedJoiner {
         .count();
   }
 
-  /** Returns whether it is certain that no member runs at any other address of the seeds. */
+  /** Returns whether every seed address other than our own is known to have no member running. */
   boolean areOthersVacant() {
     return seeds.values().stream()
         .allMatch(
@@ -229,7 +229,10 @@ final class SeedJoiner {
     }
   }
 
-  /** Returns whether a seed leads to a peer, or lists only the local address. */
+  /**
+   * Returns whether a seed needs no more retries, because a peer is reachable through it or it
+   * lists only the local address.
+   */
   private boolean isSettled(long nowNanos, Seed seed) {
     return listsOnlyLocal(seed)
         || withoutLocal(seed.addresses).stream()
@@ -251,7 +254,7 @@ final class SeedJoiner {
         });
   }
 
-  /** Stretches the interval in a large cluster, where many members contact the same seeds. */
+  /** Scales the interval up for large clusters, where many members contact the same seeds. */
   private long forClusterSize(long intervalNanos) {
     return SwimMath.pushPullIntervalNanos(intervalNanos, serf.membersUp());
   }
@@ -262,7 +265,7 @@ final class SeedJoiner {
   }
 
   /**
-   * Handles the result of {@link Outbox#resolve}. While a name cannot be resolved, its former
+   * Handles the result of {@link Outbox#resolve}. If resolution fails, the seed's previous
    * addresses are not dialed, because they may have been reassigned.
    */
   void onResolved(long nowNanos, String name, List<PeerAddress> addresses) {
@@ -299,14 +302,19 @@ final class SeedJoiner {
         others.stream().filter(address -> dialer.isPeer(nowNanos, address)).findFirst();
     peer.ifPresent(
         address -> out.event(new EngineEvent.SeedTried(name, address, Optional.empty(), 0)));
-    boolean early = !seed.backoff.hasReachedLongest(); // the first dial may still get a response
+    // Avoid overlapping dials during the early retries, since the first dial may still get a
+    // response.
+    boolean early = !seed.backoff.hasReachedLongest();
     for (PeerAddress address : chosen(seed, others)) {
       boolean urgent = peer.isEmpty() && !isForeign(seed, address);
       dialer.dial(nowNanos, address, seed.kind == SeedKind.ADDRESS, urgent, early);
     }
   }
 
-  /** Picks a few addresses from a long list at random, so that dead ones cannot starve the rest. */
+  /**
+   * Returns the addresses to dial. If there are too many, picks a random sample so that dead
+   * addresses cannot starve the rest.
+   */
   private List<PeerAddress> chosen(Seed seed, List<PeerAddress> others) {
     List<PeerAddress> missing = new ArrayList<>(others);
     missing.removeIf(dialer::isAliveMember);
@@ -314,7 +322,8 @@ final class SeedJoiner {
       for (int i = 0; i < DIALS_MAX; i++) {
         Collections.swap(missing, i, i + random.nextInt(missing.size() - i));
       }
-      missing.sort(Comparator.comparing(address -> isForeign(seed, address))); // those come last
+      // Move addresses that seem to belong to other clusters to the end.
+      missing.sort(Comparator.comparing(address -> isForeign(seed, address)));
       return missing.subList(0, DIALS_MAX);
     }
     return missing;
@@ -326,7 +335,8 @@ final class SeedJoiner {
           if (seed.addresses.contains(address)) {
             int pending = (int) seed.addresses.stream().filter(dialer::isAwaited).count();
             seed.trying &= pending > 0;
-            // Keep a rejection in preference to other errors, because the operator must act on it.
+            // Don't let other errors overwrite a rejection, because a rejection needs operator
+            // action.
             if (dialer.finding(address) == Finding.REJECTION
                 || findings(seed).noneMatch(Finding.REJECTION::equals)) {
               seed.failure =

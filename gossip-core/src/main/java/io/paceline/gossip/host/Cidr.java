@@ -74,7 +74,7 @@ public record Cidr(InetAddress network, int prefix) {
         "\"" + text + "\" must be a block of addresses like 10.0.0.0/8 or fd00::/8");
   }
 
-  /** Returns whether an address is in this block. */
+  /** Returns whether this block contains the given address. */
   public boolean contains(InetAddress address) {
     return Arrays.equals(network.getAddress(), masked(address, prefix));
   }

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds an address of this host by interface, CIDR block or host name, so that one configuration
- * fits many hosts.
+ * Finds a local address by interface name, CIDR block or host name, so that many hosts can share
+ * the same configuration.
  */
 public final class LocalAddress {
   private static final Logger LOG = LoggerFactory.getLogger(LocalAddress.class);
@@ -47,8 +47,8 @@ public final class LocalAddress {
   }
 
   /**
-   * Like {@link #parse(String, int)}, but also accepts a bare port such as {@code 8601}, which
-   * keeps the default IP address.
+   * Like {@link #parse(String, int)}, but also accepts a bare port such as {@code 8601}, in which
+   * case the IP address is taken from {@code byDefault}.
    */
   public static InetSocketAddress parse(String text, InetSocketAddress byDefault)
       throws IOException {
@@ -160,8 +160,8 @@ public final class LocalAddress {
   }
 
   /**
-   * Returns the interface or CIDR block named in an argument of {@link #parse}, or empty if the
-   * argument names neither.
+   * Extracts the interface name or CIDR block from an address in the format accepted by {@link
+   * #parse}. Returns empty if the address contains neither.
    */
   public static Optional<String> network(String text) throws IOException {
     String host = isBarePort(text) ? "" : HostAndPort.parseLocal(text, 0).host();
@@ -176,7 +176,7 @@ public final class LocalAddress {
    * this method may block on a DNS lookup.
    */
   public static Optional<String> hostName() {
-    // The JDK method fails unless the name resolves.
+    // Prefer /proc, because InetAddress.getLocalHost() throws if the host name doesn't resolve.
     Path linux = Path.of("/proc/sys/kernel/hostname");
     try {
       return Optional.of(
@@ -189,7 +189,7 @@ public final class LocalAddress {
     }
   }
 
-  /** Returns all addresses of all interfaces that are up, in the order of the interfaces. */
+  /** Returns the addresses of all interfaces that are up, ordered by interface index. */
   public static List<InetAddress> all() throws SocketException {
     return NetworkInterface.networkInterfaces()
         .sorted(Comparator.comparingInt(NetworkInterface::getIndex))

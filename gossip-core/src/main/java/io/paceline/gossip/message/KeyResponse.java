@@ -15,7 +15,7 @@ public record KeyResponse(boolean result, String message, List<String> keys, Str
     keys = List.copyOf(keys);
   }
 
-  /** Returns the response as text. Only the number of keys is shown, because they are secrets. */
+  /** Returns a string representation that shows only the key count, because the keys are secret. */
   @Override
   public String toString() {
     return "KeyResponse[result=" + result + ", message=" + message + ", keys=" + keys.size() + "]";

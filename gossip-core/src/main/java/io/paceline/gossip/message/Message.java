@@ -9,17 +9,16 @@ public sealed interface Message {
   MessageType type();
 
   /**
-   * A direct probe (SWIM's ping). The ack goes to {@code source} if that is set, and otherwise to
-   * the sender of the datagram.
+   * A direct probe (SWIM's ping). The ack is sent to {@code source} if present, and otherwise to
+   * the datagram's sender.
    *
    * @param seqNo the sequence number, which is copied into the ack
-   * @param node the intended recipient's name; if it is empty, any member accepts the ping
+   * @param node the intended recipient's name; if empty, any member accepts the ping
    * @param sourceNode the sender's name, empty if unknown
-   * @param source where the ack should go
-   * @param target if present, only a process that advertises this address acks. This field is a
-   *     Paceline extension; other members ignore it and ack by name alone
-   * @param watch whether the stream of this ping should stay open after the ack; also a Paceline
-   *     extension
+   * @param source the address to send the ack to
+   * @param target if present, the receiver acks only if it advertises this address. This field is a
+   *     Paceline extension; other implementations ignore it and check only the name
+   * @param watch whether to keep the stream open after the ack; also a Paceline extension
    */
   record Ping(
       long seqNo,
@@ -50,9 +49,9 @@ public sealed interface Message {
     }
 
     /**
-     * Returns whether the sender advertises an IP address other than the datagram's source.
-     * Addresses of different families are not compared, because a dual-stack host uses the
-     * receiver's address family.
+     * Returns whether the sender's advertised IP address differs from the datagram's source
+     * address. Returns false if the address families differ, because a dual-stack host sends from
+     * whichever family the receiver uses.
      */
     public boolean advertisesOtherIp(PeerAddress from) {
       return source != null
@@ -112,8 +111,8 @@ public sealed interface Message {
   }
 
   /**
-   * The response of a peer that was asked for an indirect ping and got no ack in time. It shows
-   * that the peer is healthy, although the target may not be (Lifeguard).
+   * Reports that an indirect ping timed out. It tells the requester that the relaying peer is
+   * healthy, even though the target may not be (Lifeguard).
    *
    * @param seqNo the requester's sequence number
    */
@@ -125,16 +124,16 @@ public sealed interface Message {
   }
 
   /**
-   * A suspicion: {@code from} got no ack from {@code node}.
+   * Reports that {@code from} suspects {@code node} after receiving no ack from it.
    *
    * @param incarnation the suspected incarnation
-   * @param node the suspect
+   * @param node the suspected member
    * @param from the suspecting member
-   * @param crash whether this is a crash report, which means that the crash watch held by {@code
-   *     from} broke before its pings failed. This field is a Paceline extension
+   * @param crash whether this is a crash report, meaning that {@code from} lost its crash watch
+   *     connection to the member before its pings failed. This field is a Paceline extension
    */
   record Suspect(long incarnation, String node, String from, boolean crash) implements Message {
-    /** Creates an ordinary suspicion. */
+    /** Creates a suspect message that is not a crash report. */
     public Suspect(long incarnation, String node, String from) {
       this(incarnation, node, from, false);
     }
@@ -177,7 +176,7 @@ public sealed interface Message {
     }
 
     /**
-     * Returns whether the member left on purpose (SWIM's leave, memberlist's {@code From == Node}).
+     * Returns whether the member left gracefully (SWIM's leave, memberlist's {@code From == Node}).
      */
     public boolean left() {
       return node.equals(from);
@@ -185,10 +184,10 @@ public sealed interface Message {
   }
 
   /**
-   * One side of an anti-entropy exchange over a stream: the sender's whole state.
+   * The sender's full state, which each side sends over a stream during an anti-entropy exchange.
    *
    * @param join whether the initiator is joining, rather than running periodic anti-entropy
-   * @param nodes all members that the sender knows, itself included
+   * @param nodes all members known to the sender, including itself
    * @param userState the Serf layer's state, empty if there is none
    */
   record PushPull(boolean join, List<PushPullNode> nodes, Bytes userState) implements Message {
@@ -211,7 +210,7 @@ public sealed interface Message {
   }
 
   /**
-   * The response to a stream whose frame could not be read.
+   * An error reply, sent when a frame on a stream cannot be read.
    *
    * @param error a human-readable description
    */

@@ -1,6 +1,6 @@
 package io.paceline.gossip.message;
 
-/** The memberlist messages, with their type byte on the wire. */
+/** The memberlist message types and their wire codes. */
 public enum MessageType {
   PING(0),
   INDIRECT_PING(1),

@@ -22,7 +22,7 @@ public final class PeerAddress implements Comparable<PeerAddress> {
   private final InetAddress ip;
   private final int port;
 
-  /** Cached, because every packet causes a lookup by address. */
+  /** The hash code, cached because an address is looked up for every packet. */
   private final int hash;
 
   /** Computed lazily; racing threads compute the same value. */
@@ -55,8 +55,8 @@ public final class PeerAddress implements Comparable<PeerAddress> {
   }
 
   /**
-   * Removes the zone from a routable IPv6 address. The JDK adds the name of the interface to every
-   * address that it lists, but that name means nothing on another host (RFC 4007 section 6).
+   * Removes the zone from a routable IPv6 address. The JDK attaches the interface name when it
+   * enumerates addresses, but that name is meaningless on other hosts (RFC 4007 section 6).
    */
   public static InetAddress withoutZone(InetAddress ip) {
     if (!(ip instanceof Inet6Address) || ip.isLinkLocalAddress()) {
@@ -97,21 +97,21 @@ public final class PeerAddress implements Comparable<PeerAddress> {
     return address;
   }
 
-  /** Returns this address, with the given port if its own port is 0. */
+  /** Returns this address, substituting {@code defaultPort} if the port is 0. */
   public PeerAddress withDefaultPort(int defaultPort) {
     return port == 0 ? new PeerAddress(ip, defaultPort) : this;
   }
 
   /**
-   * Compares addresses in an arbitrary order that is the same on every JVM, and usually decided by
-   * the cached hash.
+   * Compares addresses in an order that is arbitrary but consistent across JVMs. Most comparisons
+   * need only the cached hash code.
    */
   @Override
   public int compareTo(PeerAddress other) {
     if (hash != other.hash) {
       return Integer.compare(hash, other.hash);
     }
-    // With equal hashes, equal IP addresses imply equal ports.
+    // No need to compare ports: if the hashes and IP addresses are equal, so are the ports.
     return equals(other) ? 0 : Arrays.compare(ip.getAddress(), other.ip.getAddress());
   }
 

@@ -3,7 +3,7 @@ package io.paceline.gossip.message;
 import io.paceline.catalog.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** One member as the sender of a {@link Message.PushPull} sees it. */
+/** A member's state, as reported by the sender of a {@link Message.PushPull}. */
 public record PushPullNode(
     String name,
     PeerAddress address,
@@ -12,8 +12,8 @@ public record PushPullNode(
     SwimState state,
     Versions versions) {
   /**
-   * Compares all fields. This method is hand-written because the generated one loads 70 hidden
-   * classes on first use. Every node compares its peers' member lists with its own.
+   * Compares all fields. Written by hand because the generated method loads 70 hidden classes on
+   * first use, a cost that every node would pay when comparing a peer's member list with its own.
    */
   @Override
   public boolean equals(@Nullable Object other) {

@@ -7,10 +7,7 @@ import java.util.List;
  * msgpack value.
  */
 public sealed interface QueryFilter {
-  /**
-   * Selects the members that have one of these names. It is encoded as type 0, followed by an
-   * array.
-   */
+  /** Selects members by name. Encoded as type 0, followed by an array. */
   record Nodes(List<String> names) implements QueryFilter {
     public Nodes {
       names = List.copyOf(names);

@@ -4,17 +4,14 @@ import io.paceline.catalog.Bytes;
 import java.util.List;
 import java.util.Map;
 
-/**
- * A message of the Serf layer, carried in a {@link Message.UserMessage} or in the state of a
- * push/pull.
- */
+/** A Serf message, carried in a {@link Message.UserMessage} or in the push/pull state. */
 public sealed interface SerfMessage {
   SerfMessageType type();
 
   /**
-   * Announces that a member has joined; it overrides older leave intents.
+   * Announces that a member has joined, overriding any older leave intent.
    *
-   * @param lTime the Lamport time of the member clock
+   * @param lTime the member clock's Lamport time
    * @param node the joining member
    */
   record JoinIntent(long lTime, String node) implements SerfMessage {
@@ -25,11 +22,11 @@ public sealed interface SerfMessage {
   }
 
   /**
-   * Announces that a member is about to leave, or that an operator forced a failed one to leave.
+   * Announces that a member is about to leave, or that an operator forced a failed member to leave.
    *
-   * @param lTime the Lamport time of the member clock
+   * @param lTime the member clock's Lamport time
    * @param node the leaving member
-   * @param prune whether peers should also remove the member from their lists
+   * @param prune whether peers should also remove the member from their member lists
    */
   record LeaveIntent(long lTime, String node, boolean prune) implements SerfMessage {
     @Override
@@ -39,11 +36,11 @@ public sealed interface SerfMessage {
   }
 
   /**
-   * A user event as it is gossiped.
+   * A gossip message that carries a user event.
    *
-   * @param lTime the Lamport time of the event clock
-   * @param name the event's name
-   * @param payload the application's payload
+   * @param lTime the event clock's Lamport time
+   * @param name the event name
+   * @param payload the application payload
    * @param coalesce whether receivers may keep only the latest of several events with this name
    */
   record UserEventMessage(long lTime, String name, Bytes payload, boolean coalesce)
@@ -55,19 +52,19 @@ public sealed interface SerfMessage {
   }
 
   /**
-   * A query as it is gossiped.
+   * A gossip message that carries a query.
    *
-   * @param lTime the Lamport time of the query clock
+   * @param lTime the query clock's Lamport time
    * @param id a random unsigned 32-bit ID
    * @param source the address to send responses to
    * @param sourceNode the originating member
    * @param filters the filters, each encoded as a type byte and a msgpack value; a member must
    *     match all of them
-   * @param flags {@link #FLAG_ACK} and {@link #FLAG_NO_BROADCAST}
+   * @param flags a bitmask of {@link #FLAG_ACK} and {@link #FLAG_NO_BROADCAST}
    * @param relayFactor how many copies of each response are relayed by other members
    * @param timeoutNanos how long the sender waits for responses
-   * @param name the query's name; names that start with {@code _serf_} are internal
-   * @param payload the application's payload
+   * @param name the query name; names that start with {@code _serf_} are internal
+   * @param payload the application payload
    */
   record QueryMessage(
       long lTime,
@@ -129,14 +126,14 @@ public sealed interface SerfMessage {
   }
 
   /**
-   * The Serf layer's part of a push/pull.
+   * The Serf state exchanged during a push/pull.
    *
-   * @param lTime the Lamport time of the member clock
+   * @param lTime the member clock's Lamport time
    * @param statusLTimes the Lamport time of each known member's last status change
-   * @param leftMembers the names of the members that have left
-   * @param eventLTime the Lamport time of the event clock
-   * @param events recent user events, oldest slot first; empty slots are left out
-   * @param queryLTime the Lamport time of the query clock
+   * @param leftMembers the names of members that have left
+   * @param eventLTime the event clock's Lamport time
+   * @param events recent user events, oldest slot first; empty slots are omitted
+   * @param queryLTime the query clock's Lamport time
    */
   record SerfState(
       long lTime,
@@ -146,10 +143,10 @@ public sealed interface SerfMessage {
       List<EventsAt> events,
       long queryLTime)
       implements SerfMessage {
-    /** The user events that share one Lamport time. */
+    /** A group of user events with the same Lamport time. */
     public record EventsAt(long lTime, List<Event> events) {}
 
-    /** A remembered user event. */
+    /** The name and payload of a recent user event. */
     public record Event(String name, Bytes payload) {}
 
     @Override

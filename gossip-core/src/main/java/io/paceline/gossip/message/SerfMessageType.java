@@ -1,8 +1,8 @@
 package io.paceline.gossip.message;
 
 /**
- * The messages of the Serf layer, with their type byte on the wire. The bytes 6 to 8 belong to
- * payloads inside queries and their responses.
+ * The Serf message types and their wire codes. Codes 6 to 8 are omitted because they identify
+ * payloads nested inside queries and query responses.
  */
 public enum SerfMessageType {
   LEAVE_INTENT(0),

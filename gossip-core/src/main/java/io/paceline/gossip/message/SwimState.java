@@ -1,6 +1,6 @@
 package io.paceline.gossip.message;
 
-/** The state of a member in SWIM. The numeric codes match those of memberlist. */
+/** A member's SWIM state. The numeric codes are the same as in memberlist. */
 public enum SwimState {
   /** The member is believed to be healthy. */
   ALIVE,

@@ -3,8 +3,8 @@ package io.paceline.gossip.message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The version vector that a member announces: the range and the current version of memberlist's
- * protocol, and the same for the layer above it (Serf).
+ * The protocol versions that a member announces: the minimum, maximum and current version of both
+ * memberlist and its delegate (Serf).
  */
 public record Versions(
     int protocolMin,
@@ -17,18 +17,18 @@ public record Versions(
   public static final Versions UNKNOWN = new Versions(0, 0, 0, 0, 0, 0);
 
   /**
-   * The versions that Paceline announces. They match those of a Serf agent: every memberlist
-   * version, and Serf protocol 5.
+   * The versions that Paceline announces. Like a Serf agent, it supports every memberlist version
+   * and uses Serf protocol 5.
    */
   public static final Versions SERF = new Versions(1, 5, 2, 2, 5, 5);
 
-  /** The lowest {@code protocolMax} of a member that acks pings over TCP. */
+  /** The minimum {@code protocolMax} that indicates support for TCP pings. */
   public static final int TCP_PING = 3;
 
-  /** The lowest {@code protocolMax} of a member that sends nacks. */
+  /** The minimum {@code protocolMax} that indicates support for nacks. */
   public static final int NACK = 4;
 
-  /** The lowest {@code protocolMax} of a member that understands checksummed packets. */
+  /** The minimum {@code protocolMax} that indicates support for packet checksums. */
   public static final int CRC = 5;
 
   /**

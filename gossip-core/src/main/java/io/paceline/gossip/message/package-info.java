@@ -1,7 +1,7 @@
 /**
- * One record per message of the memberlist and Serf protocols, independent of encoding and
- * transport. Sequence numbers, incarnations and query ids are unsigned 32-bit values held in a
- * {@code long}; Lamport times are unsigned 64-bit values.
+ * Records that represent memberlist and Serf messages, independent of encoding and transport.
+ * Sequence numbers, incarnations and query IDs are unsigned 32-bit values held in a {@code long};
+ * Lamport times are unsigned 64-bit values.
  */
 @NullMarked
 package io.paceline.gossip.message;

@@ -10,14 +10,14 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Declares a group of metrics that share a name. It holds no values, because components count in
- * their own fields, and call {@link #of} only when the metrics are read. Immutable.
+ * Declares a group of metrics that share a name. A family holds no values: components keep their
+ * own counters and call {@link #of} only when the metrics are read. Immutable.
  *
- * <p>A family is a constant next to the code that reads its values. {@code
+ * <p>Declare each family as a constant next to the code that reads its values. {@code
  * docs/reference/metrics.md} is generated from these constants.
  *
  * @param name the metric name, in Micrometer's dotted form
- * @param description plain text, which becomes Prometheus' HELP and Micrometer's description
+ * @param description plain text, used as the Prometheus HELP text and the Micrometer description
  * @param tags the possible values of each tag; an empty list allows any value
  */
 public record MetricFamily(
@@ -34,13 +34,14 @@ public record MetricFamily(
     return new MetricFamily(name, Kind.GAUGE, description, Map.of());
   }
 
-  /** Creates a gauge whose values are nanoseconds. */
+  /** Creates a gauge measured in nanoseconds. */
   public static MetricFamily duration(String name, String description) {
     return new MetricFamily(name, Kind.GAUGE_NANOS, description, Map.of());
   }
 
   /**
-   * Creates a histogram of durations: {@link #of} takes a bucket's count and its bound in seconds.
+   * Creates a duration histogram. To report a bucket, call {@link #of} with its count and its upper
+   * bound in seconds.
    */
   public static MetricFamily histogram(String name, String description) {
     return new MetricFamily(name, Kind.BUCKET, description, Map.of("le", List.of()));
@@ -56,7 +57,10 @@ public record MetricFamily(
     return new MetricFamily(name, kind, description, more);
   }
 
-  /** Returns this family with one more tag, whose values are the {@link #word}s of an enum. */
+  /**
+   * Returns a copy of this family with an additional tag. The allowed values are the given enum
+   * constants, converted with {@link #word}.
+   */
   public MetricFamily tag(String tag, Enum<?>[] values) {
     return tag(tag, Arrays.stream(values).map(MetricFamily::word).toArray(String[]::new));
   }
@@ -67,7 +71,7 @@ public record MetricFamily(
   }
 
   /**
-   * Returns one metric of this family.
+   * Creates a metric in this family with the given value and tags.
    *
    * @param tagValues one value for each tag, in declaration order
    * @throws IllegalArgumentException if the values do not match the declaration

@@ -1,4 +1,4 @@
-/** Declarations of metrics, for the node and for the agent. */
+/** Metric declarations used by the node and the agent. */
 @NullMarked
 package io.paceline.gossip.metrics;
 

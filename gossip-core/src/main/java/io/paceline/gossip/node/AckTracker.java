@@ -12,11 +12,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Connects the engine's acks with the node's callers and listeners. Thread-safe. */
+/**
+ * Tracks callers that are waiting for peer acks, and notifies the engine once changes have reached
+ * local listeners. Thread-safe.
+ */
 final class AckTracker {
   /**
-   * The outcome for a node that has not found its cluster or is partitioned, and so cannot name the
-   * missing members.
+   * The result reported when this node is partitioned or has not found its cluster, and therefore
+   * cannot tell which members failed to ack.
    */
   private static final Acknowledgements ISOLATED =
       Acknowledgements.of(0, List.of("members that are out of reach"));
@@ -32,8 +35,8 @@ final class AckTracker {
   }
 
   /**
-   * Waits for peer acks and for local listeners, because this node may also be a client of its own
-   * services.
+   * Returns a future that waits for peer acks and for delivery to local listeners. Local listeners
+   * are included because this node may be a client of its own services.
    */
   CompletableFuture<Acknowledgements> await() {
     long token = tokens.incrementAndGet();

@@ -18,14 +18,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks changes to this host's address, such as a new DHCP lease. A node that is bound to a
- * wildcard address advertises the new one; a node that is bound to the address of an interface also
- * listens on the new address. Addresses that were configured stay as they are.
+ * Monitors this host for address changes, such as a new DHCP lease. A node bound to a wildcard
+ * address advertises the new address; a node bound to an interface's address also starts listening
+ * on it. Explicitly configured addresses never change.
  *
- * <p>An address is kept for as long as the host has it. If a wildcard node's address was on the
- * default route, its next address must be on the default route too. While a network cable is
- * unplugged, the address of a container bridge may be the only one left, and no peer would reach
- * it.
+ * <p>An address is replaced only when the host loses it. If a wildcard-bound node was advertising
+ * an address on the default route, the replacement must be on the default route too. Otherwise,
+ * unplugging a network cable could make the node switch to a container bridge address that no peer
+ * can reach.
  */
 public final class AddressMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AddressMonitor.class);
@@ -40,15 +40,15 @@ public final class AddressMonitor implements AutoCloseable {
   private final OwnedThreads thread;
   private final LoggingScheduler executor;
 
-  private boolean onDefaultRoute; // confined to the monitor's thread once it runs
+  private boolean onDefaultRoute; // confined to the monitor thread after start()
   private boolean warned;
 
   /**
    * Creates a monitor.
    *
-   * @param advertise the configured address to advertise
-   * @param network the interface or CIDR block to follow
-   * @param allowed the addresses that the allow-list accepts
+   * @param advertise the configured advertise address
+   * @param network the interface or CIDR block to monitor
+   * @param allowed tests whether an address is on the allow-list
    */
   public AddressMonitor(
       String nodeName,

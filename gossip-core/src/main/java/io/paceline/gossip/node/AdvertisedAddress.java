@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Chooses the address to advertise: the configured one, otherwise the bound one. A node bound to a
- * wildcard advertises a private address of this host, as memberlist does. A public address is never
- * chosen automatically.
+ * Chooses the address to advertise. Uses the configured address if there is one, and the bind
+ * address otherwise. As in memberlist, a node bound to a wildcard address advertises one of the
+ * host's private addresses. A public address is never chosen automatically.
  */
 final class AdvertisedAddress {
   private static final Logger LOG = LoggerFactory.getLogger(AdvertisedAddress.class);
@@ -43,7 +43,10 @@ final class AdvertisedAddress {
           .map(Cidr::parse)
           .toList();
 
-  /** A DNS root server, used only for a route lookup; nothing is sent to it. */
+  /**
+   * The addresses of a DNS root server, used only to look up the default route. No packets are sent
+   * to them.
+   */
   private static final List<String> FAR_AWAY = List.of("198.41.0.4", "2001:503:ba3e::2:30");
 
   private static final int DISCARD_PORT = 9;
@@ -51,11 +54,11 @@ final class AdvertisedAddress {
   private AdvertisedAddress() {}
 
   /**
-   * Chooses the address.
+   * Chooses the address to advertise.
    *
-   * @param bound the bound address; its port replaces a configured port 0
-   * @param allowed the addresses that the allow-list accepts
-   * @throws IOException if an address must be detected and this host has no usable one
+   * @param bound the bound address; its port is used if the configured port is 0
+   * @param allowed tests whether an address is on the allow-list
+   * @throws IOException if auto-detection is needed and this host has no usable address
    */
   static PeerAddress choose(
       Optional<InetSocketAddress> configured,
@@ -104,7 +107,10 @@ final class AdvertisedAddress {
     return address instanceof Inet4Address || !(wildcard.getAddress() instanceof Inet4Address);
   }
 
-  /** Returns a private address. Prefers the default route, then IPv4, then the first interface. */
+  /**
+   * Returns the best usable private address. Addresses on the default route rank first, then IPv4
+   * addresses; ties are broken by interface order.
+   */
   static Optional<InetAddress> best(
       List<InetAddress> defaultRoute, List<InetAddress> all, Predicate<InetAddress> usable) {
     return all.stream()
@@ -114,7 +120,7 @@ final class AdvertisedAddress {
                 .thenComparing(address -> !(address instanceof Inet4Address)));
   }
 
-  /** Returns whether this is a source address of the default route. */
+  /** Returns whether the default route uses the given address as its source address. */
   static boolean isOnDefaultRoute(InetAddress address) {
     return defaultRoute().contains(address);
   }

@@ -7,23 +7,24 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * Settings that make a node a client in Consul's LAN pool. The Consul servers then list it as a
+ * Settings for joining Consul's LAN pool as a client. The Consul servers then list the node as a
  * member, register it in their catalog under its name, and update its {@code serfHealth} check from
- * gossip. Services are not included: register them in Consul's catalog separately, on that node.
+ * gossip. Its services must be registered in the Consul catalog separately, under the same node.
  *
- * <p>The servers read a member's tags. Two of Consul's tags can be overridden: {@code id}, the
- * node's UUID, and {@code build}, the version that {@code consul members} shows. The others are
- * fixed. A conflicting value is rejected here, because the servers would reject the member.
+ * <p>The servers expect certain tags on each member. Two of these can be overridden: {@code id}
+ * (the node's UUID) and {@code build} (the version shown by {@code consul members}). The rest are
+ * fixed, and this class rejects conflicting values because the servers would refuse the member.
  *
- * @param datacenter the servers' datacenter; they reject members of any other
+ * @param datacenter the servers' datacenter; they reject members from other datacenters
  */
 public record ConsulLanPool(String datacenter) {
   /** The default port of Consul's LAN pool. */
   public static final int DEFAULT_PORT = 8301;
 
   /**
-   * The tested Consul release. Servers copy it into the node's meta, and do not register a member
-   * unless its build is a valid version.
+   * The default {@code build} tag, set to the Consul release that Paceline is tested against. The
+   * servers copy the tag into the node metadata and register the member only if it is a valid
+   * version.
    */
   private static final String BUILD = "1.14.11:paceline";
 
@@ -63,7 +64,8 @@ public record ConsulLanPool(String datacenter) {
 
   private Map<String, String> fixed() {
     Map<String, String> fixed = new LinkedHashMap<>();
-    fixed.put("role", "node"); // "consul" would make it a server, and a voter
+    // The "consul" role would make this node a voting server.
+    fixed.put("role", "node");
     fixed.put("dc", datacenter);
     fixed.put("segment", "");
     fixed.put("vsn", "2");

@@ -12,28 +12,28 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A node's links to other datacenters, implemented by the {@code wan} module. The node binds,
- * starts and closes them together with its own sockets. The default methods describe a node without
- * links.
+ * starts and closes them together with its own sockets. The default implementations behave as if
+ * there were no links.
  */
 public interface DatacenterLinks {
-  /** The links of a node that sees only its own datacenter. */
+  /** A no-op implementation for nodes that are not linked to other datacenters. */
   DatacenterLinks NONE = new DatacenterLinks() {};
 
-  /** The parts of a node that its links share: keys and threads, state, and the data directory. */
+  /**
+   * The components that a node shares with its links, giving them access to its keys, threads,
+   * state and data directory.
+   */
   record NodeParts(NettyDriver driver, NodeEvents events, NodeStore store) {}
 
-  /** Returns the imported services. It may be called before {@link #bind}. */
+  /** Returns the services imported from other datacenters. May be called before {@link #bind}. */
   default RemoteCatalogs catalogs() {
     return RemoteCatalogs.NONE;
   }
 
-  /**
-   * Binds the links' port. It is called once, after the gossip ports are bound and before gossip
-   * starts.
-   */
+  /** Binds the WAN port. Called once, after the gossip ports are bound and before gossip starts. */
   default void bind(String datacenter, NodeParts node) throws IOException {}
 
-  /** Returns the tags that the member announces for its links, once the links are bound. */
+  /** Returns the member tags that advertise these links. Available once the links are bound. */
   default Map<String, String> tags() {
     return Map.of();
   }
@@ -41,7 +41,7 @@ public interface DatacenterLinks {
   /** Starts the links when the node starts to gossip. */
   default void start() {}
 
-  /** Rebinds the WAN port if it is bound to the address that this host has lost. */
+  /** Rebinds the WAN port to {@code next} if it is currently bound to {@code lost}. */
   default void onAddressReplaced(InetAddress lost, InetAddress next) throws IOException {}
 
   /** Returns the links' metrics, which the node appends to its own. */

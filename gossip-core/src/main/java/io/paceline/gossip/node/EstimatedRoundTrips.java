@@ -12,9 +12,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates round trips between members from network coordinates. The coordinates are read from the
- * engine on demand, at most once a second. The read is asynchronous and only later calls use its
- * result, so no caller blocks. Thread-safe.
+ * Estimates round-trip times between members from network coordinates. The coordinates are fetched
+ * from the engine on demand, at most once a second. Callers never block, because the fetch is
+ * asynchronous and only affects later calls. Thread-safe.
  */
 final class EstimatedRoundTrips {
   /**
@@ -38,9 +38,10 @@ final class EstimatedRoundTrips {
     this.nanoTime = nanoTime;
   }
 
-  /** Returns the estimated round trips from the given member to other nodes. */
+  /** Returns the estimated round-trip times from the given member to other nodes. */
   RoundTrips from(String member) {
-    refresh(); // the caller will need the coordinates soon
+    // Prefetch the coordinates, because the caller will need them soon.
+    refresh();
     return node -> seconds(member, node);
   }
 
@@ -65,8 +66,8 @@ final class EstimatedRoundTrips {
   }
 
   /**
-   * Stores the coordinates. The read fails on a closed node, and the last coordinates then stay in
-   * use.
+   * Caches the coordinates. If the read failed, as it does once the node is closed, the previous
+   * coordinates are kept.
    */
   private void onCoordinates(
       @Nullable Map<String, Coordinate> byNode, @Nullable Throwable failure) {

@@ -41,7 +41,7 @@ public record GossipSecurity(List<Bytes> keys, Encryption encryption, boolean al
   }
 
   /**
-   * Throws if gossip would be open to other hosts that have no key, unless unencrypted gossip is
+   * Throws if remote hosts could read gossip or join without a key, unless unencrypted gossip is
    * explicitly allowed.
    */
   public void requireEncryption(InetSocketAddress bind) {

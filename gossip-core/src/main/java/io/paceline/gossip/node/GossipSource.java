@@ -20,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The catalog that gossip replicates. It has every service of the datacenter, so it loads nothing
- * on demand. An answer is pending only while the member joins or catches up.
+ * A catalog source backed by gossip. Every service in the datacenter is replicated locally, so
+ * nothing is loaded on demand. Lookups are pending only while the member is joining or catching up.
  */
 final class GossipSource implements CatalogSource {
   private final MemorySource published;
@@ -49,8 +49,8 @@ final class GossipSource implements CatalogSource {
   }
 
   /**
-   * Returns whether the catalog is still loading and has no usable instance of the service. A
-   * critical instance does not count, because it is often the member's own instance, which is still
+   * Returns whether the catalog is still loading and has no usable instance of the service.
+   * Critical instances are ignored, because they are often just local instances that are still
    * starting.
    */
   @Override
@@ -77,8 +77,8 @@ final class GossipSource implements CatalogSource {
   }
 
   /**
-   * Returns a completed future, because a change of the registry completes only after the engine
-   * has published it.
+   * Returns a completed future. There is nothing to wait for, because registry updates complete
+   * only after the engine has published them.
    */
   @Override
   public CompletableFuture<Void> caughtUp() {
@@ -111,5 +111,6 @@ final class GossipSource implements CatalogSource {
   }
 
   @Override
-  public void close() {} // the node stops the engine
+  // Nothing to do, because the node stops the engine itself.
+  public void close() {}
 }

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Tracks pending joins. A seed is reached when one of its addresses responds, and has failed when
- * no address is left to try. Confined to the engine's thread.
+ * Tracks pending joins. A seed counts as reached once any of its addresses responds, and as failed
+ * once all of them have failed. Confined to the engine's thread.
  */
 public final class JoinTracker {
   private final List<Join> joins = new ArrayList<>();
@@ -35,7 +35,10 @@ public final class JoinTracker {
       }
     }
 
-    /** Completes the join off the engine's thread, because the future may run user callbacks. */
+    /**
+     * Completes the join if no seeds are pending. The future is completed outside the engine thread
+     * because it may run user callbacks.
+     */
     boolean finishIfSettled() {
       if (!open.isEmpty()) {
         return false;
@@ -53,7 +56,7 @@ public final class JoinTracker {
     }
   }
 
-  /** Waits for seeds that the engine is about to try. */
+  /** Starts tracking a join. {@code result} completes once the engine has tried the given seeds. */
   public void add(CompletableFuture<Integer> result, List<String> seeds) {
     joins.add(new Join(result, seeds));
     joins.removeIf(Join::finishIfSettled);

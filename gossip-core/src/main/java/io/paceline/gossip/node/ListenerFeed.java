@@ -18,12 +18,12 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * The pending events of one listener. The engine's thread adds events without blocking; the
+ * Queues events for a single listener. The engine thread adds events without blocking; the
  * listener's executor delivers them serially.
  *
- * <p>The queue is bounded by the number of members, even if the listener blocks. Beyond {@link
- * #EVENTS_MAX}, each member's events are coalesced into the latest, and only the newest user events
- * are kept.
+ * <p>The queue is bounded by the number of members, even if the listener blocks. When it grows
+ * beyond {@link #EVENTS_MAX}, only the latest event for each member and the newest user events are
+ * kept.
  */
 final class ListenerFeed implements Subscription {
 
@@ -108,7 +108,9 @@ final class ListenerFeed implements Subscription {
     return coalesced;
   }
 
-  /** Combines two events of one member. A join followed by updates is still delivered as a join. */
+  /**
+   * Merges two events for the same member. A join followed by updates is still delivered as a join.
+   */
   private static MembershipEvent coalesced(MembershipEvent earlier, MembershipEvent later) {
     boolean down = later instanceof Failed || later instanceof Left || later instanceof Reaped;
     return earlier instanceof Joined && !down ? Joined.of(later.member()) : later;

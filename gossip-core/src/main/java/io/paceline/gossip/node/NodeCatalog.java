@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** The catalog as one node shows it, and the registry of the services that this node owns. */
+/** Holds a node's view of the catalog and the registry for its own services. */
 public final class NodeCatalog implements AutoCloseable {
   private final NettyDriver driver;
   private final CatalogFront front;
@@ -68,21 +68,23 @@ public final class NodeCatalog implements AutoCloseable {
   }
 
   /**
-   * Returns how often a check could not watch its connection because the limit on watches was
-   * reached.
+   * Returns the number of times a health check could not keep its connection open because the watch
+   * limit was reached.
    */
   long checkWatchesRefused() {
     return prober.watchesRefused();
   }
 
-  /** Restores the stored services; readers see them when the future completes. */
+  /**
+   * Restores the persisted services. The returned future completes once they are visible to
+   * readers.
+   */
   public CompletableFuture<Void> restore(Map<String, StoredService> kept) {
     return kept.isEmpty() ? CompletableFuture.completedFuture(null) : registry.restore(kept);
   }
 
   /**
-   * Connects the registry to the engine, which publishes its services, and to the data directory,
-   * which persists them.
+   * Publishes the registry's services through the engine and persists them in the data directory.
    */
   private final class Owner implements RegistryOwner {
     @Override
@@ -120,7 +122,7 @@ public final class NodeCatalog implements AutoCloseable {
   }
 
   /**
-   * A reservation in the engine, which holds the encoded records until they are published or
+   * A handle to a reservation. The engine holds the encoded records until they are published or
    * released.
    */
   private final class EngineReservation implements RegistryOwner.Reservation {
@@ -135,7 +137,7 @@ public final class NodeCatalog implements AutoCloseable {
     }
   }
 
-  /** Closes the registry. Its threads have ended when this method returns. */
+  /** Closes the registry and waits for its threads to terminate. */
   @Override
   public void close() {
     registry.close();

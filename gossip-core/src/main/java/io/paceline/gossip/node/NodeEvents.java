@@ -50,8 +50,8 @@ public final class NodeEvents implements EngineOwner {
   private final List<ListenerFeed> feeds = new ArrayList<>();
 
   /**
-   * User events buffered for listeners that are not registered yet. The engine's thread reads its
-   * socket before it runs a queued registration, so events can arrive first.
+   * User events buffered for listeners whose registration is still queued. Events can arrive first
+   * because the engine thread reads its socket before running queued tasks.
    */
   private final Map<ListenerFeed, List<UserEvent>> earlyEvents = new ConcurrentHashMap<>();
 
@@ -67,8 +67,8 @@ public final class NodeEvents implements EngineOwner {
   private volatile @Nullable InetSocketAddress nameConflictWinner;
 
   /**
-   * Creates the dispatcher. {@code onNameLost} runs on the engine's thread, and receives the
-   * address of the process that keeps the node's name.
+   * Creates the dispatcher. If this node loses a name conflict, {@code onNameLost} is called on the
+   * engine thread with the winner's address.
    */
   public NodeEvents(NodeStore store, Consumer<PeerAddress> onNameLost) {
     this.store = store;
@@ -76,13 +76,14 @@ public final class NodeEvents implements EngineOwner {
   }
 
   /**
-   * Also passes states and membership events to the WAN links. Call it before the engine starts.
+   * Registers the WAN links to receive state updates and membership events. Must be called before
+   * the engine starts.
    */
   public void feed(EngineOwner fed) {
     links = fed;
   }
 
-  /** Starts to track acks. Call it once, before the engine starts. */
+  /** Starts tracking acks. Must be called once, before the engine starts. */
   AckTracker trackAcks(NettyDriver driver) {
     AckTracker tracker = new AckTracker(driver, catalog);
     acks = tracker;
@@ -208,10 +209,7 @@ public final class NodeEvents implements EngineOwner {
     return left;
   }
 
-  /**
-   * Waits until the leave has been broadcast or the node is closed. Returns false after the
-   * timeout.
-   */
+  /** Waits until the leave has been broadcast or the node is closed. Returns false on timeout. */
   public boolean awaitLeftOrClosed(Duration timeout) throws InterruptedException {
     return leftOrClosed.await(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
   }
@@ -236,8 +234,8 @@ public final class NodeEvents implements EngineOwner {
   }
 
   /**
-   * Adds a listener's feed, after replaying the alive and leaving members to it. No later event is
-   * missed or delivered twice.
+   * Replays a join event for each alive or leaving member, then subscribes the feed. No subsequent
+   * event is missed or delivered twice.
    */
   private void add(ListenerFeed feed) {
     for (Member member : state().members()) {
@@ -255,18 +253,19 @@ public final class NodeEvents implements EngineOwner {
     nameConflictWinner().ifPresent(feed::offerNameLost);
   }
 
-  /** Returns the address of the winner if this node has lost a name conflict. Thread-safe. */
+  /** Returns the winner's address if this node has lost a name conflict. Thread-safe. */
   public Optional<InetSocketAddress> nameConflictWinner() {
     return Optional.ofNullable(nameConflictWinner);
   }
 
   public void close() {
     Optional.ofNullable(acks).ifPresent(AckTracker::close);
-    synchronized (this) { // several threads may close the node
+    synchronized (this) { // close() may be called concurrently
       joins.close();
       queries.close();
     }
-    if (leftOrClosed.getCount() > 0) { // a finished leave completes its future asynchronously
+    // Don't fail the future if the leave has finished: it is being completed asynchronously.
+    if (leftOrClosed.getCount() > 0) {
       leftOrClosed.countDown();
       left.completeExceptionally(new IllegalStateException("the node is closed"));
     }

@@ -59,7 +59,10 @@ public final class NodeProblems {
     return List.copyOf(problems);
   }
 
-  /** Returns one message for each setting in which a recent sender differs from this node. */
+  /**
+   * Returns a warning for each kind of configuration mismatch that recently caused this node to
+   * reject gossip.
+   */
   public static List<String> warnings(NettyDriver driver) {
     List<String> warnings = new ArrayList<>();
     for (Map.Entry<Reason, String> mismatch : MISMATCHES) {

@@ -32,11 +32,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The incoming and outgoing queries of one node. Thread-safe. */
+/**
+ * Sends a node's outgoing queries and dispatches incoming queries to their handlers. Thread-safe.
+ */
 public final class NodeQueries {
   private static final Logger LOG = LoggerFactory.getLogger(NodeQueries.class);
 
-  /** The limit of pending calls per handler; further queries are dropped. */
+  /** The maximum number of pending calls per handler. Further queries are dropped. */
   static final int HANDLED_AT_ONCE_MAX = 256;
 
   private final NettyDriver driver;
@@ -107,7 +109,7 @@ public final class NodeQueries {
     return () -> events.queries().removeHandler(name, dispatcher);
   }
 
-  /** Passes the queries with one name from the engine's thread to their handler. */
+  /** Hands off queries from the engine thread to the handler registered for their name. */
   private final class Dispatcher implements Consumer<ReceivedQuery> {
     private final String name;
     private final Consumer<? super Query> handler;
@@ -187,9 +189,9 @@ public final class NodeQueries {
   }
 
   /**
-   * Delivers the progress of one query, or the calls of one handler, in order. The queue is
-   * bounded: each member acks and responds once, and pending handler calls have a limit.
-   * Thread-safe.
+   * Delivers a query's progress events, or a handler's calls, in order. The queue needs no limit of
+   * its own, because each member acks and responds only once and pending handler calls are already
+   * capped. Thread-safe.
    */
   private static final class QueryFeed<T> {
     private final Consumer<? super T> listener;

@@ -67,7 +67,9 @@ final class QueryTracker {
     }
   }
 
-  /** Adds a handler, and returns false if the name already has one. Thread-safe. */
+  /**
+   * Registers a handler for a query name. Returns false if one is already registered. Thread-safe.
+   */
   boolean addHandler(String name, Consumer<ReceivedQuery> handler) {
     return handlers.putIfAbsent(name, handler) == null;
   }

@@ -16,19 +16,22 @@ import org.slf4j.LoggerFactory;
 /** Logs the state of each seed when it changes. Confined to the engine's thread. */
 public final class SeedLog {
   /**
-   * How long a seed may fail before a warning is logged. A failure is normal for a while: members
-   * start together, and DNS caches keep a seed's former addresses, or its absence, for 30 s in
-   * Kubernetes and 10 s more in the JVM.
+   * How long a seed may keep failing before a warning is logged. Brief failures are normal, because
+   * members start at the same time and stale or negative DNS answers are cached for 30 s in
+   * Kubernetes, plus another 10 s in the JVM.
    */
   private static final Duration WARN_AFTER = Duration.ofSeconds(45);
 
-  /** The maximum number of distinct errors that are logged for a seed until it is reached again. */
+  /**
+   * The maximum number of distinct errors to log per seed. The count resets when the seed is
+   * reached.
+   */
   private static final int ERRORS_MAX = 8;
 
   private enum Outcome {
     /** The seed has not been tried yet, or all attempts have failed. */
     NONE,
-    /** One of the seed's addresses belongs to a peer. */
+    /** A peer responded at one of the seed's addresses. */
     REACHED,
     /** The seed lists only the local address. */
     LOCAL,
@@ -58,7 +61,7 @@ public final class SeedLog {
     this.clockNanos = clockNanos;
   }
 
-  /** Adds seeds that the engine is joining through. */
+  /** Starts tracking the seeds that the engine is using to join. */
   public void add(Map<String, SeedKind> kinds) {
     kinds.forEach(
         (name, kind) ->
@@ -66,7 +69,7 @@ public final class SeedLog {
                 kind == SeedKind.SHARED_LIST);
   }
 
-  /** Returns the last error of each seed that is failing. */
+  /** Returns the most recent error for each failing seed. */
   List<String> failures() {
     return seeds.values().stream()
         .filter(seed -> !seed.errors.isEmpty())

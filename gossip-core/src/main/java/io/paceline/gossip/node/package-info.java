@@ -1,5 +1,5 @@
 /**
- * The parts of a running node between the engine's thread and the application: listeners, joins,
+ * Node internals that connect the engine thread to the application. They manage listeners, joins,
  * queries, the catalog and the advertised address.
  */
 @NullMarked

@@ -6,13 +6,14 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Compiles regular expressions from remote parties. RE2 matches in linear time, but repetitions can
- * fill the heap or the stack, so their cost is estimated first.
+ * Compiles regular expressions received over the network. RE2 matches in linear time, but
+ * repetitions can still exhaust the heap or the stack, so each expression's cost is checked before
+ * it is compiled.
  */
 public final class BoundedPattern {
   /**
-   * The highest accepted cost. RE2/J recurses for each step that consumes no text. A stack of 1 MiB
-   * overflowed at a cost of 4,000.
+   * The maximum allowed cost. RE2/J recurses on every step that consumes no input, and overflowed a
+   * 1 MiB stack at a cost of 4,000.
    */
   static final int COST_MAX = 1_500;
 

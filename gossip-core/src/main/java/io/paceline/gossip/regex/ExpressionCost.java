@@ -4,12 +4,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Estimates how long a regular expression becomes when its counted repetitions are written out:
- * {@code (a{100}){100}} has ten thousand characters.
+ * Estimates the length of a regular expression after its counted repetitions are expanded. For
+ * example, {@code (a{100}){100}} expands to 10,000 characters.
  *
- * <p>The estimate does not look for the start of a group, because a parenthesis can also be quoted
- * or in a character class, and every disagreement with RE2's parser would let a large expression
- * through. A count after a group is assumed to repeat everything before it.
+ * <p>A count that follows a group is conservatively assumed to repeat everything before it. Finding
+ * the start of the group would be risky: parentheses can be quoted or appear in character classes,
+ * and any mismatch with RE2's parser would let a large expression through.
  */
 final class ExpressionCost {
   /** Matches a repetition count. Four digits are enough, because RE2 rejects counts above 1,000. */
@@ -34,8 +34,8 @@ final class ExpressionCost {
   }
 
   /**
-   * Returns whether the count at this index may apply to a group. An empty quotation, {@code \Q\E},
-   * can appear between a group and its count.
+   * Returns whether the repetition count at the given index may apply to a group. Allows for an
+   * empty quoted sequence ({@code \Q\E}) between the group and its count.
    */
   private static boolean mayFollowGroup(String expression, int at) {
     return expression.startsWith(")", at - 1) || expression.startsWith("\\E", at - 2);

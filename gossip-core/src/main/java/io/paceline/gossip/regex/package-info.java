@@ -1,4 +1,4 @@
-/** Regular expressions from remote parties, with a limit on their cost. */
+/** Compiles regular expressions received over the network, subject to a cost limit. */
 @NullMarked
 package io.paceline.gossip.regex;
 

@@ -15,13 +15,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Waits until the peers have acknowledged the local log (rule S3). {@link AckResponder} is the
- * other side.
+ * Waits for peers to acknowledge the local log (rule S3). {@link AckResponder} implements the
+ * peer's side.
  *
- * <p>Acks are requested in passes. A pass goes to each capable peer that has not acknowledged the
- * newest awaited version, so concurrent waits share their datagrams. Each tick compares the acks
- * with the current member list. The collector therefore also waits for a member that joins, and
- * stops waiting for one that becomes suspect, dies or leaves.
+ * <p>Acks are requested in passes. Each pass sends a request to every catalog-capable peer that has
+ * not acknowledged the newest awaited version, so concurrent waits share the same datagrams. Acks
+ * are checked against the current member list on every tick. The collector therefore also waits for
+ * newly joined members, and stops waiting for members that become suspect, die or leave.
  */
 final class AckCollector {
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -45,8 +45,8 @@ final class AckCollector {
   private final CatalogTransmitter transmitter;
 
   /**
-   * The pending waits, in ascending order of both version and deadline. A tick is scheduled while
-   * there are any.
+   * The pending waits, in ascending order of both version and deadline. A tick is scheduled
+   * whenever this queue is non-empty.
    */
   private final Deque<Wait> waits = new ArrayDeque<>();
 
@@ -71,7 +71,8 @@ final class AckCollector {
   }
 
   /**
-   * Calls back once, when the peers have acknowledged the current log or the time limit is reached.
+   * Calls {@code done} exactly once, when the peers have acknowledged the current log or the wait
+   * times out.
    */
   void await(long nowNanos, Consumer<Acknowledgements> done) {
     if (local.isBlank()) {
@@ -147,9 +148,9 @@ final class AckCollector {
   }
 
   /**
-   * Returns whether a peer's ack is still awaited. A suspect is asked but not waited for, because
-   * one crash would otherwise delay every shutdown in the cluster. The same applies to a member
-   * that has announced its restart, because no peer suspects that member in the meantime.
+   * Returns whether to keep waiting for a peer's ack. Acks from suspect peers are requested but not
+   * required; otherwise a single crash would delay every shutdown in the cluster. Peers that have
+   * announced a restart are exempt too, since they are not marked suspect while they restart.
    */
   private boolean isMissing(CatalogPeer peer, Wait wait) {
     return peer.suspicion() == Suspicion.NONE

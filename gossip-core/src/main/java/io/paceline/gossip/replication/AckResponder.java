@@ -8,17 +8,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Acknowledges a peer's log when that peer requests an ack; see {@link AckCollector}. If the local
- * copy is behind, it is brought up to date first. The ack is sent only when the local readers see
- * the copy.
+ * Responds to ack requests from a peer's {@link AckCollector}. If the local replica of the peer's
+ * log is behind, it is brought up to date first. The ack is sent only after the changes are visible
+ * to local readers.
  *
- * <p>A member that cannot store the log within its limits acknowledges it too, as soon as it has
- * {@linkplain OwnerLog#withholdOutdated hidden the instances} that must no longer receive requests.
+ * <p>If the log exceeds this member's limits, the member still sends an ack once it has {@linkplain
+ * OwnerLog#withholdOutdated hidden the instances} that must no longer receive requests.
  */
 final class AckResponder {
   /**
-   * A state that the local copy has not reached yet, and how many ack requests the owner has sent
-   * since the last ack.
+   * The state that a replica must reach before it can be acked, and the number of ack requests
+   * received since the last ack.
    */
   private record Awaited(LogState state, long requests) {}
 
@@ -30,7 +30,7 @@ final class AckResponder {
   private final AntiEntropy antiEntropy;
   private final CatalogTransmitter transmitter;
 
-  /** The awaited state of each owner's log. */
+  /** The pending ack requests, keyed by log owner. */
   private final Map<String, Awaited> awaited = new HashMap<>();
 
   AckResponder(
@@ -63,20 +63,21 @@ final class AckResponder {
     }
     OwnerLog copy = replicas.log(owner.name());
     if (refused.contains(owner.name()) && (before == null || !before.state.equals(wanted))) {
-      antiEntropy.request(owner, owner.name()); // the other peers are probably full as well
+      // Fetch from the owner, because the other peers have probably hit their limits too.
+      antiEntropy.request(owner, owner.name());
     } else if (refused.contains(owner.name()) && copy != null && requests == 2) {
-      antiEntropy.requestChanges(owner, copy); // the whole log may be too large to be received
+      // Request only the changes, because the whole log may be too large to receive.
+      antiEntropy.requestChanges(owner, copy);
     } else if (antiEntropy.wants(nowNanos, wanted)) {
       fetch(owner, requests);
     }
   }
 
   /**
-   * Fetches the missing changes, depending on how often the owner has requested an ack. The first
-   * request fetches nothing, because it has usually just overtaken the broadcast. The second
-   * request fetches from a random peer, because nearly all peers have the change by then. Only
-   * later requests fetch from the owner, which would otherwise have to send the change to a third
-   * of a large cluster.
+   * Fetches the missing changes, escalating with each ack request. The first request triggers no
+   * fetch, because the broadcast is usually right behind it. The second triggers a fetch from a
+   * random peer, since nearly all peers have the change by then. The owner is the last resort;
+   * otherwise it would have to send the change to a third of a large cluster.
    */
   private void fetch(CatalogPeer owner, long requests) {
     if (requests > 1) {
@@ -84,7 +85,7 @@ final class AckResponder {
     }
   }
 
-  /** Sends the acks that are due after these blocks were merged or rejected. */
+  /** Sends any acks that were waiting for these blocks to be merged or rejected. */
   void onBlocks(List<LogBlock> blocks) {
     for (LogBlock block : blocks) {
       String owner = block.owner();
@@ -95,8 +96,8 @@ final class AckResponder {
   }
 
   /**
-   * Returns whether the block has all changes that the local copy lacks, up to the block's last
-   * version.
+   * Returns whether the block would bring the local replica up to the block's last version without
+   * leaving a gap.
    */
   private boolean continuesCopy(LogBlock block) {
     OwnerLog copy = replicas.log(block.owner());

@@ -89,7 +89,7 @@ final class AntiEntropy {
     return encodedDigest;
   }
 
-  /** Returns whether a message is a digest of all logs that equals the local one. */
+  /** Returns whether the message is a full digest that matches this node's digest. */
   boolean isOurDigest(Bytes message) {
     return CatalogCodec.isDigest(message) && CatalogCodec.isSameDigest(message, digestOfAll());
   }
@@ -98,22 +98,23 @@ final class AntiEntropy {
     return new Digest(localName, range, replicas.folds(range), asks);
   }
 
-  /** Asks a peer whose log is hidden here for the state of that log. */
+  /** Asks an owner for the current state of its log, which is hidden on this node. */
   void askOwner(CatalogPeer owner, OwnerLog hidden) {
-    // An owner that restarted without services publishes its log only in response to such a claim.
+    // Send our replica's state first. An owner that restarted without services publishes its log
+    // only after learning that a peer has a replica.
     remind(owner);
     HashRange range = new HashRange(hidden.hash(), hidden.hash());
     transmitter.send(owner, new Summary(localName, List.of(range), List.of()));
   }
 
-  /** Sends a peer the state of this node's copy of that peer's log. */
+  /** Tells a peer which version of its log this node holds. */
   void remind(CatalogPeer peer) {
     OwnerLog log = replicas.log(peer.name());
     List<LogState> remembered = log == null ? List.of() : List.of(LogState.of(log));
     transmitter.send(peer, new Summary(localName, List.of(), remembered));
   }
 
-  /** Tells owners which of their states were rejected, so that they can refute forged ones. */
+  /** Reports rejected log states to their owners, so that the owners can refute forgeries. */
   void reportRefusals() {
     for (LogState state : refused.nextToReport()) {
       OwnerLog log = replicas.log(state.owner());
@@ -133,7 +134,7 @@ final class AntiEntropy {
     }
   }
 
-  /** Asks for a whole log. */
+  /** Requests a full copy of an owner's log from a peer. */
   void requestWhole(CatalogPeer peer, String owner) {
     transmitter.send(peer, new Request(localName, List.of(LogState.none(owner))));
   }
@@ -149,8 +150,8 @@ final class AntiEntropy {
   }
 
   /**
-   * Asks for logs in which a peer is ahead. The peer sends the first log, and as many others as
-   * fit.
+   * Requests logs for which the peer has newer versions. The peer responds with the first log plus
+   * as many others as fit.
    */
   void request(long nowNanos, CatalogPeer peer, List<LogState> theirs) {
     refused.onRequested(nowNanos, theirs.get(0));
@@ -163,15 +164,15 @@ final class AntiEntropy {
     }
   }
 
-  /** See {@link PageFetches#isAnyRunning}. */
+  /** Returns whether any fetch is in progress. See {@link PageFetches#isAnyRunning}. */
   boolean isFetching() {
     return fetches.isAnyRunning();
   }
 
   /**
-   * Returns the state from which to request an owner's log. The whole log is requested if the
-   * replica is missing or behind its floor, regardless of the peer's floor. It is also requested if
-   * the log was rejected because of a limit, because the replica may be full of forged records.
+   * Returns the starting point for requesting an owner's log. If the replica is missing or behind
+   * its own floor, the whole log is requested, regardless of the peer's floor. The same applies if
+   * the log was rejected for exceeding a limit, since the replica may be full of forged records.
    */
   private LogState wanted(String owner) {
     OwnerLog log = replicas.log(owner);
@@ -181,11 +182,13 @@ final class AntiEntropy {
   }
 
   /**
-   * Responds to a digest that demands a response. One summary lists all logs that may differ, and
-   * is sent even if it is empty.
+   * Handles a digest that requires a response. Replies with a single summary of all logs that may
+   * differ, even if there are none.
    */
   void onAskingDigest(CatalogPeer sender, Digest digest, Completeness completeness) {
-    remind(sender); // first, because the sender publishes on the first response
+    // Report our replica of the sender's log before sending the summary, because the sender starts
+    // publishing on the first response it receives.
+    remind(sender);
     HashRange range = digest.range();
     List<Long> ours = replicas.folds(range);
     List<HashRange> differing = new ArrayList<>();
@@ -226,11 +229,12 @@ final class AntiEntropy {
     }
   }
 
-  /** Adds a range, and merges it with the previous one if they are adjacent. */
+  /** Appends a range, merging it with the previous range if they are adjacent. */
   private static void addJoined(List<HashRange> ranges, HashRange part) {
     int last = ranges.size() - 1;
     if (last >= 0 && ranges.get(last).equals(part)) {
-      return; // a tiny range, which was not divided
+      // Skip the duplicate. A range that is too small to split is passed in repeatedly.
+      return;
     }
     if (last >= 0 && ranges.get(last).last() + 1 == part.first()) {
       ranges.set(last, new HashRange(ranges.get(last).first(), part.last()));
@@ -256,7 +260,8 @@ final class AntiEntropy {
   }
 
   /**
-   * Requests the logs in which the sender is ahead, and reports those in which this node is ahead.
+   * Requests logs that are newer on the sender, and tells the sender which logs are newer on this
+   * node.
    *
    * @param isComing tests whether an owner's log has already been requested
    * @return whether anything was requested, by this call or an earlier one
@@ -322,7 +327,9 @@ final class AntiEntropy {
     }
   }
 
-  /** Returns whether a peer's copy of a log has something that this node lacks and would accept. */
+  /**
+   * Returns whether a peer's replica contains changes that this node is missing and would accept.
+   */
   boolean wants(long nowNanos, LogState theirs) {
     OwnerLog log = replicas.log(theirs.owner());
     LogState ours = log == null ? LogState.none(theirs.owner()) : LogState.of(log);
@@ -341,7 +348,8 @@ final class AntiEntropy {
     if (transmitter.fitInDatagrams(page)) {
       responses.charge(nowNanos, transmitter.send(List.of(sender), page, false));
     } else {
-      responses.charge(nowNanos, page.stream().mapToLong(BlockPacker::bytes).sum()); // for the work
+      // Charge the rate limiter for building the page, even though it isn't sent.
+      responses.charge(nowNanos, page.stream().mapToLong(BlockPacker::bytes).sum());
       transmitter.send(sender, new Truncated(localName, request.logs()));
     }
   }
@@ -356,7 +364,7 @@ final class AntiEntropy {
     fetches.fetch(sender, states);
   }
 
-  /** Returns the response to a fetch, which is empty if there is nothing to send. */
+  /** Returns the encoded response to a fetch, or empty bytes if there is nothing to send. */
   Bytes onFetch(long nowNanos, Fetch fetch) {
     List<Bytes> bodies =
         BlockPacker.pack(page(nowNanos, fetch.logs()), false, CatalogLimits.STREAM_BYTES);
@@ -372,7 +380,9 @@ final class AntiEntropy {
    */
   private List<LogBlock> page(long nowNanos, List<LogState> requested) {
     if (!responses.hasCredit(nowNanos)) {
-      return List.of(); // prevents amplification by forged requests; the next digest retries
+      // Rate-limit responses so that forged requests can't amplify traffic. The next digest
+      // triggers a retry.
+      return List.of();
     }
     List<LogBlock> blocks = new ArrayList<>();
     // Send a single page, because streaming a whole catalog would exceed both sides' memory.
@@ -391,12 +401,15 @@ final class AntiEntropy {
     return blocks;
   }
 
-  /** Returns whether this replica can help a peer that has the given state. */
+  /** Returns whether this replica can supply changes that the peer is missing. */
   private boolean isUseful(OwnerLog log, LogState theirs) {
     return replicas.isShown(log) && !log.isBehindFloor() && LogState.of(log).isAheadOf(theirs);
   }
 
-  /** Splits log states across several summaries. A hash range may be split between two owners. */
+  /**
+   * Splits log states across several summaries. A hash range that doesn't fit is split at an owner
+   * boundary.
+   */
   private static final class SummaryPacker {
     private static final int RANGE_BYTES = 17;
 
@@ -418,7 +431,7 @@ final class AntiEntropy {
       return 3 * sender.length() + 24;
     }
 
-    /** Adds a range with all the logs in it, in the order of their hashes. */
+    /** Adds a range and all of its logs, in hash order. */
     void add(HashRange range, List<OwnerLog> logs) {
       long first = range.first();
       bytes += RANGE_BYTES;

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Packs blocks into message bodies. A partial block may be split between two records, and its
- * pieces together cover the same versions. A whole block or a record cannot be split, so a body
- * with a single block may exceed the size limit.
+ * Packs log blocks into message bodies. A partial block may be split at record boundaries into
+ * pieces that together cover its version range. Whole-log blocks and individual records cannot be
+ * split, so a body that contains a single block may exceed the size limit.
  */
 final class BlockPacker {
   /** The overhead of a message body. */

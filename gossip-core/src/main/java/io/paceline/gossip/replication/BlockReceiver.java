@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges log blocks from peers, forwards new broadcasts, and requests any missing changes that a
- * block reveals.
+ * Merges log blocks received from peers and forwards new broadcasts. If a block reveals a gap in a
+ * log, requests the missing changes.
  */
 final class BlockReceiver {
 
@@ -27,8 +27,8 @@ final class BlockReceiver {
   private static final long GAP_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /**
-   * The longer wait for a log that was rejected because of a limit. Such a log keeps its gap, and
-   * each request fetches all of it.
+   * The grace period for a log that was rejected for exceeding a limit. It is longer because the
+   * gap persists and every request fetches the entire log.
    */
   private static final long REFUSED_GAP_GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -72,7 +72,7 @@ final class BlockReceiver {
     this.timers = timers;
   }
 
-  /** Merges the blocks that arrived before their owner was known as a member. */
+  /** Merges blocks that were buffered while their owner was not yet a known member. */
   void onOwnerUp(long nowNanos, String owner) {
     onBlocks(nowNanos, null, new Blocks(early.take(nowNanos, owner), true));
   }
@@ -96,7 +96,7 @@ final class BlockReceiver {
     }
   }
 
-  /** Returns whether the block contained something new. */
+  /** Merges a block and returns whether it changed the replica. */
   private boolean merge(
       long nowNanos, @Nullable CatalogPeer sender, LogBlock block, boolean broadcast) {
     boolean mayHaveRestarted = mayFollowRestart(block);
@@ -126,7 +126,7 @@ final class BlockReceiver {
     return log == null || (log.logId().bootId() != block.logId().bootId() && replicas.isShown(log));
   }
 
-  /** Notifies an owner that publishes under an epoch that is not accepted here. */
+  /** Notifies the owner if it sent a block with an epoch that this node doesn't accept. */
   private void notifyIfStaleEpoch(@Nullable CatalogPeer sender, LogBlock block) {
     OwnerLog log = replicas.log(block.owner());
     if (log != null
@@ -190,9 +190,9 @@ final class BlockReceiver {
   }
 
   /**
-   * Buffers broadcasts from owners that are not yet known as members. A new member's first
-   * registration may overtake its join broadcast, and would otherwise have to wait for a digest. At
-   * the limit, the oldest owner is evicted.
+   * Buffers broadcasts from owners that are not yet in the member list. A new member's first
+   * registration may arrive before its join broadcast, and would otherwise be delayed until a
+   * digest exchange. When the buffer is full, the oldest owner's blocks are evicted.
    */
   private static final class EarlyBlocks {
     /**
@@ -221,7 +221,7 @@ final class BlockReceiver {
       }
     }
 
-    /** Removes the buffered blocks of an owner, and returns the recent ones. */
+    /** Removes and returns an owner's buffered blocks, discarding any that have expired. */
     List<LogBlock> take(long nowNanos, String owner) {
       List<Received> blocks = byOwner.remove(owner);
       if (blocks == null) {

@@ -10,17 +10,17 @@ import java.util.ListIterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Broadcasts catalog changes. A member that first receives a change forwards it immediately to a
- * few random peers [1]. With a fan-out of 3, this first round reaches 94 % of 60 members in four
- * hops. Changes are also retransmitted at intervals and piggybacked while the rate limit allows, so
- * a quiet cluster does not depend on digests. Under load only the first round is sent, and digests
- * repair the rest.
+ * Broadcasts catalog changes. The first time a member receives a change, it immediately forwards it
+ * to a few random peers [1]. With a fan-out of 3, this first round reaches 94% of a 60-member
+ * cluster in four hops. While the rate limit allows, changes are also retransmitted periodically
+ * and piggybacked on other packets, so a quiet cluster does not depend on digests. Under load, only
+ * the first round is sent, and digests repair any gaps.
  *
- * <p>A broadcast is stored as a range of versions, not as bytes. A retransmission reads the current
- * log, so superseded records are not sent.
+ * <p>A broadcast is stored as a version range rather than as bytes. Retransmissions read from the
+ * current log, so superseded records are never resent.
  *
- * <p>[1] P. Eugster et al., "Epidemic information dissemination in distributed systems", IEEE
- * Computer 37(5), 2004: infect and die.
+ * <p>[1] The "infect and die" model in P. Eugster et al., "Epidemic information dissemination in
+ * distributed systems", IEEE Computer 37(5), 2004.
  */
 final class CatalogBroadcasts {
   private static final int FAN_OUT = 3;
@@ -77,10 +77,10 @@ final class CatalogBroadcasts {
   }
 
   /**
-   * Sends the first round.
+   * Sends new blocks to random peers and queues them for retransmission.
    *
-   * @param newBlocks the new blocks; their ranges are read from the current log
-   * @param except members that already have the blocks: the owner and the sender
+   * @param newBlocks the version ranges to send; the records are read from the current log
+   * @param except members to skip because they already have the blocks (the owner and the sender)
    */
   void spread(long nowNanos, List<LogBlock> newBlocks, List<String> except) {
     List<LogBlock> blocks = new ArrayList<>();
@@ -122,7 +122,10 @@ final class CatalogBroadcasts {
     }
   }
 
-  /** Retransmits a few datagrams of the newest broadcasts, each to a few random members. */
+  /**
+   * Packs the newest broadcasts into a few datagrams and resends each datagram to a few random
+   * members.
+   */
   private void retransmit(long nowNanos) {
     for (int i = 0; i < CatalogLimits.PACKETS_PER_ROUND && budget.hasCredit(nowNanos); i++) {
       List<LogBlock> blocks = take(CatalogLimits.PACKET_BYTES, FAN_OUT);
@@ -134,7 +137,7 @@ final class CatalogBroadcasts {
     }
   }
 
-  /** Returns whether there is nothing to send again. */
+  /** Returns whether the retransmit queue is empty. */
   boolean isEmpty() {
     return waiting.isEmpty();
   }
@@ -157,8 +160,8 @@ final class CatalogBroadcasts {
   }
 
   /**
-   * Returns the newest broadcasts that fit. A broadcast leaves the queue when it reaches the
-   * retransmit limit.
+   * Returns as many of the newest broadcasts as fit in {@code bytesMax}. Broadcasts that reach the
+   * retransmit limit are removed from the queue.
    */
   private List<LogBlock> take(int bytesMax, int copies) {
     List<LogBlock> blocks = new ArrayList<>();

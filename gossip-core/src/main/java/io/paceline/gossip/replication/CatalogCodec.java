@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Unknown map keys and extra array elements are skipped for forward compatibility.
  */
 final class CatalogCodec {
-  // The kinds of messages.
+  // Message kinds.
   static final int DIGEST = 1;
   static final int SUMMARY = 2;
   static final int REQUEST = 3;
@@ -107,14 +107,15 @@ final class CatalogCodec {
   }
 
   /**
-   * Returns whether a message equals a digest that requests no response. The sender field, which
-   * follows the header, is ignored.
+   * Returns whether an encoded message matches the given digest, ignoring the sender field that
+   * follows the header. The digest must not have its {@code asks} flag set.
    */
   static boolean isSameDigest(Bytes message, Bytes digest) {
     if (message.size() <= HEADER_BYTES + DIGEST_TAIL_BYTES) {
       return false;
     }
-    for (int i = 0; i <= HEADER_BYTES; i++) { // and the number of fields
+    // Compare the header and the next byte, which holds the field count.
+    for (int i = 0; i <= HEADER_BYTES; i++) {
       if (message.at(i) != digest.at(i)) {
         return false;
       }
@@ -181,7 +182,7 @@ final class CatalogCodec {
   /**
    * Decodes a catalog message.
    *
-   * @return the message, or null if its version or kind is not known
+   * @return the message, or null if its version or kind is unknown
    */
   static @Nullable CatalogMessage decode(Bytes body) throws WireFormatException {
     if (body.size() < HEADER_BYTES) {

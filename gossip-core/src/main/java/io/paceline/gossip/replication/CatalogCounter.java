@@ -26,7 +26,7 @@ public enum CatalogCounter {
     this.description = description;
   }
 
-  /** Returns what is counted, as {@code docs/reference/metrics.md} shows it. */
+  /** Returns this counter's description, as shown in {@code docs/reference/metrics.md}. */
   public String description() {
     return description;
   }

@@ -2,15 +2,15 @@ package io.paceline.gossip.replication;
 
 import java.util.concurrent.TimeUnit;
 
-/** The fixed limits of the catalog. */
+/** Hard-coded limits for catalog replication. */
 final class CatalogLimits {
   /** The largest body that is sent as a datagram. Larger ones are sent on a stream. */
   static final int PACKET_BYTES = 1_300;
 
-  /** The size limit of an encoded record. */
+  /** The maximum size of an encoded record. */
   static final int RECORD_BYTES = 32 << 10;
 
-  /** The size limit of a service ID or an owner's name, in UTF-8. */
+  /** The maximum length of a service ID or owner name, in UTF-8 bytes. */
   static final int NAME_BYTES = 255;
 
   /**
@@ -20,76 +20,76 @@ final class CatalogLimits {
   static final long NUMBER = 1L << 62;
 
   /**
-   * The maximum distance between a new epoch and a known one. A more distant epoch is accepted only
-   * from the owner. An owner raises its epoch at most once a second, so forged claims would need
+   * The maximum difference between a new epoch and the known epoch. Larger jumps are accepted only
+   * from the owner. An owner raises its epoch at most once a second, so forged messages would take
    * millennia to push the epoch to {@link #NUMBER}.
    */
   static final long EPOCH_STEP = 1L << 24;
 
   /**
-   * How many ranges of versions a replica tracks beyond a gap. Further ranges are not tracked, so
-   * peers send them again.
+   * The maximum number of version ranges that a replica tracks after a gap. Any further ranges go
+   * untracked, so peers will resend them.
    */
   static final int RANGES = 64;
 
-  /** How many removals an owner remembers. */
+  /** The maximum number of tombstones that an owner retains. */
   static final int TOMBSTONES = 1_000;
 
-  /** How many changes may wait for retransmission. At the limit, the oldest is dropped. */
+  /** The capacity of the retransmit queue. When the queue is full, the oldest change is dropped. */
   static final int BROADCASTS = 512;
 
-  /** How many different datagrams are retransmitted in one round. */
+  /** The maximum number of distinct datagrams retransmitted per round. */
   static final int PACKETS_PER_ROUND = 4;
 
   /** The maximum number of bytes that may be piggybacked on one packet. */
   static final int PIGGYBACK_BYTES = 512;
 
-  /** How many datagrams a response may take. A larger one is sent on a stream. */
+  /** The maximum number of datagrams per response. Larger responses are sent on a stream. */
   static final int PACKETS_PER_RESPONSE = 4;
 
   /** The maximum size of a message on a stream, unless a single log is larger. */
   static final int STREAM_BYTES = 1 << 20;
 
   /**
-   * The maximum size of the response to a request, unless a single log is larger. A member can
-   * decompress about a fortieth of its heap, so this suits a heap of 16 MiB.
+   * The maximum response size, exceeded only if a single log is larger. Sized for a 16 MiB heap,
+   * since a member can decompress messages up to about 1/40 of its heap size.
    */
   static final int PAGE_BYTES = 384 << 10;
 
-  /**
-   * How many times the response to a request may be too large before the first log in that request
-   * is rejected.
-   */
+  /** The number of oversized responses after which the first log in the request is rejected. */
   static final int OVERSIZED_RESPONSES = 5;
 
   /**
-   * The limit on response bytes per second. Changes that exceed the limit are fetched after the
-   * next digest.
+   * The rate limit for responses, in bytes per second. Changes held back by the limit are fetched
+   * after the next digest.
    */
   static final int RESPONSE_BYTES = 32 << 20;
 
   /**
-   * The limit on array elements in one message. It allows 60,000 records, which take 8 MB while the
-   * message is handled.
+   * The maximum number of array elements per message. This allows 60,000 records, which occupy 8 MB
+   * while the message is processed.
    */
   static final int ELEMENTS = 240_000;
 
   /**
-   * How many owners a summary lists for one part of a range. A part with more owners gets a digest
-   * of its own.
+   * The maximum number of owners that a summary lists per subrange. If a subrange has more, a
+   * digest of that subrange is sent instead.
    */
   static final int LISTED_OWNERS = 64;
 
-  /** How many logs of dead or left owners are kept. At the limit, the oldest is evicted. */
+  /**
+   * The maximum number of logs retained for owners that have died or left. The oldest log is
+   * evicted first.
+   */
   static final int LOGS_DOWN = 10_000;
 
-  /** How many broadcasts are buffered for owners that are not yet known as members. */
+  /** The maximum number of broadcasts buffered for owners that are not yet in the member list. */
   static final int EARLY_BLOCKS = 256;
 
-  /** The total size of the broadcasts that are buffered for unknown owners. */
+  /** The maximum total size of the broadcasts buffered for unknown owners. */
   static final int EARLY_BYTES = 256 << 10;
 
-  /** The backoff before a log that exceeds its limit is requested again. */
+  /** How long to wait before re-requesting a log that exceeded its limit. */
   static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /**
@@ -98,12 +98,10 @@ final class CatalogLimits {
    */
   static final long FUTILE_REFUSAL_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-  /**
-   * The maximum number of owners that are notified of a rejected log each time a digest is sent.
-   */
+  /** The maximum number of rejected logs to report to their owners each time a digest is sent. */
   static final int REFUSALS_PER_DIGEST = 16;
 
-  /** How many service names are remembered for rejected changes, across all members. */
+  /** The maximum number of service names tracked for rejected changes, across all members. */
   static final int REFUSED_SERVICES = 1_024;
 
   private CatalogLimits() {}

@@ -3,7 +3,8 @@ package io.paceline.gossip.replication;
 import java.util.List;
 
 /**
- * The messages of the catalog. All but {@link Fetch} are one-way: a response is a separate message.
+ * A catalog replication message. All messages except {@link Fetch} are one-way; any response is
+ * sent as a separate message.
  */
 sealed interface CatalogMessage {
 
@@ -13,22 +14,22 @@ sealed interface CatalogMessage {
   }
 
   /**
-   * Checksums (folds) of the sender's visible logs, one for each part of a range. For a part that
-   * differs, the receiver responds with a {@link Summary}, or with a digest of that part if it has
-   * many logs.
+   * Checksums ("folds") of the sender's visible logs, one per subrange of a hash range. If a
+   * checksum differs, the receiver responds with a {@link Summary}, or with a finer-grained digest
+   * if the subrange contains many logs.
    *
-   * @param asks whether the receiver must respond even if nothing differs. It is set if the sender
-   *     is catching up, or needs to know which state of its own log the receiver has
+   * @param asks whether the receiver must respond even if nothing differs. Set when the sender is
+   *     catching up, or needs to know which version of its log the receiver holds
    */
   record Digest(String sender, HashRange range, List<Long> folds, boolean asks)
       implements CatalogMessage {}
 
   /**
-   * The states of the sender's copies of some logs.
+   * Reports how up to date the sender's replicas are.
    *
-   * @param ranges the hash ranges in which the sender has only the listed logs
-   * @param completeness how complete the sender's catalog is. It is stated only if a digest
-   *     requested a response; that summary lists every log that may differ
+   * @param ranges the hash ranges for which {@code logs} is exhaustive
+   * @param completeness how complete the sender's catalog is. Set only when replying to a digest
+   *     that requested a response, in which case the summary lists every log that may differ
    */
   record Summary(
       String sender, List<HashRange> ranges, List<LogState> logs, Completeness completeness)
@@ -38,62 +39,68 @@ sealed interface CatalogMessage {
     }
   }
 
-  /** How complete the sender of a summary considers its own catalog. */
+  /** Indicates whether a summary's sender considers its own catalog complete. */
   enum Completeness {
     /**
-     * The sender makes no statement, because it has not found its cluster, is partitioned from it,
-     * or holds back its own log.
+     * Completeness is not reported, because the sender has not found its cluster, is partitioned
+     * from it, or has not published its own log yet.
      */
     UNSTATED,
-    /** The sender is still catching up, or is waiting for owners that have just returned. */
+    /**
+     * The sender is still catching up, or is waiting for logs from members that have just come back
+     * up.
+     */
     PARTIAL,
-    /** The sender has the logs of the whole cluster. */
+    /** The sender has every log in the cluster. */
     COMPLETE
   }
 
-  /** Requests the changes that are newer than the given states of some logs. */
+  /** Requests all changes newer than the given log states. */
   record Request(String sender, List<LogState> logs) implements CatalogMessage {}
 
   /**
    * Carries blocks of log records.
    *
-   * @param broadcast whether the receiver rebroadcasts what is new to it
+   * @param broadcast whether the receiver should rebroadcast any changes it has not seen before
    */
   record Blocks(List<LogBlock> blocks, boolean broadcast) implements CatalogMessage {}
 
   /**
-   * Requests an {@link Ack} once the sender's log, up to this state, is visible to readers on the
-   * receiver.
+   * Asks the receiver to send an {@link Ack} once its readers can see the sender's log up to the
+   * given state.
    *
-   * @param logs the state of the sender's own log; others are ignored
+   * @param logs the state of the sender's own log; any other entries are ignored
    */
   record AckRequest(String sender, List<LogState> logs) implements CatalogMessage {}
 
   /**
    * The response to an {@link AckRequest}.
    *
-   * @param logs the state of the sender's copy of the receiver's log; others are ignored
+   * @param logs how much of the requester's log has been replicated; any other entries are ignored
    */
   record Ack(String sender, List<LogState> logs) implements CatalogMessage {}
 
   /**
-   * The response to a {@link Request} whose blocks are too large for datagrams. As with the TC bit
-   * of DNS, the receiver retries on a stream.
+   * Indicates that the response to a {@link Request} is too large to send in datagrams. As with the
+   * DNS TC bit, the requester retries on a stream.
    *
    * @param logs the log states from the request
    */
   record Truncated(String sender, List<LogState> logs) implements CatalogMessage {}
 
-  /** A request on a stream. The response is one page of {@link Blocks}, on the same stream. */
+  /**
+   * A request sent over a stream. The peer replies on the same stream with one page of {@link
+   * Blocks}.
+   */
   record Fetch(String sender, List<LogState> logs) implements CatalogMessage {}
 
   /**
-   * How much of a log a member holds.
+   * Describes how much of a log a member has replicated.
    *
-   * @param checksum see {@link OwnerLog#checksum}; 0 if it is not known
+   * @param checksum the log's {@link OwnerLog#checksum}, or 0 if unknown
    */
   record LogState(String owner, LogId logId, long upTo, long floor, long checksum) {
-    /** Returns the state of a member that has no copy of the log. */
+    /** Returns a state indicating that none of the owner's log has been replicated. */
     static LogState none(String owner) {
       return new LogState(owner, new LogId(0, 0), 0, 0, 0);
     }
@@ -102,7 +109,7 @@ sealed interface CatalogMessage {
       return new LogState(log.owner(), log.logId(), log.upTo(), log.floor(), log.checksum());
     }
 
-    /** Returns the minimum state that the sender of a block must have. */
+    /** Returns a lower bound on a peer's log state, inferred from a block that it sent. */
     static LogState of(LogBlock block) {
       return new LogState(block.owner(), block.logId(), block.to(), block.floor(), 0);
     }

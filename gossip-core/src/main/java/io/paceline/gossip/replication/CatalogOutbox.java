@@ -5,9 +5,9 @@ import io.paceline.gossip.message.PeerAddress;
 import java.util.function.ObjLongConsumer;
 
 /**
- * The catalog's output. Calls come in order, on the engine's thread, and must never re-enter the
- * catalog. Bodies are those of memberlist user messages and begin with {@link
- * CatalogProtocol#FIRST_BYTE}.
+ * Receives the catalog's outgoing messages and notifications. Methods are called in order on the
+ * engine thread and must not call back into the catalog. Each body is the payload of a memberlist
+ * user message and starts with {@link CatalogProtocol#FIRST_BYTE}.
  */
 public interface CatalogOutbox {
   /**
@@ -16,48 +16,48 @@ public interface CatalogOutbox {
    */
   void send(PeerAddress to, Bytes body);
 
-  /**
-   * Sends a reliable user message on a stream. The message may still be lost, and a loss is not
-   * reported.
-   */
+  /** Sends a user message over a stream. Delivery can still fail, and failures are not reported. */
   void sendReliable(PeerAddress to, Bytes body);
 
   /**
-   * Sends a message on a stream, and reads the response from the same stream.
+   * Sends a message on a stream and reads the response from the same stream.
    *
-   * @param response a callback that is called once, as a later input, with the body and the time.
-   *     The body is empty if the stream ended without a response
+   * @param response called once, asynchronously, with the response body and the current time. The
+   *     body is empty if the stream closed without a response
    */
   void exchange(PeerAddress to, Bytes body, ObjLongConsumer<Bytes> response);
 
-  /** Returns the estimated round trip to a peer. */
+  /** Returns the estimated round-trip time to a peer. */
   default long roundTripNanos(CatalogPeer peer) {
     return 0;
   }
 
   /**
-   * Reports that a peer may have restarted unnoticed, because the first log from its current
-   * process has arrived.
+   * Called when a log is first received from a peer's current process, which may indicate an
+   * undetected restart.
    */
   default void ownerMayHaveRestarted(long nowNanos, String owner) {}
 
-  /** Reports that a catch-up is waiting for an owner that only a peer considers alive. */
+  /**
+   * Called when catch-up is waiting for a log whose owner is alive according to a peer, but not
+   * according to this node.
+   */
   default void ownerIsUnknown(long nowNanos, String owner) {}
 
-  /** Logs that a limit was reached in an exchange that concerns the given member. */
+  /** Logs that an exchange involving the given member hit a limit. */
   default void limitReached(CatalogPeer peer, String detail) {}
 
   /**
-   * Runs a step as a separate input, once the readers of the local catalog have its current state.
-   * Without readers, the step may run at once.
+   * Schedules {@code step} to run once the current catalog state has been delivered to local
+   * readers. If there are no readers, it may run immediately.
    */
   default void afterDelivery(Runnable step) {
     step.run();
   }
 
   /**
-   * Reports that the local log has started this epoch. A node with a data directory stores the
-   * number.
+   * Called when the local log starts a new epoch. The node persists the epoch if it has a data
+   * directory.
    */
   void epochChosen(long epoch);
 }

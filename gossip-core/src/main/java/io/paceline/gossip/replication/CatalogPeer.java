@@ -11,13 +11,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the catalog needs to know about a member that is alive or suspect.
+ * The catalog's view of an alive or suspect member.
  *
  * @param name the member's name
- * @param address the address for packets and streams to the member
+ * @param address the member's address for packets and streams
  * @param node the member's node entry in the catalog
- * @param protocol the member's catalog protocol version, from the tag {@value CatalogProtocol#TAG};
- *     0 if the tag is missing, in which case the member is sent no catalog messages
+ * @param protocol the member's catalog protocol version, from the {@value CatalogProtocol#TAG} tag;
+ *     0 if the tag is missing, in which case no catalog messages are sent to the member
  * @param suspicion whether the member is suspect
  * @param crashedNanos when the member became suspect, if there is evidence of a crash; otherwise
  *     null
@@ -39,8 +39,8 @@ public record CatalogPeer(
   }
 
   /**
-   * Creates a peer with an explicit degree of suspicion, which cannot be derived from the member's
-   * state.
+   * Creates a peer with the given suspicion level, for levels that cannot be derived from the
+   * member's SWIM state.
    */
   public static CatalogPeer of(SwimMember member, Map<String, String> tags, Suspicion suspicion) {
     NodeEntry node =

@@ -27,34 +27,37 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated service catalog of one node. Inputs come with the time; output goes to the {@link
- * CatalogOutbox}. The catalog learns of members from its caller, and sends only to capable ones,
- * whose tag announces this protocol. It is confined to one thread.
+ * A node's replicated service catalog. The caller supplies the current time with each input and
+ * reports membership changes; output goes to the {@link CatalogOutbox}. Messages are sent only to
+ * "capable" members, which advertise this protocol in a tag. Confined to a single thread.
  *
- * <p>Each member is the only writer of one log, which holds its services, and keeps a copy of every
- * other member's log (rule R1). Suppose that A registers a service. The record gets the next
- * version of A's log, say 7, and A sends it to three peers, which each forward it to three more. B
- * receives version 7 but lacks version 6, so after a short wait it requests that one. C misses the
- * broadcast altogether. About two seconds later, its digest differs from a peer's, and C requests
- * what it lacks (rule R4). If A fails, no record is written: each member hides its copy of A's log
- * (rule R5). If A restarts, it begins a log with a higher epoch, which replaces all copies (rule
- * R3).
+ * <p>Each member is the sole writer of a log that holds its own services, and replicates every
+ * other member's log (rule R1). For example, suppose A registers a service. The record is assigned
+ * the next version in A's log, say 7. A sends it to three peers, and each of them forwards it to
+ * three more. B receives version 7 but is missing version 6, which it requests after a short wait.
+ * C misses the broadcast altogether. About two seconds later, C finds that its digest differs from
+ * a peer's and requests the missing records (rule R4). If A fails, no record is written; each
+ * member simply hides its replica of A's log (rule R5). If A restarts, it starts a new log with a
+ * higher epoch, and that log replaces all existing replicas (rule R3).
  *
- * <p>The parts, from the inside out:
+ * <p>The main components, starting from the core:
  *
  * <ul>
- *   <li>{@link OwnerLog}: a copy of one owner's log, and the rules for merging it
- *   <li>{@link Replicas}: all logs, which of them are shown, and their limits
- *   <li>{@link RefusedLogs}: the logs that exceed those limits
- *   <li>{@link LocalLog}: the local node's log; {@link LogPublisher}: its epoch and publication
- *   <li>{@link CatalogBroadcasts}: outgoing changes and their retransmission
- *   <li>{@link BlockReceiver}: incoming changes
- *   <li>{@link AntiEntropy}: comparison with one member at a time, which repairs the rest
- *   <li>{@link PageFetches}: the large transfers that are running
- *   <li>{@link CatchUp}: whether all logs have arrived
- *   <li>{@link ReturnedOwners}: whether the kept log of a member that was down is current
- *   <li>{@link AckCollector}, {@link AckResponder}: whether the peers have the local changes
- *   <li>{@link CatalogView}: what readers see
+ *   <li>{@link OwnerLog} holds one owner's log and implements the merge rules
+ *   <li>{@link Replicas} holds all logs, controls their visibility and enforces their limits
+ *   <li>{@link RefusedLogs} tracks logs that exceed those limits
+ *   <li>{@link LocalLog} holds this node's log; {@link LogPublisher} manages its epoch and
+ *       publishes it
+ *   <li>{@link CatalogBroadcasts} sends and retransmits changes
+ *   <li>{@link BlockReceiver} merges incoming changes
+ *   <li>{@link AntiEntropy} repairs missed changes by comparing logs with one member at a time
+ *   <li>{@link PageFetches} tracks large transfers in progress
+ *   <li>{@link CatchUp} determines when all logs have arrived
+ *   <li>{@link ReturnedOwners} checks whether a retained log is still current when its owner comes
+ *       back up
+ *   <li>{@link AckCollector} and {@link AckResponder} confirm that peers have received local
+ *       changes
+ *   <li>{@link CatalogView} maintains the catalog that readers see
  * </ul>
  */
 public final class CatalogProtocol {
@@ -62,21 +65,21 @@ public final class CatalogProtocol {
   public static final String TAG = MemberNode.PROTOCOL_TAG;
 
   /**
-   * The tag with a comma-separated list of the services for which a member may be missing
-   * instances.
+   * The tag that lists services for which a member may be missing instances. The value is
+   * comma-separated.
    */
   public static final String INCOMPLETE_TAG = "pl_inc";
 
-  /** The tag with the Paceline release that a member runs. It is only displayed. */
+  /** The tag that holds a member's Paceline release. Used only for display. */
   public static final String RELEASE_TAG = "pl_v";
 
   /**
-   * The tag of a member whose services outlive its process. Peers do not open a crash watch on such
-   * a member.
+   * The tag indicating that a member's services outlive its process. Peers do not open a crash
+   * watch on such members.
    */
   public static final String AGENT_TAG = "pl_agent";
 
-  /** The tag of a member that is restarting. Its value is the grace period in seconds. */
+  /** The tag indicating that a member is restarting. Its value is the grace period in seconds. */
   public static final String RESTART_TAG = "pl_restart";
 
   /** The protocol version, which is sent in the tag and in every message. */
@@ -107,7 +110,9 @@ public final class CatalogProtocol {
   private final AckResponder ackResponder;
 
   /**
-   * @param timers the engine's timer queue, which the engine runs
+   * Creates the catalog.
+   *
+   * @param timers the timer queue, owned and driven by the engine
    */
   public CatalogProtocol(
       String localName,
@@ -163,11 +168,11 @@ public final class CatalogProtocol {
   // Inputs.
 
   /**
-   * Starts the catalog. This call must be the first input.
+   * Starts the catalog. Must be called before any other input method.
    *
-   * @param epochStored what {@link CatalogOutbox#epochChosen} last reported before the restart; 0
-   *     if that is not known
-   * @param bootId a random number, different for each start
+   * @param epochStored the last epoch passed to {@link CatalogOutbox#epochChosen} before the
+   *     restart, or 0 if unknown
+   * @param bootId a random number, regenerated at every startup
    */
   public void start(long nowNanos, long epochStored, long bootId) {
     local.start(epochStored, bootId);
@@ -175,7 +180,7 @@ public final class CatalogProtocol {
     digests.start(nowNanos);
   }
 
-  /** Handles a member, possibly the local one, that became alive or suspect, or was updated. */
+  /** Called when a member, including the local member, becomes alive or suspect or is updated. */
   public void onMemberUp(long nowNanos, CatalogPeer peer) {
     if (peer.name().equals(localName)) {
       view.showLocal(peer, local.registrations());
@@ -183,7 +188,8 @@ public final class CatalogProtocol {
     }
     CatalogPeer before = peers.up(peer.name());
     if (before != null && before.crashedNanos() != null && peer.crashedNanos() == null) {
-      onMemberDown(nowNanos, peer.name()); // it may be a new process, so its log is not trusted
+      // The member may have restarted after the crash, so stop trusting its old log.
+      onMemberDown(nowNanos, peer.name());
     }
     if (peer.isCapable() && peers.capableCount() == 0) {
       digests.start(nowNanos);
@@ -204,9 +210,8 @@ public final class CatalogProtocol {
   }
 
   /**
-   * Handles a member that is dead or has left. Its log is kept for longer than its entry in the
-   * member table, so that when a partition heals later, the log is not transferred again and no
-   * older copy is exposed.
+   * Called when a member dies or leaves. Its log is retained longer than its member table entry. If
+   * a partition later heals, this avoids transferring the log again or exposing an older copy.
    */
   public void onMemberDown(long nowNanos, String name) {
     if (name.equals(localName)) {
@@ -226,15 +231,16 @@ public final class CatalogProtocol {
   }
 
   /**
-   * Handles the body of a user message whose first byte is {@link #FIRST_BYTE}. A message that
-   * violates the protocol is counted and dropped.
+   * Handles a user message body that starts with {@link #FIRST_BYTE}. Messages that violate the
+   * protocol are counted and dropped.
    *
-   * @param from the source of the packet; null for a stream
+   * @param from the packet's source address, or null if the message arrived on a stream
    * @return the response to send on that stream; empty if there is none
    */
   public Bytes onMessage(long nowNanos, @Nullable PeerAddress from, Bytes body) {
     if (antiEntropy.isOurDigest(body)) {
-      return Bytes.EMPTY; // the common case in a converged cluster: skip decoding
+      // Skip decoding a matching digest, which is the common case in a converged cluster.
+      return Bytes.EMPTY;
     }
     try {
       CatalogMessage message = CatalogCodec.decode(body);
@@ -254,9 +260,10 @@ public final class CatalogProtocol {
   }
 
   /**
-   * Registers a service of the local node, or replaces the one with its id.
+   * Registers a local service, replacing any existing service with the same ID.
    *
-   * @throws IllegalArgumentException if it exceeds a limit; nothing is changed
+   * @throws IllegalArgumentException if a limit would be exceeded, in which case the catalog is
+   *     unchanged
    */
   public void register(long nowNanos, ServiceInstance instance) {
     if (local.register(instance)) {
@@ -280,7 +287,8 @@ public final class CatalogProtocol {
   }
 
   /**
-   * Publishes the reserved changes. The services are passed again with their latest check results.
+   * Publishes the reserved changes. {@code latest} contains the reserved services with their most
+   * recent health check results.
    */
   public void publishReserved(long nowNanos, List<ServiceInstance> latest) {
     if (local.publishReserved(nowNanos, latest)) {
@@ -292,7 +300,7 @@ public final class CatalogProtocol {
     local.release();
   }
 
-  /** Removes a service of the local node. Returns false if the service was not registered. */
+  /** Deregisters a local service. Returns false if the service was not registered. */
   public boolean deregister(long nowNanos, String id) {
     boolean removed = local.deregister(nowNanos, id);
     if (removed) {
@@ -302,8 +310,8 @@ public final class CatalogProtocol {
   }
 
   /**
-   * Calls back once, when the peers have acknowledged the local changes or the time limit is
-   * reached.
+   * Calls {@code done} exactly once, when the peers have acknowledged the local changes or the wait
+   * times out.
    */
   public void awaitAcks(long nowNanos, Consumer<Acknowledgements> done) {
     ackCollector.await(nowNanos, done);
@@ -318,9 +326,10 @@ public final class CatalogProtocol {
   }
 
   /**
-   * Sets whether the alive and suspect members count as the whole cluster. If not, this node does
-   * not tell peers how complete its catalog is, and catches up only with a peer whose catalog is
-   * complete. Call this method after each input, never while a member list is half merged.
+   * Sets whether the known alive and suspect members are assumed to make up the whole cluster.
+   * While false, this node does not report its catalog's completeness to peers, and can finish
+   * catching up only from a peer with a complete catalog. Call this method after each input, but
+   * never in the middle of merging a member list.
    */
   public void knowsMembers(boolean value) {
     catchUp.knowsMembers(value);
@@ -338,7 +347,7 @@ public final class CatalogProtocol {
 
   // Accessors.
 
-  /** See {@link #catchUp}. */
+  /** Returns whether a {@link #catchUp} is in progress. */
   public boolean isCatchingUp() {
     return catchUp.isRunning();
   }
@@ -348,7 +357,7 @@ public final class CatalogProtocol {
     return catchUp.isStalled(nowNanos);
   }
 
-  /** Returns whether a peer with a catalog is alive or suspect. */
+  /** Returns whether any alive or suspect peer supports the catalog protocol. */
   public boolean hasCapablePeer() {
     return peers.capableCount() > 0;
   }
@@ -397,7 +406,7 @@ public final class CatalogProtocol {
     return replicas.size();
   }
 
-  /** Returns the worst freshness of the services whose changes are being rejected. */
+  /** Returns the worst freshness among services with rejected changes. */
   public Freshness rejectedFreshness() {
     return refused.freshness();
   }
@@ -406,9 +415,12 @@ public final class CatalogProtocol {
     return counters;
   }
 
-  // Transitions: messages.
+  // Message handling.
 
-  /** Handles a response that did not fit into memory, and that may have been a requested log. */
+  /**
+   * Called when a stream response is too large to fit in memory. The response may have contained a
+   * requested log.
+   */
   public void onStreamTooLarge(long nowNanos) {
     refused.onResponseTooLarge(nowNanos, peers);
     catchUp.onProgress(nowNanos);
@@ -470,14 +482,14 @@ public final class CatalogProtocol {
   }
 
   /**
-   * Returns whether the catch-up is receiving a page. A comparison would then list all missing logs
-   * again, and compete with the page for the bandwidth.
+   * Returns whether catch-up is currently downloading a page. Digest comparisons are skipped during
+   * the download, because they would list all the missing logs again and compete for bandwidth.
    */
   private boolean isLoading() {
     return catchUp.isRunning() && fetches.isAnyRunning();
   }
 
-  // Transitions: time.
+  // Timer handling.
 
   private void sendStandaloneDigest(long nowNanos) {
     expireState(nowNanos);
@@ -494,7 +506,8 @@ public final class CatalogProtocol {
   }
 
   /**
-   * Removes expired state. This runs before each digest, so that the digest excludes that state.
+   * Removes expired state. Called before each digest is sent, so that digests never cover expired
+   * state.
    */
   private void expireState(long nowNanos) {
     local.forgetTombstones(nowNanos);

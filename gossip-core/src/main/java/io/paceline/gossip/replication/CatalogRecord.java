@@ -9,15 +9,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest record of one service in an owner's log.
+ * The latest record for a service in an owner's log.
  *
- * @param id the service's id, the key within the owner's log
- * @param version the owner's change counter at the time of writing
- * @param encoded the {@link #body}; absent if encoding the instance gives the same bytes
- * @param bodyBytes the size of the body
- * @param instance the decoded body. It is null if the record is a tombstone, if {@link #decoded}
- *     has not been called, or if this version of the catalog does not understand the body. Such a
- *     body is stored and forwarded, but not shown
+ * @param id the service ID, which is the record's key in the log
+ * @param version the owner's change counter when the record was written
+ * @param encoded the {@link #body}, or null if it can be reproduced by encoding the instance
+ * @param bodyBytes the body size
+ * @param instance the decoded body. Null if the record is a tombstone, {@link #decoded} has not
+ *     been called, or this catalog version cannot decode the body. Undecodable bodies are stored
+ *     and forwarded, but hidden from readers
  */
 record CatalogRecord(
     String id,
@@ -36,8 +36,8 @@ record CatalogRecord(
   }
 
   /**
-   * Returns a copy with the decoded body. Only merged records are decoded, because a member
-   * receives each broadcast about nine times.
+   * Returns a copy with the body decoded. Decoding is deferred until a record is merged, because a
+   * member receives each broadcast about nine times.
    */
   CatalogRecord decoded(String owner) {
     try {
@@ -49,7 +49,7 @@ record CatalogRecord(
     }
   }
 
-  /** Returns the record as its owner encoded it, byte for byte. It is empty for a tombstone. */
+  /** Returns the body exactly as the owner encoded it. A tombstone's body is empty. */
   Bytes body() {
     return encoded != null ? encoded : RecordCodec.encode(Objects.requireNonNull(instance));
   }
@@ -69,14 +69,14 @@ record CatalogRecord(
     return id.length() + bodyBytes + 16;
   }
 
-  /** Returns the heap size of the body, if it is kept. */
+  /** Returns the heap space needed to retain the encoded body. */
   long bodyHeapBytes() {
     return HeapSize.of(Bytes.EMPTY) + bodyBytes;
   }
 
   /**
-   * Returns the record's heap size in the log and in the visible catalog, before {@link RecordPool}
-   * shrinks it.
+   * Returns the heap space that this record uses in the log and the visible catalog, not counting
+   * savings from {@link RecordPool}.
    */
   long heapBytes() {
     long bytes = PLACES_BYTES + bodyHeapBytes();

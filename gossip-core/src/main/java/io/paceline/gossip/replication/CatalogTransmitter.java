@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Sends messages to catalog-capable members, and counts them. A message that does not fit in a
- * datagram goes on a stream.
+ * Sends messages to catalog-capable members and updates the traffic counters. Messages too large
+ * for a datagram are sent on a stream.
  */
 final class CatalogTransmitter {
   private final CatalogOutbox outbox;
@@ -33,7 +33,7 @@ final class CatalogTransmitter {
   }
 
   /**
-   * Sends blocks to the given members, in a few datagrams or else on a stream.
+   * Sends blocks to the given members, using a stream if the blocks don't fit in a few datagrams.
    *
    * @return the number of bytes sent
    */
@@ -50,12 +50,15 @@ final class CatalogTransmitter {
     return bytes;
   }
 
-  /** See {@link CatalogOutbox#exchange}. */
+  /** Sends a request and reads its response using {@link CatalogOutbox#exchange}. */
   void exchange(CatalogPeer to, CatalogMessage request, ObjLongConsumer<Bytes> response) {
     outbox.exchange(to.address(), countedForStream(CatalogCodec.encode(request)), response);
   }
 
-  /** Counts a body that the caller sends on a stream, and returns it. */
+  /**
+   * Updates the traffic counters for a body that is about to be sent on a stream. Returns the same
+   * body.
+   */
   Bytes countedForStream(Bytes body) {
     counters.increment(CatalogCounter.STREAMS_SENT);
     counters.add(CatalogCounter.BYTES_SENT, body.size());

@@ -14,9 +14,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The visible catalog. It contains a node for every alive or suspect member, the services of the
- * members whose log is shown, and the external nodes that those members register. The instances
- * that have died with a crashed member are omitted (rule S1).
+ * The catalog as seen by readers. It contains a node for every alive or suspect member, plus the
+ * services and external nodes from every visible log. Instances that died when their member crashed
+ * are omitted (rule S1).
  */
 final class CatalogView {
   private final PeerTable peers;
@@ -25,7 +25,10 @@ final class CatalogView {
   private final ExternalNodes external = new ExternalNodes(builder, nodes::has);
   private final IncompleteServices incomplete = new IncompleteServices(builder);
 
-  /** The local member, which is not among the peers; null unless it is alive or suspect. */
+  /**
+   * The local member, or null if it is neither alive nor suspect. Stored here because the peer
+   * table excludes it.
+   */
   private @Nullable CatalogPeer local;
 
   private Freshness replicated = Freshness.CURRENT;
@@ -64,12 +67,12 @@ final class CatalogView {
     incomplete.endCrash(name);
   }
 
-  /** Hides the services of a member that stays visible. */
+  /** Hides a member's services but keeps its node visible. */
   void hideServices(String owner, List<ServiceInstance> instances) {
     instances.forEach(instance -> remove(owner, instance));
   }
 
-  /** Adds, updates or removes a service of a member. */
+  /** Adds, updates or removes one of a member's services. */
   void change(String owner, @Nullable ServiceInstance before, @Nullable ServiceInstance after) {
     CatalogPeer peer = up(owner);
     if (peer == null) {
@@ -84,8 +87,8 @@ final class CatalogView {
   }
 
   /**
-   * Marks the services of a member's hidden instances as stale, because those instances may be
-   * alive.
+   * Marks each service that has an instance in {@code hidden} as stale, because that instance may
+   * still be alive.
    */
   void showUnconfirmed(long nowNanos, String member, List<ServiceInstance> hidden) {
     incomplete.onUnconfirmed(nowNanos, member, hidden);
@@ -96,30 +99,30 @@ final class CatalogView {
     incomplete.endUnconfirmed(member);
   }
 
-  /** Sets the catalog's freshness, not counting the effects of its limits. */
+  /** Sets the catalog's freshness, excluding any staleness caused by exceeding a limit. */
   void freshness(Freshness value) {
     replicated = value;
     showFreshness();
   }
 
   /**
-   * Marks the services affected by a member's rejected changes. An empty collection clears the
-   * marks.
+   * Sets the freshness of the services affected by a member's rejected changes. Pass an empty
+   * collection to reset it.
    */
   void showRefused(String member, Collection<String> services, Freshness value) {
     incomplete.onRefused(member, services, value);
   }
 
   /**
-   * Sets the freshness that applies while records of unknown services are missing because of a
-   * limit.
+   * Sets the freshness to report when a limit has caused records to be rejected and the affected
+   * services are unknown.
    */
   void limitedFreshness(Freshness value) {
     limited = value;
     showFreshness();
   }
 
-  /** Sets the freshness that applies while members are missing because of a limit. */
+  /** Sets the freshness to report when a limit has caused members to be rejected. */
   void membersFreshness(Freshness value) {
     members = value;
     showFreshness();

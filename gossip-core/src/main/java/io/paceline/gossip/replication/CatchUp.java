@@ -17,14 +17,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines when this node has all logs of its cluster, after a join, a partition or a pause.
+ * Determines when this node has received every log in the cluster after a join, a partition or a
+ * pause.
  *
- * <p>It asks a random peer for the state of its logs, and waits until the local copies have reached
- * that state; {@link AntiEntropy} transfers them. Waiting for equal digests would not work, because
- * they rarely match in a busy cluster. One peer with a complete catalog is enough. If the peers are
- * catching up too, as when they start together, this node must catch up with all of them, or with
- * {@link #PARTIAL_PEERS} of them in a larger cluster. A peer that does not respond is awaited until
- * it is declared dead, because it may only be short of CPU time.
+ * <p>The node asks a random peer for its log states, then waits for {@link AntiEntropy} to bring
+ * the local replicas up to those states. Waiting for matching digests would not work, because
+ * digests rarely match in a busy cluster. One peer with a complete catalog is enough. If the peers
+ * are also catching up, for example because they all started together, this node must catch up with
+ * each of them, up to a maximum of {@link #PARTIAL_PEERS}. It keeps waiting for an unresponsive
+ * peer until that peer is declared dead, since the peer may just be CPU-starved.
  */
 final class CatchUp {
   private static final int PARTIAL_PEERS = 8;
@@ -38,13 +39,15 @@ final class CatchUp {
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   /**
-   * How long to wait for an owner that only the peer considers alive. An early push/pull usually
-   * finds the owner (rule M8), but not if the join policy rejects it.
+   * How long to wait for an owner that is alive according to the peer but not according to this
+   * node. An early push/pull usually discovers the owner (rule M8), unless the join policy rejects
+   * it.
    */
   private static final long OWNER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(40);
 
   /**
-   * How long a starting member waits for a page before it serves its incomplete catalog (rule F3).
+   * How long a member waits for a page at startup before it starts serving an incomplete catalog
+   * (rule F3).
    */
   private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(20);
 
@@ -53,13 +56,15 @@ final class CatchUp {
     DONE,
     /** Peers are being asked for the state of their logs. */
     ASKING,
-    /** The target's logs have been requested, so they are not requested from any other peer. */
+    /**
+     * Logs are being fetched from the target peer and will not be requested from any other peer.
+     */
     FETCHING
   }
 
   /**
-   * The peer that this node is catching up with. The map holds the logs in which that peer is still
-   * ahead, keyed by owner.
+   * The peer that this node is catching up with. {@code missing} holds the peer's log states that
+   * this node has not reached yet, keyed by owner.
    */
   private record Target(String peer, Completeness completeness, Map<String, LogState> missing) {}
 
@@ -76,7 +81,7 @@ final class CatchUp {
   private boolean knowsMembers = true;
   private long progressNanos;
 
-  /** Until this time, peers are not told how complete the catalog is. */
+  /** The time until which catalog completeness is not reported to peers. */
   private long unstatedUntilNanos;
 
   private @Nullable Target target;
@@ -102,12 +107,12 @@ final class CatchUp {
     return state == State.FETCHING;
   }
 
-  /** Returns whether one of the next pages will bring this owner's log. */
+  /** Returns whether the owner's log is expected in an upcoming page. */
   boolean isFetching(String owner) {
     return isFetching() && target != null && target.missing.containsKey(owner);
   }
 
-  /** Returns one of the awaited owners that this node does not know to be alive. */
+  /** Returns one of the owners that this node is waiting for but does not know to be alive. */
   Optional<String> unknownOwner() {
     return target == null
         ? Optional.empty()
@@ -129,9 +134,9 @@ final class CatchUp {
   }
 
   /**
-   * Briefly stops telling peers how complete the catalog is, while this node catches up. A peer
-   * that has joined through this node would otherwise mistake the partial catalog for that of the
-   * whole cluster, until it learns of the other members.
+   * Briefly stops reporting catalog completeness while this node catches up. Otherwise, a peer that
+   * joined through this node and doesn't know the other members yet would assume that the partial
+   * catalog covers the whole cluster.
    */
   void onClusterFoundLate(long nowNanos) {
     unstatedUntilNanos = nowNanos + RETRY.toNanos();
@@ -176,8 +181,8 @@ final class CatchUp {
   }
 
   /**
-   * Asks an earlier peer again, because its partial catalog may be complete by now and the
-   * remaining peers may be unreachable.
+   * Retries the request and also queries a peer that responded earlier. That peer's partial catalog
+   * may be complete by now, and the remaining peers may be unreachable.
    */
   private void askAgain(long nowNanos) {
     Collections.rotate(matched, 1);
@@ -231,9 +236,9 @@ final class CatchUp {
   }
 
   /**
-   * Handles a response that was too large for datagrams, and so may be one page of many. The next
-   * page is requested only if this one supplied missing logs, because duplicate pages would
-   * otherwise multiply.
+   * Handles a response received on a stream, which may be one of many pages. The next page is
+   * requested only if this one supplied missing logs; otherwise each duplicate page would trigger
+   * further duplicates.
    */
   void onPage(long nowNanos) {
     progressNanos = nowNanos;

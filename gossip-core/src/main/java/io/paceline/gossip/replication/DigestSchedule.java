@@ -7,16 +7,16 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules the next digest. After three quarters of the interval, the digest is piggybacked on the
- * first packet to a catalog-capable member. A large idle cluster thus sends a fifth fewer packets,
- * and its members wake up less often. Without such a packet, the digest is sent separately after
- * about one interval. If the previous digest was piggybacked, the next one waits half an interval
- * longer, because a probe is due in that time.
+ * Schedules the next digest. Once three quarters of the interval have elapsed, the digest is
+ * piggybacked on the next packet to a catalog-capable member. In a large idle cluster, this cuts
+ * the packet count by a fifth and wakes members less often. If no such packet is sent, the digest
+ * goes out on its own after about one interval. After a piggybacked digest, the piggyback window
+ * stays open for half an interval, because a probe is due within that time.
  */
 final class DigestSchedule {
   /**
-   * The digest interval. A longer one would delay the repair of a change that every broadcast has
-   * missed.
+   * The digest interval. Increasing it would delay recovery when a member misses every broadcast of
+   * a change.
    */
   static final Duration INTERVAL = Duration.ofSeconds(2);
 
@@ -24,8 +24,8 @@ final class DigestSchedule {
   private static final int EXPEDITE_FACTOR = 8;
 
   /**
-   * The factor by which the interval grows when there are no peers and the timer only expires old
-   * state.
+   * The interval multiplier used when there are no peers, since the timer is then needed only to
+   * expire old state.
    */
   private static final int ALONE_FACTOR = 30;
 
@@ -38,6 +38,8 @@ final class DigestSchedule {
   private boolean isExpedited;
 
   /**
+   * Creates a schedule.
+   *
    * @param sendStandalone an action that sends a digest in its own packet and calls {@link
    *     #onSentStandalone}
    */
@@ -52,12 +54,15 @@ final class DigestSchedule {
     scheduleStandalone(nowNanos + random.nextLong(INTERVAL.toNanos()));
   }
 
-  /** Returns whether a digest should be piggybacked on a packet that is sent now. */
+  /** Returns whether it is time to piggyback a digest on an outgoing packet. */
   boolean mayPiggyback(long nowNanos) {
     return nowNanos - piggybackFromNanos >= 0;
   }
 
-  /** Slows the timer down until the next {@link #start}, because no peer has a catalog. */
+  /**
+   * Called when there are no catalog-capable peers. Lengthens the interval until the next {@link
+   * #start}.
+   */
   void onNoPeer(long nowNanos) {
     onSent(nowNanos, ALONE_FACTOR * INTERVAL.toNanos());
   }
@@ -79,8 +84,8 @@ final class DigestSchedule {
   }
 
   /**
-   * Sends the next digest sooner. After a burst or a partition, a node that was behind in one log
-   * is probably behind in others.
+   * Sends the next digest early. After a burst of changes or a partition, a node that was behind on
+   * one log is probably behind on others.
    */
   void expedite(long nowNanos) {
     if (!isExpedited) {
@@ -89,7 +94,7 @@ final class DigestSchedule {
     }
   }
 
-  /** Schedules a digest in its own packet. No digest is piggybacked before that time. */
+  /** Schedules a standalone digest for the given time and suspends piggybacking until then. */
   private void scheduleStandalone(long atNanos) {
     if (standalone != null) {
       standalone.cancel();

@@ -15,11 +15,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * External nodes, which have no member, and the services that members register on them. A node is
- * visible while it has a service or a {@link NodeRecord}. If several members register the same
- * service on the same node, the member whose name sorts first wins, so the result does not depend
- * on arrival order. An external node with a member's name is hidden, because only a member may
- * define its own services. Names that differ only in case are the same name.
+ * Tracks external nodes (nodes that are not cluster members) and the services that members register
+ * on them. A node is visible as long as it has a service or a {@link NodeRecord}. If several
+ * members register the same service on the same node, the member whose name sorts first wins, so
+ * the result does not depend on arrival order. An external node is hidden if it has the same name
+ * as a member, because a member's services may be defined only by that member. Node names are
+ * case-insensitive.
  */
 final class ExternalNodes {
   private record Claim(String id, String owner) {
@@ -65,8 +66,8 @@ final class ExternalNodes {
   }
 
   /**
-   * Hides or restores the external node with this name, after a member with the same name has
-   * appeared or disappeared.
+   * Called when a member appears or disappears. Hides or restores any external node with the same
+   * name.
    */
   void onMember(String name) {
     NavigableMap<Claim, ServiceEntry> claims = byNode.get(Names.lowerCase(name));

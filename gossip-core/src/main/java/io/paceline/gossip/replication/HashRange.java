@@ -4,7 +4,7 @@ package io.paceline.gossip.replication;
 record HashRange(long first, long last) {
   static final HashRange ALL = new HashRange(0, -1);
 
-  /** The number of parts that a digest divides a range into. */
+  /** The number of subranges in a digest. */
   static final int PARTS = 32;
 
   boolean isAll() {
@@ -15,12 +15,16 @@ record HashRange(long first, long last) {
     return Long.compareUnsigned(hash, first) >= 0 && Long.compareUnsigned(hash, last) <= 0;
   }
 
-  /** Returns the index of the part that contains the given hash, which must be in this range. */
+  /**
+   * Returns the index of the subrange that contains the given hash. The hash must be in this range.
+   */
   int partOf(long hash) {
     return (int) Long.divideUnsigned(hash - first, step());
   }
 
-  /** Returns the part with the given index. The range must not be {@linkplain #isTiny tiny}. */
+  /**
+   * Returns the subrange with the given index. This range must not be {@linkplain #isTiny tiny}.
+   */
   HashRange part(int index) {
     long start = first + index * step();
     long end = index == PARTS - 1 ? last : start + step() - 1;
@@ -32,7 +36,7 @@ record HashRange(long first, long last) {
     return Long.compareUnsigned(last - first, PARTS * PARTS) < 0;
   }
 
-  /** Returns the width of a part. It is rounded up, so that no hash lies beyond the last part. */
+  /** Returns the subrange width, rounded up so that the subranges cover the entire range. */
   private long step() {
     return Long.divideUnsigned(last - first, PARTS) + 1;
   }

@@ -20,14 +20,15 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The services that may have more instances than the catalog shows, because of one member. A
- * service is unknown while a member announces that its imports are incomplete (rule F5). It is
- * stale while a member has crashed but is not declared dead (rule S1), while a returned member's
- * log is hidden ({@link ReturnedOwners}) or while a member's changes are rejected ({@link
- * RefusedLogs}). The size limits of tags and logs bound the number of services per member.
+ * Tracks services that may be missing instances from a particular member. A service's freshness is
+ * unknown while a member reports that its imports are incomplete (rule F5). The service is stale
+ * while the member has crashed but is not yet declared dead (rule S1), while its log is still
+ * hidden after it comes back up ({@link ReturnedOwners}), or while its changes are being rejected
+ * ({@link RefusedLogs}). The number of services tracked per member is bounded by the tag and log
+ * size limits.
  */
 final class IncompleteServices {
-  /** The reasons why a service may be incomplete, from worst to best. */
+  /** The reasons why a service may be incomplete, most severe first. */
   private enum Kind {
     ANNOUNCED,
     UNCONFIRMED,
@@ -49,7 +50,10 @@ final class IncompleteServices {
     this.builder = builder;
   }
 
-  /** Updates the marks from a member's tags. A hidden member has no tags. */
+  /**
+   * Updates the set of services that a member's tags report as incomplete. Pass an empty map for a
+   * hidden member.
+   */
   void onTags(String member, Map<String, String> tags) {
     Key cause = new Key(Kind.ANNOUNCED, member);
     remove(cause);
@@ -78,8 +82,8 @@ final class IncompleteServices {
   }
 
   /**
-   * Marks a service as stale because its instance on a crashed member is hidden. The member may
-   * still refute the crash.
+   * Marks a service as stale after its instance on a crashed member is hidden, since the member may
+   * still refute the crash report.
    */
   void onCrash(long sinceNanos, String member, String service) {
     add(
@@ -102,7 +106,8 @@ final class IncompleteServices {
   }
 
   /**
-   * Applies the freshness of the whole catalog, because no service can be more current than that.
+   * Updates the tracked services when the catalog's overall freshness changes. A service is never
+   * fresher than the catalog as a whole.
    */
   void onCatalog(Freshness value) {
     if (!value.equals(catalog)) {

@@ -17,13 +17,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The local node's own log and its current epoch.
+ * This node's own log and its current epoch.
  *
- * <p>A restarted process begins again at version 1, and must not be mistaken for a stale copy of
- * its previous run. So each run uses an epoch higher than any that the owner knows of, from its
- * data directory or from peers. If a peer knows a later epoch, another boot id or different
- * records, the owner refutes that copy as in SWIM: it raises its epoch and publishes all records
- * again.
+ * <p>Versions restart at 1 when the process restarts, so peers could mistake the new log for a
+ * stale copy of the old one. To prevent this, each run picks an epoch higher than any found in the
+ * data directory or reported by peers. If a peer's replica has a later epoch, a different boot ID
+ * or different records, the owner refutes it, SWIM-style, by raising its epoch and republishing all
+ * records.
  */
 final class LocalLog {
   /**
@@ -35,8 +35,8 @@ final class LocalLog {
   private record Tombstone(long version, long atNanos) {}
 
   /**
-   * A service that is within the limits, in three forms: as registered, as encoded, and as peers
-   * decode it.
+   * A service that has passed the limit checks. Holds the original instance, its encoding, and the
+   * instance that peers will decode from it.
    */
   private record Encoded(ServiceInstance source, Bytes body, ServiceInstance replicated) {
     int bytes() {
@@ -45,8 +45,8 @@ final class LocalLog {
   }
 
   /**
-   * Changes that are waiting to be persisted. Check output cannot use the capacity reserved for
-   * them.
+   * Changes that are waiting to be persisted. Their capacity is set aside so that health check
+   * output cannot use it up.
    */
   private record Reserved(List<Encoded> records, List<String> removals, long bytes) {
     static final Reserved NOTHING = new Reserved(List.of(), List.of(), 0);
@@ -73,7 +73,7 @@ final class LocalLog {
     account.utilization(this::utilization);
   }
 
-  /** Charges the log, and the registry's copy of it, to the heap account. */
+  /** Charges the heap account twice the log's size, to cover the registry's copy as well. */
   void charge() {
     account.resize(2 * log.heapBytes());
   }
@@ -102,14 +102,14 @@ final class LocalLog {
     return log.logId().epoch() > 0;
   }
 
-  /** Returns whether the log was never written to, and no earlier epoch is known. */
+  /** Returns whether the log has never been written to and has no known earlier epoch. */
   boolean isBlank() {
     return log.upTo() == 0 && log.logId().epoch() <= 1;
   }
 
   /**
-   * Records an epoch that a peer has seen. An epoch that is too far ahead is ignored, so that
-   * forged claims cannot exhaust the range.
+   * Records an epoch reported by a peer. Epochs that are too far ahead are ignored, so that forged
+   * reports cannot exhaust the epoch space.
    */
   void witnessEpoch(long epoch) {
     if (epoch - epochChosen <= CatalogLimits.EPOCH_STEP) {
@@ -118,13 +118,14 @@ final class LocalLog {
   }
 
   /**
-   * Returns whether a peer's copy of the local log can be replaced only by starting a new epoch.
-   * That is not needed if the two epochs are far apart, because {@link AntiEntropy} then resets the
-   * copy.
+   * Returns whether a new epoch is needed to supersede a peer's replica of the local log. None is
+   * needed if the two epochs are far apart, because {@link AntiEntropy} resets the replica in that
+   * case.
    */
   boolean conflictsWith(LogState claim) {
     if (!isPublished() || isBlank()) {
-      return isPublished(); // no peer can have a true copy of a blank log
+      // No peer can have a valid replica of a blank log.
+      return isPublished();
     }
     return !claim.logId().isFarFrom(log.logId())
         && (claim.isAheadOf(LogState.of(log))
@@ -132,21 +133,22 @@ final class LocalLog {
             || (claim.logId().epoch() == epochChosen && !claim.logId().equals(log.logId())));
   }
 
-  /** Starts an epoch above all known ones, with the same records. */
+  /** Starts a new epoch that is higher than any known epoch, keeping the existing records. */
   long beginLog() {
     epochChosen = Math.max(epochWitnessed, epochChosen) + 1;
     log.beginLog(new LogId(epochChosen, log.logId().bootId()));
     return epochChosen;
   }
 
-  // Changes.
+  // Mutations.
 
   /**
-   * Registers or replaces a service. While there is a reservation, only the results of a service's
-   * checks may change this way.
+   * Registers or replaces a service. While a reservation is pending, this method may be used only
+   * to update health check results.
    *
    * @return whether anything changed
-   * @throws IllegalArgumentException if it exceeds a limit; nothing is changed
+   * @throws IllegalArgumentException if a limit would be exceeded, in which case the log is
+   *     unchanged
    */
   boolean register(ServiceInstance instance) {
     return put(new ProjectedSize().put(instance));
@@ -215,18 +217,20 @@ final class LocalLog {
     }
 
     /**
-     * Adds a service to the projection and returns its record. If the check output does not fit,
-     * only the status is kept, so that a long error message cannot leave a failing service marked
-     * healthy.
+     * Encodes a service and adds it to the projected size. If the health check output does not fit,
+     * it is dropped and only the status is kept. Otherwise a long error message could leave a
+     * failing service marked healthy.
      */
     Encoded put(ServiceInstance instance) {
       ServiceInstance own = instance.toBuilder().node(node).build();
-      // A status change needs no memory, and must succeed even if the log is over its limit.
+      // Never set the limit below current usage. A status change needs no extra memory and must
+      // succeed even if the log is already over its limit.
       long heapMax = Math.max(config.localHeapMax(), heapBytes);
       remove(own.id());
       services++;
       if (log.record(own.id()) == null) {
-        bytes += CatalogRecord.tombstone(own.id(), 0).bytes(); // peers count the id as well
+        // Include the ID, because peers count it toward the size limit.
+        bytes += CatalogRecord.tombstone(own.id(), 0).bytes();
       }
       Bytes body = RecordCodec.encode(own);
       long free = config.ownerBytesMax() - bytes - reserved.bytes;
@@ -306,6 +310,7 @@ final class LocalLog {
             || nowNanos - tombstones.getFirst().atNanos() >= keep)) {
       floor = tombstones.removeFirst().version();
     }
-    log.raiseFloor(floor); // once, because it visits every older record
+    // Raise the floor outside the loop, because each call scans all older records.
+    log.raiseFloor(floor);
   }
 }

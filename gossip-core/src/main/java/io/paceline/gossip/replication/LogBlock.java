@@ -3,13 +3,14 @@ package io.paceline.gossip.replication;
 import java.util.List;
 
 /**
- * A part of an owner's log in transit. It contains all records with a version above {@code from}
- * and up to {@code to}; a missing version was superseded by a later one. A whole block is the
- * complete log up to {@code to}, so a replica removes any record up to that version that the block
- * lacks. A whole block may also list later records.
+ * A slice of an owner's log, as sent between members. It contains all records with versions from
+ * {@code from} (exclusive) to {@code to} (inclusive); any version that is absent has been
+ * superseded. If {@code whole} is set, the block is the complete log up to {@code to}, and a
+ * replica removes any records up to that version that are not in the block. A whole block may also
+ * include later records.
  *
- * @param floor the version up to which tombstones were dropped; see {@link OwnerLog}
- * @param records the records, in ascending order of version
+ * @param floor the version up to which tombstones have been dropped; see {@link OwnerLog}
+ * @param records the records, in ascending version order
  */
 record LogBlock(
     String owner,

@@ -1,10 +1,10 @@
 package io.paceline.gossip.replication;
 
 /**
- * Identifies one generation of an owner's log. A higher epoch replaces a lower one with all its
- * records. The boot id distinguishes two generations that chose the same epoch because neither knew
- * of the other. Every replica must pick the same winner. It does not matter which one wins, because
- * the owner responds with a higher epoch.
+ * Identifies one generation of an owner's log. A log with a higher epoch completely replaces a log
+ * with a lower epoch. If two generations independently chose the same epoch, the boot ID breaks the
+ * tie so that every replica picks the same winner. It does not matter which generation wins,
+ * because the owner responds with a higher epoch.
  *
  * @param epoch the generation number, starting at 1, or 0 for a log that was never published
  * @param bootId a random number chosen when the owner's process started

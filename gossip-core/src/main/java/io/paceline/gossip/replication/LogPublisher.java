@@ -10,15 +10,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes the local log: chooses its epoch and decides when changes are sent.
+ * Publishes the local log, choosing its epoch and deciding when to send changes.
  *
- * <p>A starting node holds back its log until it has a peer. It asks its first peers which epoch
- * they last saw for its log. It chooses its epoch on the first response, or after {@link
- * #EPOCH_HOLD}. If a peer later reports a more recent state, the node starts a higher epoch.
+ * <p>At startup, a node defers publishing until it has a peer. It asks its first peers for the last
+ * epoch they saw for its log, and picks a new epoch when the first response arrives or {@link
+ * #EPOCH_HOLD} elapses. If a peer later reports a more recent state, the node raises its epoch.
  *
- * <p>A log that was never written to and has no known earlier epoch is published only with its
- * first change. In a large cluster most members own no service, and every member would have to
- * store their empty logs.
+ * <p>A log that has never been written to and has no known earlier epoch is not sent until its
+ * first change. Most members of a large cluster own no services, and this saves every member from
+ * storing their empty logs.
  */
 final class LogPublisher {
   static final Duration EPOCH_HOLD = Duration.ofSeconds(1);
@@ -26,10 +26,13 @@ final class LogPublisher {
   /** Local changes within this interval are batched into the same packets. */
   private static final long FLUSH_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** The minimum time between two new epochs, so that two nodes with one name do not race. */
+  /**
+   * The minimum interval between epoch changes. It keeps two nodes with the same name from
+   * outbidding each other in a tight loop.
+   */
   private static final long RAISE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** The maximum number of members that are asked for the previous epoch. */
+  /** The maximum number of peers to ask for the previous epoch. */
   private static final int EPOCH_REQUESTS = 4;
 
   private final CatalogOutbox outbox;
@@ -78,11 +81,11 @@ final class LogPublisher {
     lastRaiseNanos = nowNanos - RAISE_NANOS;
   }
 
-  // The epoch.
+  // Epoch selection.
 
   /**
    * Starts asking peers for the previous epoch, one at a time until one responds. Does nothing if
-   * that has already started, or the log is published.
+   * the requests are already in progress or the log has been published.
    */
   void onPeerAvailable(long nowNanos) {
     if (hold != null || local.isPublished()) {
@@ -102,7 +105,9 @@ final class LogPublisher {
     }
   }
 
-  /** Publishes the log, after a peer's response or the timeout. */
+  /**
+   * Publishes the log. Called when a peer responds to the epoch request or the request times out.
+   */
   void publish(long nowNanos) {
     if (hold != null) {
       hold.cancel();
@@ -112,7 +117,10 @@ final class LogPublisher {
     }
   }
 
-  /** Handles a peer's report of the state of its copy of the local log. */
+  /**
+   * Called when a peer reports which version of the local log it holds. Raises the epoch if there
+   * is a conflict.
+   */
   void onClaim(long nowNanos, LogState claim) {
     boolean conflicting = local.conflictsWith(claim);
     local.witnessEpoch(claim.logId().epoch());
@@ -143,11 +151,11 @@ final class LogPublisher {
     broadcasts.spread(nowNanos, List.of(local.log().wholeBlock()), List.of());
   }
 
-  // Changes.
+  // Broadcasting local changes.
 
   /**
-   * Broadcasts a change that was made to the published log. The change goes out immediately, unless
-   * another one was just sent.
+   * Broadcasts a local change if the log has been published. The change is sent immediately, unless
+   * another change was just sent, in which case it is batched.
    */
   void onLocalChange(long nowNanos) {
     if (!local.isPublished() || flush != null) {

@@ -20,20 +20,21 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of one owner's log, which holds the latest record for each service ID. Every change gets a
- * new version, and a removal is a record without a body (a tombstone).
+ * A copy of one owner's log, holding the latest record for each service ID. Every change gets a new
+ * version, and a removal is stored as a record without a body (a tombstone).
  *
- * <p>Merging is commutative, associative and idempotent: for each ID, the higher version wins; a
- * later generation of the log (see {@link LogId}) replaces an earlier one. Two things keep a
- * replica from showing removed services:
+ * <p>Merging is commutative, associative and idempotent. For each ID the higher version wins, and a
+ * later log generation (see {@link LogId}) replaces an earlier one. Two mechanisms prevent a
+ * replica from exposing removed services:
  *
  * <ol>
- *   <li>The <em>floor</em>. An owner forgets old tombstones and raises the floor to the last
- *       forgotten version. A record up to the floor is therefore accepted only from a whole block,
- *       and a replica that has not seen everything up to the floor needs a whole block.
- *   <li><em>Completeness</em>. Having seen version 7 says nothing about version 6. {@link
- *       VersionRanges} keeps what was seen, and only the gapless part counts when replicas are
- *       compared.
+ *   <li>The <em>floor</em>. The owner discards old tombstones and raises the floor to the last
+ *       discarded version. Records at or below the floor are therefore accepted only from a block
+ *       that contains the whole log. A replica that is missing any version up to the floor needs
+ *       such a block to catch up.
+ *   <li><em>Completeness</em>. Receiving version 7 does not imply that version 6 was received.
+ *       {@link VersionRanges} tracks the received versions, and only the contiguous prefix counts
+ *       when replicas are compared.
  * </ol>
  */
 final class OwnerLog {
@@ -43,8 +44,8 @@ final class OwnerLog {
   }
 
   /**
-   * A block whose new records are decoded, and the number of bytes that merging the block adds to
-   * {@link #heapBytes}.
+   * A block with its new records decoded, plus the amount by which merging it would increase {@link
+   * #heapBytes}.
    */
   record Decoded(LogBlock block, long heapGrowth) {}
 
@@ -57,10 +58,7 @@ final class OwnerLog {
   private final Map<String, CatalogRecord> byId = new LinkedHashMap<>();
   private final TreeMap<Long, CatalogRecord> byVersion = new TreeMap<>();
 
-  /**
-   * The IDs of the hidden instances, each with the version of the rejected change that made it
-   * outdated.
-   */
+  /** Maps each hidden instance's ID to the version of the rejected change that superseded it. */
   private final Map<String, Long> withheld = new HashMap<>();
 
   private LogId logId;
@@ -90,7 +88,10 @@ final class OwnerLog {
     return owner;
   }
 
-  /** Returns the hash of the owner's name, which is the log's position in a digest's range. */
+  /**
+   * Returns the hash of the owner's name, which determines where the log falls in a digest's hash
+   * range.
+   */
   long hash() {
     return hash;
   }
@@ -103,7 +104,7 @@ final class OwnerLog {
     return floor;
   }
 
-  /** Returns the version up to which every change is known. */
+  /** Returns the highest version received with no gaps before it. */
   long upTo() {
     return seen.upTo();
   }
@@ -114,8 +115,8 @@ final class OwnerLog {
   }
 
   /**
-   * Returns whether this copy lacks changes whose tombstones were dropped, so that it needs the
-   * whole log.
+   * Returns whether this replica is missing changes whose tombstones have been dropped. If so, it
+   * needs the whole log to catch up.
    */
   boolean isBehindFloor() {
     return seen.upTo() < floor;
@@ -150,7 +151,7 @@ final class OwnerLog {
     return byId.get(id);
   }
 
-  /** Returns the services that can be shown. */
+  /** Returns all decoded service instances that are not hidden. */
   List<ServiceInstance> instances() {
     List<ServiceInstance> instances = new ArrayList<>();
     for (CatalogRecord record : byId.values()) {
@@ -169,21 +170,22 @@ final class OwnerLog {
     listener = newListener;
   }
 
-  /** Sets the listener that runs before each possible change of {@link #fold}. */
+  /** Sets a callback that runs before any operation that may change {@link #fold}. */
   void foldWatcher(Runnable newWatcher) {
     foldWatcher = newWatcher;
   }
 
   /**
-   * Returns a checksum of all records and versions, so that a forged record makes copies differ.
+   * Returns a checksum of all records and their versions. A forged record shows up as a checksum
+   * mismatch between replicas.
    */
   long checksum() {
     return StableHash.with(StableHash.with(hash, recordHashes), seen.highest());
   }
 
   /**
-   * Returns the log's contribution to a digest. Two copies with the same fold hold the same
-   * records.
+   * Returns the hash that this log contributes to a digest. Replicas with the same hash hold the
+   * same records.
    */
   long fold() {
     long sum = StableHash.with(hash, logId.epoch());
@@ -193,7 +195,7 @@ final class OwnerLog {
     return StableHash.with(sum, checksum());
   }
 
-  // The owner's own changes.
+  // Mutations made by the owner.
 
   /** Registers or replaces a service. Only the log's owner calls this. */
   void put(String id, Bytes body, ServiceInstance instance) {
@@ -212,13 +214,13 @@ final class OwnerLog {
     return version;
   }
 
-  /** Starts a new generation with the same records. */
+  /** Starts a new log generation, keeping the existing records. */
   void beginLog(LogId newLogId) {
     foldWatcher.run();
     logId = newLogId;
   }
 
-  /** Forgets tombstones up to a version. */
+  /** Raises the floor to the given version and discards all tombstones at or below it. */
   void raiseFloor(long newFloor) {
     if (newFloor > floor) {
       foldWatcher.run();
@@ -234,8 +236,8 @@ final class OwnerLog {
   // Replication.
 
   /**
-   * Returns all changes after a version, or the whole log if those changes are not enough to update
-   * the peer.
+   * Returns the changes after the peer's version, or the whole log if a delta cannot bring the peer
+   * up to date.
    */
   LogBlock blockAfter(LogId peerLogId, long theirUpTo) {
     boolean follows = peerLogId.equals(logId) && theirUpTo >= floor;
@@ -251,7 +253,7 @@ final class OwnerLog {
     return new LogBlock(owner, logId, floor, 0, upTo(), true, List.copyOf(byVersion.values()));
   }
 
-  /** Resets this copy to an empty log of a later generation. */
+  /** Clears this replica and switches it to a later log generation. */
   void restart(LogId newLogId) {
     foldWatcher.run();
     for (CatalogRecord record : List.copyOf(byId.values())) {
@@ -263,7 +265,7 @@ final class OwnerLog {
   }
 
   /**
-   * Merges a block of the same generation.
+   * Merges a block that belongs to this log's generation.
    *
    * @return whether the block contained anything new
    */
@@ -284,7 +286,9 @@ final class OwnerLog {
 
   private boolean mergeWhole(LogBlock block) {
     if (block.to() < floor) {
-      return false; // the block predates dropped tombstones, so it may list removed records
+      // Ignore a block that ends below the floor. It may contain removed records whose tombstones
+      // have already been dropped.
+      return false;
     }
     boolean changed = block.floor() > floor || block.to() > upTo();
     raiseFloor(block.floor());
@@ -314,7 +318,7 @@ final class OwnerLog {
     return !record.isTombstone() || record.version() > floor;
   }
 
-  /** Removes the records that a whole block does not list. */
+  /** Removes records up to version {@code to} that are absent from a whole-log block. */
   private void sweep(Set<String> ids, long to) {
     for (CatalogRecord record : List.copyOf(byVersion.headMap(to, true).values())) {
       if (!ids.contains(record.id())) {
@@ -324,16 +328,17 @@ final class OwnerLog {
   }
 
   /**
-   * Decodes the records that a block of the same generation would add. A record can take 25 times
-   * its encoded size, so decoding stops at a limit.
+   * Decodes the new records in a block from this log's generation. Decoding stops at the memory
+   * limit, because a decoded record can be 25 times its encoded size.
    *
-   * @param fits tests whether the records decoded so far fit in memory; a removal always fits
+   * @param fits tests whether the records decoded so far fit in memory; tombstones always fit
    * @return the decoded block, or null if the records do not fit
    */
   @Nullable Decoded decode(LogBlock block, LongPredicate fits) {
     long floorAfter = Math.max(floor, block.floor());
     if (block.whole() && (block.to() < floor || block.to() <= upTo())) {
-      return new Decoded(block, 0); // none of its records is merged
+      // Nothing to decode, because none of the block's records will be merged.
+      return new Decoded(block, 0);
     }
     List<CatalogRecord> records = new ArrayList<>(block.records());
     Set<String> replaced = new HashSet<>();
@@ -367,8 +372,9 @@ final class OwnerLog {
   }
 
   /**
-   * Hides the instances that a block reports as failed, moved, draining or removed when the block
-   * itself exceeds a limit. The old records are kept, so this needs no memory.
+   * Handles a block that was rejected for exceeding a limit by hiding any instances that it reports
+   * as failed, moved, draining or removed. The old records stay in place, so no extra memory is
+   * needed.
    */
   void withholdOutdated(LogBlock block) {
     boolean later = block.logId().isAfter(logId);
@@ -407,7 +413,9 @@ final class OwnerLog {
         || latest.port() != old.port();
   }
 
-  /** Returns how many bytes a block of the same generation would add. */
+  /**
+   * Returns how much the encoded size would grow after merging a block from this log's generation.
+   */
   long growth(LogBlock block) {
     long growth = block.whole() ? -bytes : 0;
     for (CatalogRecord record : block.records()) {
@@ -441,7 +449,9 @@ final class OwnerLog {
     if (before != null) {
       uncount(before);
       if (before.isTombstone()) {
-        byId.remove(record.id()); // so that a new registration is ordered last
+        // Remove the tombstone first, so that a re-registered service moves to the end of the
+        // iteration order.
+        byId.remove(record.id());
       }
     }
     byId.put(record.id(), record);
@@ -450,7 +460,8 @@ final class OwnerLog {
     heapBytes += record.heapBytes();
     recordHashes += received.hash();
     tombstones += record.isTombstone() ? 1 : 0;
-    if (record.version() >= withheld.getOrDefault(record.id(), 0L)) { // else keep it hidden
+    // A hidden instance stays hidden if this record is older than the rejected change.
+    if (record.version() >= withheld.getOrDefault(record.id(), 0L)) {
       listener.onChange(before == null ? null : release(before), record.instance());
     }
   }

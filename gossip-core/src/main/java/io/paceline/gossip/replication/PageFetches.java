@@ -12,12 +12,12 @@ import java.util.Set;
 import java.util.function.ObjLongConsumer;
 
 /**
- * The pages of logs that are being fetched from peers. The receiver opens the stream, so it knows
- * whether a transfer is still running, however slow the network is. A log is not fetched again
- * during its transfer, unless the sending peer seems to have failed.
+ * Tracks in-flight fetches of log pages from peers. Because the fetching node opens the stream, it
+ * always knows whether a transfer is still running, however slow the network is. A log that is
+ * being transferred is not fetched again unless the sending peer appears to have failed.
  */
 final class PageFetches {
-  /** The limit on concurrent fetches. A fetch over the limit is retried after the next digest. */
+  /** The maximum number of concurrent fetches. Excess fetches are retried after the next digest. */
   private static final int RUNNING_MAX = 16;
 
   private record Running(String peer, Set<String> owners) {}
@@ -39,9 +39,7 @@ final class PageFetches {
     this.onPage = onPage;
   }
 
-  /**
-   * Fetches the changes after the given states, except for the logs that are already being fetched.
-   */
+  /** Fetches changes newer than the given states, skipping logs that are already being fetched. */
   void fetch(CatalogPeer peer, List<LogState> states) {
     List<LogState> wanted =
         states.stream()
@@ -65,7 +63,7 @@ final class PageFetches {
   }
 
   /**
-   * Returns whether a log is already being fetched, so that it is not worth fetching from the given
+   * Returns whether an in-flight fetch makes it unnecessary to fetch the owner's log from the given
    * peer.
    */
   boolean isFetching(String owner, CatalogPeer peer) {
@@ -74,7 +72,7 @@ final class PageFetches {
         .anyMatch(fetch -> fetch.owners.contains(owner) && (isHealthy(fetch) || !mayTakeOver));
   }
 
-  /** Returns whether a healthy peer is sending a page. */
+  /** Returns whether any fetch from a healthy peer is in progress. */
   boolean isAnyRunning() {
     return running.stream().anyMatch(this::isHealthy);
   }

@@ -8,12 +8,13 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Holds the alive and suspect peers, and selects among them at random. */
+/** A table of alive and suspect peers that supports random selection. */
 final class PeerTable {
   /**
    * A snapshot of the peers.
    *
-   * @param capable the peers that support the catalog protocol; only these are selected
+   * @param capable the peers that support the catalog protocol; only these are eligible for random
+   *     selection
    */
   record Index(
       SortedTree<String, CatalogPeer> capable,
@@ -28,8 +29,9 @@ final class PeerTable {
     }
 
     /**
-     * Returns a copy with the given peer added. The peer's name must be new. A suspect does not
-     * displace a later member at the same address.
+     * Returns a copy with the given peer added. Its name must not already be present. If the peer
+     * is suspect and another member has since taken its address, the address stays mapped to that
+     * member.
      */
     Index with(CatalogPeer peer) {
       boolean owns = peer.suspicion() == Suspicion.NONE || byAddress.get(peer.address()) == null;
@@ -44,7 +46,7 @@ final class PeerTable {
       if (old == null) {
         return this;
       }
-      // Another peer may have taken over the address.
+      // Remove the address mapping only if no other peer has taken over the address.
       CatalogPeer owner = byAddress.get(old.address());
       return new Index(
           capable.without(name),

@@ -24,9 +24,9 @@ import java.util.Map;
 
 /**
  * Encodes a service instance as a msgpack map with single-letter keys; see docs/reference/wire.md.
- * Parts that have their default value are left out. The node and the ID are omitted because they
- * come from the enclosing log. The node is included only if it is an external node. Unknown keys
- * are skipped, and survive because a replica stores and forwards the original bytes.
+ * Fields with default values are omitted. The ID and node come from the enclosing log, so they are
+ * omitted too, except for external nodes. The decoder skips unknown keys, but they are not lost
+ * because replicas store and forward the original bytes.
  */
 public final class RecordCodec {
   private static final List<HealthStatus> STATUS_CODES =
@@ -83,8 +83,8 @@ public final class RecordCodec {
   }
 
   /**
-   * Writes the field for an instance on an external node. It replaces the service field, so that a
-   * release without external nodes does not show the instance on the wrong node.
+   * Writes the external node field. It is written instead of the service field, so that releases
+   * without external node support don't list the instance under the wrong node.
    */
   private static void writeExternal(MsgpackWriter out, String service, NodeEntry node) {
     out.arrayHeader(node.id().isPresent() ? 7 : 6).string(service);
@@ -243,7 +243,7 @@ public final class RecordCodec {
         .build();
   }
 
-  /** A map that is being written, which counts its fields. */
+  /** Builds a msgpack map, counting the fields so that the map header can be added at the end. */
   private static final class Fields {
     private final MsgpackWriter out = new MsgpackWriter();
     private int count;

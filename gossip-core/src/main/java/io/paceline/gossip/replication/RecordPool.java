@@ -5,15 +5,17 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.footprint.SharedParts;
 
 /**
- * Reduces the memory used by replicated records. Equal parts of instances are shared, and the
- * encoded body is dropped if it can be recreated. A body with fields from a newer release cannot be
- * recreated, so it is kept.
+ * Reduces the memory used by replicated records. Values that instances have in common are
+ * deduplicated, and the encoded body is dropped if it can be recreated. A body with fields from a
+ * newer release cannot be recreated, so it is kept.
  */
 final class RecordPool {
   private final SharedParts parts = new SharedParts();
   private long droppedBodyBytes;
 
-  /** Returns a record with the same content, which the caller must {@link #release} later. */
+  /**
+   * Returns a deduplicated equivalent of the record. The caller must {@link #release} it when done.
+   */
   CatalogRecord acquire(CatalogRecord record) {
     ServiceInstance instance = record.instance();
     if (instance == null) {

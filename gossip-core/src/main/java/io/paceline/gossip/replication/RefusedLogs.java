@@ -36,8 +36,8 @@ final class RefusedLogs {
       LogState state, long retryAtNanos, Freshness freshness, Set<String> services) {}
 
   /**
-   * A failed attempt to store a whole log. The log's outdated instances are already hidden, so
-   * fetching it again is pointless until more memory is available.
+   * A failed attempt to store a whole log. Fetching the log again is pointless until more memory is
+   * available, because its outdated instances have already been hidden.
    *
    * @param availableBytes the memory available at the time of the attempt
    */
@@ -49,18 +49,22 @@ final class RefusedLogs {
     }
   }
 
-  /** The last attempt for each owner that has a refusal. */
+  /** The last failed attempt to store each rejected log, keyed by owner. */
   private final Map<String, Attempt> attempts = new HashMap<>();
 
-  /** The refusals of alive and suspect owners, in the order of their next report. */
+  /**
+   * The rejected changes for each alive or suspect owner, in the order in which the owners will be
+   * notified.
+   */
   private final Map<String, Refusal> byOwner = new LinkedHashMap<>();
 
   /**
-   * The owners whose rejected services are not tracked by name, so that any service may be missing.
+   * Owners whose rejected services are not tracked by name. While this set is non-empty, any
+   * service may be incomplete.
    */
   private final Set<String> unnamed = new HashSet<>();
 
-  /** For each owner, the number of responses that were too large since its log was last merged. */
+  /** The number of oversized responses received for each owner's log since it was last merged. */
   private final Map<String, Integer> oversized = new HashMap<>();
 
   /**
@@ -69,7 +73,7 @@ final class RefusedLogs {
    */
   private @Nullable LogState requested;
 
-  /** The number of services in all refusals. */
+  /** The total number of service names tracked across all owners. */
   private int services;
 
   private final Replicas replicas;
@@ -83,8 +87,8 @@ final class RefusedLogs {
   }
 
   /**
-   * Records a rejected block, and marks its services as stale. The argument {@code held} is the
-   * local copy of the owner's log, if there is one.
+   * Records a rejected block and marks its services as stale. {@code held} is the local replica of
+   * the owner's log, if any.
    */
   void onRefused(long nowNanos, CatalogPeer owner, LogBlock block, @Nullable OwnerLog held) {
     String name = owner.name();
@@ -108,9 +112,10 @@ final class RefusedLogs {
   }
 
   /**
-   * Rejects a log that cannot even be received. Only the first log of a request can make its
-   * response larger than a page. A single response proves nothing, because the dropped message may
-   * have been unrelated, or other streams may have held the memory.
+   * Counts an oversized response against the first log in the last request, since only that log can
+   * make a response exceed one page. The log is rejected after several such responses. One is not
+   * enough, because the dropped message may have been unrelated, or other streams may have been
+   * using the memory.
    */
   void onResponseTooLarge(long nowNanos, PeerTable peers) {
     LogState state = requested;
@@ -154,9 +159,7 @@ final class RefusedLogs {
             .formatted(name, unnamed.contains(name) ? "the catalog is" : "they are"));
   }
 
-  /**
-   * Returns the instances that a block would add, change or remove. They are decoded one by one.
-   */
+  /** Returns the instances that a block would add, change or remove, decoding them lazily. */
   private static Stream<ServiceInstance> changedInstances(LogBlock block, @Nullable OwnerLog held) {
     Stream<ServiceInstance> changed =
         block.records().stream().flatMap(record -> changedInstances(block.owner(), record, held));
@@ -180,8 +183,9 @@ final class RefusedLogs {
   }
 
   /**
-   * Adds an instance's service to a refusal, if there is room. Returns whether marking that service
-   * as stale is enough, which it never is for an instance on an external node.
+   * Records an instance's service as affected, unless the tracking limit has been reached. Returns
+   * false if the whole catalog must be marked stale, either because the service could not be
+   * tracked or because the instance is on an external node.
    */
   private boolean remember(Refusal refusal, ServiceInstance instance) {
     if (services < CatalogLimits.REFUSED_SERVICES && refusal.services.add(instance.service())) {
@@ -190,7 +194,10 @@ final class RefusedLogs {
     return refusal.services.contains(instance.service()) && instance.externalNode().isEmpty();
   }
 
-  /** Starts the backoff again, because the response may be too large to be received at all. */
+  /**
+   * Records a request and restarts the backoff for its first log. This can't wait for the response,
+   * which may be too large to receive at all.
+   */
   void onRequested(long nowNanos, LogState first) {
     requested = first;
     long retryAtNanos = nowNanos + CatalogLimits.REFUSAL_NANOS;
@@ -215,8 +222,8 @@ final class RefusedLogs {
   }
 
   /**
-   * Forgets a member's refusal, because its log has been merged, or the member is down or has no
-   * catalog.
+   * Clears a member's rejection state. Called when its log has been merged, or when the member is
+   * down or doesn't support the catalog protocol.
    */
   void forget(String owner) {
     attempts.remove(owner);
@@ -231,7 +238,7 @@ final class RefusedLogs {
     }
   }
 
-  /** Returns the worst freshness of the services whose changes were rejected. */
+  /** Returns the worst freshness among services with rejected changes. */
   Freshness freshness() {
     return byOwner.values().stream()
         .map(Refusal::freshness)
@@ -242,7 +249,9 @@ final class RefusedLogs {
     return byOwner.containsKey(owner);
   }
 
-  /** Returns the next few rejected states, in round-robin order. */
+  /**
+   * Returns the next batch of rejected log states to report to their owners, in round-robin order.
+   */
   List<LogState> nextToReport() {
     List<Refusal> next =
         byOwner.values().stream().limit(CatalogLimits.REFUSALS_PER_DIGEST).toList();
@@ -254,8 +263,8 @@ final class RefusedLogs {
   }
 
   /**
-   * Returns whether the log was rejected too recently to request it again, or would be rejected
-   * again.
+   * Returns whether to hold off requesting a log, either because it was rejected recently or
+   * because it would be rejected again.
    */
   boolean isBackingOff(long nowNanos, LogState offered) {
     Refusal refusal = byOwner.get(offered.owner());

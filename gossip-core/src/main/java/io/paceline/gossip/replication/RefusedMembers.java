@@ -7,13 +7,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the catalog stale while members are being rejected because of a limit, since they could own
- * any service. Rejected members are not stored, but each push/pull offers them again.
+ * Marks the whole catalog stale while a limit is causing members to be rejected, since those
+ * members could own any service. Rejected members are not stored, but they reappear in every
+ * push/pull.
  */
 final class RefusedMembers {
   /**
-   * How long the catalog stays stale after a rejection. It exceeds the push/pull interval of the
-   * largest cluster.
+   * How long the catalog stays stale after a rejection. This is longer than the push/pull interval,
+   * even in the largest clusters.
    */
   static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(6);
 

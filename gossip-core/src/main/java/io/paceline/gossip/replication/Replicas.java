@@ -20,13 +20,13 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All logs of the cluster that this node holds. The logs of capable owners that are alive or
- * suspect are <em>shown</em>: they take part in digests and are visible. The logs of owners that
- * are dead or have left are kept for a while, hidden and read-only. If the owner returns, {@link
- * ReturnedOwners} decides when its log is shown again.
+ * Holds this node's copy of every member's log. A log is <em>shown</em> (visible to readers and
+ * included in digests) if its owner supports the catalog protocol and is alive or suspect. When an
+ * owner dies or leaves, its log is retained for a while, hidden and read-only. If the owner comes
+ * back, {@link ReturnedOwners} decides when to show the log again.
  */
 final class Replicas {
-  /** How long a hidden log is kept, so that a healed partition needs no transfer. */
+  /** How long a hidden log is retained, to avoid transferring it again when a partition heals. */
   static final Duration DOWN_KEEP = Duration.ofHours(1);
 
   /** The result of merging a block. */
@@ -34,11 +34,11 @@ final class Replicas {
     /** The block contained something new. */
     CHANGED,
     /**
-     * The block was known already, or belongs to an earlier generation of the log or an implausibly
-     * distant epoch.
+     * The block was ignored because it contains nothing new, belongs to an earlier log generation,
+     * or has an implausibly distant epoch.
      */
     KNOWN,
-    /** The block belongs to a later generation of the log, whose beginning is missing. */
+    /** The block is only part of a newer log generation, so the whole log is needed. */
     NEEDS_WHOLE,
     /** The block's owner is not known to be alive or suspect, or does not support the catalog. */
     UNKNOWN_OWNER,
@@ -64,7 +64,7 @@ final class Replicas {
   private final Map<String, OwnerLog> logs = new LinkedHashMap<>();
   private final TreeMap<RingKey, OwnerLog> shown = new TreeMap<>(RingKey.ORDER);
 
-  /** The owners that are dead or have left, with the time of that change, oldest first. */
+  /** Maps each departed owner to the time it died or left, oldest first. */
   private final Map<String, Long> downSince = new LinkedHashMap<>();
 
   private final HeapAccount account;
@@ -73,7 +73,7 @@ final class Replicas {
   /** The heap size of all logs except the local one, ignoring the savings from deduplication. */
   private long heapBytes;
 
-  /** The part of {@link #heapBytes} that belongs to dead or left owners. */
+  /** The portion of {@link #heapBytes} used by logs whose owners have died or left. */
   private long downHeapBytes;
 
   private final RunningFolds folds = new RunningFolds();
@@ -96,7 +96,7 @@ final class Replicas {
     return logs.get(owner);
   }
 
-  /** Returns whether a log is visible, and included in digests. */
+  /** Returns whether a log is visible and included in digests. */
   boolean isShown(OwnerLog log) {
     return shown.containsKey(RingKey.of(log));
   }
@@ -109,22 +109,25 @@ final class Replicas {
     return heapBytes - pool.savedBytes();
   }
 
-  /** Estimates the free memory, counting the logs of dead or left owners as free. */
+  /**
+   * Estimates the available memory, including memory that can be reclaimed from owners that have
+   * died or left.
+   */
   long availableBytes() {
     return account.limit() - heapBytesOfOwnersUp();
   }
 
   /**
-   * Estimates the heap size of the logs of alive and suspect owners, assuming that all logs gain
-   * equally from the pool.
+   * Estimates the heap used by logs whose owners are alive or suspect, assuming that all logs
+   * benefit equally from deduplication.
    */
   private long heapBytesOfOwnersUp() {
     return (long) (heapBytes() * (1 - (double) downHeapBytes / Math.max(1, heapBytes)));
   }
 
   /**
-   * Returns how close the largest owner is to its limit. An owner is rejected once it uses as much
-   * memory as remains free.
+   * Returns how close the largest log is to its limit. An owner's changes are rejected once its log
+   * is as large as the remaining free memory.
    */
   private double utilization() {
     long largest =
@@ -141,12 +144,12 @@ final class Replicas {
     return logs.values().stream().mapToInt(OwnerLog::size).sum();
   }
 
-  /** Returns the shown logs in a range, in the order of their hashes. */
+  /** Returns the visible logs in a range, in hash order. */
   List<OwnerLog> shownIn(HashRange range) {
     return shownIn(range, Integer.MAX_VALUE);
   }
 
-  /** Returns the first {@code max} shown logs in a range, in the order of their hashes. */
+  /** Returns the first {@code max} visible logs in a range, in hash order. */
   List<OwnerLog> shownIn(HashRange range, int max) {
     List<OwnerLog> found = new ArrayList<>();
     for (OwnerLog log : shown.tailMap(new RingKey(range.first(), ""), true).values()) {
@@ -159,8 +162,8 @@ final class Replicas {
   }
 
   /**
-   * Returns one fold for each part of a range. Each fold is a sum, so it does not depend on the
-   * order of the logs.
+   * Returns a checksum for each subrange. Each checksum is the sum of per-log hashes, so the order
+   * of the logs doesn't matter.
    */
   List<Long> folds(HashRange range) {
     List<Long> kept = folds.folds(range);
@@ -173,7 +176,10 @@ final class Replicas {
     return Arrays.stream(sums).boxed().toList();
   }
 
-  /** Includes the local log in digests from now on. Its changes do not pass through this class. */
+  /**
+   * Starts including the local log in digests. Local changes are applied directly to that log,
+   * bypassing this class.
+   */
   void publish(OwnerLog local) {
     add(local);
   }
@@ -197,34 +203,36 @@ final class Replicas {
 
   // Membership changes.
 
-  /** Returns the peer's log if it was kept while the peer was down. The log stays hidden. */
+  /**
+   * Handles a peer that is alive or suspect. Returns its log, still hidden, if one was retained
+   * while the peer was down; otherwise returns null.
+   */
   @Nullable OwnerLog onUp(CatalogPeer peer) {
     OwnerLog log = logs.get(peer.name());
     List<ServiceInstance> visible = visibleInstances(log);
     view.show(peer, peer.isCapable() ? visible : List.of());
-    if (log != null && !peer.isCapable()) { // replaced by a process without catalog support
+    // Drop the log if the member was replaced by a process without catalog support.
+    if (log != null && !peer.isCapable()) {
       view.hideServices(peer.name(), visible);
       forget(log);
     }
     return log != null && clearDown(log) ? log : null;
   }
 
-  /**
-   * Stops tracking a log's owner as dead or left. Returns whether the owner was tracked that way.
-   */
+  /** Removes the log's owner from the set of departed owners. Returns whether it was in the set. */
   private boolean clearDown(OwnerLog log) {
     boolean wasDown = downSince.remove(log.owner()) != null;
     downHeapBytes -= wasDown ? log.heapBytes() : 0;
     return wasDown;
   }
 
-  /** Hides a shown log until it is confirmed. */
+  /** Hides a log until it is confirmed to be current. */
   void onUnconfirmed(OwnerLog log) {
     view.hideServices(log.owner(), log.instances());
     hide(log);
   }
 
-  /** Shows the log of an owner that has returned. */
+  /** Makes a returning owner's log visible again, now that it is known to be current. */
   void onConfirmed(OwnerLog log) {
     show(log);
     log.instances().forEach(instance -> view.change(log.owner(), null, instance));
@@ -248,7 +256,7 @@ final class Replicas {
     }
   }
 
-  /** Forgets the logs of owners that have been down for too long. */
+  /** Evicts logs whose owners have been down for longer than the retention period. */
   void expire(long nowNanos) {
     long keep = DOWN_KEEP.toNanos();
     while (!downSince.isEmpty()) {
@@ -286,12 +294,15 @@ final class Replicas {
     }
     boolean begins = log == null || block.logId().isAfter(log.logId());
     if (begins && log != null && !block.whole() && log.size() > 0) {
-      return Outcome.NEEDS_WHOLE; // otherwise surviving services would briefly disappear
+      // Wait for the whole log, because merging only part of it would briefly hide services that
+      // still exist.
+      return Outcome.NEEDS_WHOLE;
     }
     LogBlock decoded = decodeIfRoom(log, begins, block);
     Outcome outcome =
         decoded == null ? Outcome.REFUSED : merge(log == null ? newLog(block) : log, decoded);
-    account.resize(heapBytes()); // decoding reserved more memory than the log retains
+    // Release the extra memory that was reserved for decoding.
+    account.resize(heapBytes());
     return outcome;
   }
 
@@ -317,7 +328,8 @@ final class Replicas {
 
   private OwnerLog newLog(LogBlock block) {
     String owner = block.owner();
-    OwnerLog log = new OwnerLog(owner, new LogId(-1, 0), pool); // precedes every generation
+    // Epoch -1 sorts before every real generation.
+    OwnerLog log = new OwnerLog(owner, new LogId(-1, 0), pool);
     log.listener(
         (before, after) -> {
           if (isShown(log)) {
@@ -333,7 +345,8 @@ final class Replicas {
   private @Nullable LogBlock decodeIfRoom(@Nullable OwnerLog log, boolean begins, LogBlock block) {
     OwnerLog base = log == null || begins ? new OwnerLog(block.owner(), block.logId()) : log;
     long ownerBytes = base.bytes() + base.growth(block);
-    // An owner above a limit may still remove services.
+    // Enforce the limits only if the log grows, so that an owner that is over a limit can still
+    // remove services.
     if (ownerBytes > (log == null ? 0 : log.bytes())
         && (ownerBytes > config.ownerBytesMax()
             || base.sizeWith(block) > config.ownerRecordsMax() + CatalogLimits.TOMBSTONES)) {
@@ -351,15 +364,18 @@ final class Replicas {
   }
 
   /**
-   * Makes room for decoding new records, and returns whether they fit. The records that they
-   * replace do not count as free, because other records may share their parts.
+   * Tries to reserve memory for decoding new records, and returns whether it succeeded. Memory held
+   * by the records being replaced is not counted as free, because other records may share it.
    */
   private boolean makeRoomToDecode(long bytes) {
     return bytes <= FairBudget.room(0, 0, account.limit())
         && makeRoom(() -> account.tryResize(heapBytes() + bytes));
   }
 
-  /** Makes room by evicting hidden logs. */
+  /**
+   * Evicts departed owners' logs until there is enough memory. Returns false if evicting all of
+   * them is not enough.
+   */
   private boolean makeRoom(BooleanSupplier isEnough) {
     while (!isEnough.getAsBoolean()) {
       if (downSince.isEmpty()) {

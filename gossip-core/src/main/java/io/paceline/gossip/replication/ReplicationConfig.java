@@ -3,12 +3,12 @@ package io.paceline.gossip.replication;
 import io.paceline.common.memory.HeapShare;
 
 /**
- * The capacity of the catalog.
+ * Capacity limits for the catalog.
  *
- * @param ownerRecordsMax the maximum number of services that one member may own
- * @param ownerBytesMax the maximum encoded size of one member's records. A whole log travels as one
- *     reliable user message, which memberlist limits to 20 MiB
- * @param replicasHeapMax the memory limit for the logs of all other members; a single member may
+ * @param ownerRecordsMax the maximum number of services per member
+ * @param ownerBytesMax the maximum encoded size of one member's records. A whole log is sent as a
+ *     single reliable user message, which memberlist limits to 20 MiB
+ * @param replicasHeapMax the combined memory limit for all other members' logs; a single member may
  *     use at most half of it
  * @param localHeapMax the memory limit for the local log
  */
@@ -19,5 +19,6 @@ public record ReplicationConfig(
           10_000,
           16 << 20,
           HeapShare.REPLICAS.bytes(),
-          HeapShare.REGISTRATIONS.bytes() / 2); // the registry has a copy
+          // The local log gets half of the share, because the registry keeps a second copy.
+          HeapShare.REGISTRATIONS.bytes() / 2);
 }

@@ -17,18 +17,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the members that have returned after failing or leaving, until their retained logs are
- * known to be current. Any instance in such a log may have stopped in the meantime, or may still be
- * running. So the log stays hidden, and its services are stale (rule F5).
+ * Tracks members that have come back after failing or leaving, until their retained logs are
+ * confirmed to be current. The instances in such a log may or may not still be running, so the log
+ * stays hidden and its services are marked stale (rule F5).
  *
- * <p>A log is shown when it has reached a state that its owner has reported since the return. The
- * report of a peer with a complete catalog counts too. Such a report confirms many logs at once
- * after a partition, as well as the logs of owners that only other members can reach.
+ * <p>A log becomes visible once it reaches a state that its owner has reported since coming back.
+ * Reports from a peer with a complete catalog also count. They confirm many logs at once after a
+ * partition, and cover owners that this node cannot reach directly.
  *
- * <p>The owners get a short time to respond first. Meanwhile, a peer that only repeats the kept
- * state confirms nothing, because it may have missed the same changes. Nor does this member call
- * its own catalog complete, because a starting peer would then report that the services of the
- * hidden logs don't exist.
+ * <p>Owners are given a short head start to respond. During that time, a peer's report is ignored
+ * if it merely matches the retained state, because the peer may have missed the same changes. This
+ * member also doesn't report its catalog as complete during that time; otherwise a starting peer
+ * would conclude that the hidden services don't exist.
  */
 final class ReturnedOwners {
   private static final int OWNERS_PER_ROUND = 16;
@@ -42,8 +42,8 @@ final class ReturnedOwners {
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   /**
-   * How long returned owners have to respond. Owners that return later do not extend the wait, so
-   * that logs are confirmed in bulk after a large partition.
+   * How long to wait for returning owners to respond. The wait is not extended when more owners
+   * return, so that logs are confirmed in bulk after a large partition.
    */
   private static final Duration OWNER_WAIT = Duration.ofSeconds(2);
 
@@ -66,7 +66,7 @@ final class ReturnedOwners {
   private final AntiEntropy antiEntropy;
   private final Backoff backoff = Backoff.withoutJitter(FIRST_RETRY, RETRY);
 
-  /** The returned owners, in the order in which they are asked next. */
+  /** The unconfirmed logs, in the order in which their owners will be queried. */
   private final Map<String, Unconfirmed> byOwner = new LinkedHashMap<>();
 
   private @Nullable Timer round;
@@ -99,9 +99,9 @@ final class ReturnedOwners {
   }
 
   /**
-   * Handles a complete summary while this member catches up. A log that the peer does not show may
-   * belong to an owner whose death this member has missed. Such a log is hidden like the log of a
-   * returned owner, so that this member never confirms a log that may be stale.
+   * Handles a complete summary received during catch-up. If the summary omits a log, its owner may
+   * have died without this member noticing. The log is hidden as if its owner had just returned, so
+   * that this member never vouches for a log that may be stale.
    */
   void onCatchUp(long nowNanos, Summary complete) {
     Set<String> listed = complete.logs().stream().map(LogState::owner).collect(Collectors.toSet());
@@ -115,7 +115,9 @@ final class ReturnedOwners {
     }
   }
 
-  /** Returns whether a log is hidden, and the owners still have time to respond themselves. */
+  /**
+   * Returns whether any log is unconfirmed and the deadline for owners to respond has not passed.
+   */
   boolean isWaitingForOwners(long nowNanos) {
     return !byOwner.isEmpty() && nowNanos - firstReturnNanos < OWNER_WAIT.toNanos();
   }
@@ -149,7 +151,8 @@ final class ReturnedOwners {
       }
     }
     if (hasChanges && requested && summary.completeness() != Completeness.UNSTATED) {
-      retryAfter(nowNanos, RETRY.toNanos()); // an earlier request would transfer many logs twice
+      // Postpone the retry, because retrying sooner would transfer many logs twice.
+      retryAfter(nowNanos, RETRY.toNanos());
     }
   }
 
@@ -158,7 +161,7 @@ final class ReturnedOwners {
         || (pending.ownerHasReported && requireNonNull(pending.reported).isAheadOf(peerState));
   }
 
-  /** Shows the logs that have become current, after these blocks were merged or rejected. */
+  /** Called after blocks are merged or rejected. Unhides any logs that are now current. */
   void onBlocks(long nowNanos, List<LogBlock> blocks) {
     for (LogBlock block : blocks) {
       Unconfirmed pending = byOwner.get(block.owner());
@@ -170,7 +173,8 @@ final class ReturnedOwners {
 
   private void showIfCurrent(long nowNanos, Unconfirmed pending) {
     LogState reported = pending.reported;
-    // An owner that reports an earlier generation has restarted, and is about to raise its epoch.
+    // Keep the log hidden if the reported generation is older than ours. That means the owner has
+    // restarted and is about to raise its epoch.
     if (reported != null
         && !pending.log.logId().isAfter(reported.logId())
         && !antiEntropy.wants(nowNanos, reported)) {
@@ -198,8 +202,8 @@ final class ReturnedOwners {
   }
 
   /**
-   * Schedules the next round. When the wait for the owners ends, a round runs at once and the
-   * backoff restarts.
+   * Schedules the next round of requests. If the deadline for owners to respond comes first, the
+   * round runs at that deadline and the backoff is reset.
    */
   private void retryAfter(long nowNanos, long delayNanos) {
     long atNanos = nowNanos + delayNanos;

@@ -10,17 +10,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains the checksums (folds) of the whole hash space and of each of its parts. They are sums,
- * so a change costs the same however many logs there are. Two levels are enough, because digests go
- * deeper only with about 50,000 owners or more.
+ * Incrementally maintains the digest checksums (folds) for the whole hash space and for each
+ * top-level subrange. Because the checksums are sums, an update takes constant time regardless of
+ * the number of logs. Two levels are enough, since digests only go deeper with about 50,000 owners
+ * or more.
  */
 final class RunningFolds {
   private final long[] sums = new long[HashRange.PARTS];
 
-  /** The sums for each part that has ever contained a log. */
+  /** The second-level sums for each subrange that has ever contained a log. */
   private final Map<HashRange, long[]> sumsOfParts = new HashMap<>();
 
-  /** The included logs whose folds are currently missing from the sums. */
+  /** New or changed logs whose hashes have yet to be added to the sums. */
   private final Set<OwnerLog> pending = new LinkedHashSet<>();
 
   private @Nullable List<Long> folds;
@@ -53,8 +54,8 @@ final class RunningFolds {
   }
 
   /**
-   * Returns one fold for each part of a range, or null if no folds are maintained for that range.
-   * For the whole hash space, the same instance is returned until something changes.
+   * Returns a checksum for each subrange, or null if checksums are not maintained for the given
+   * range. For the whole hash space, the same list instance is returned until something changes.
    */
   @Nullable List<Long> folds(HashRange range) {
     if (folds == null) {

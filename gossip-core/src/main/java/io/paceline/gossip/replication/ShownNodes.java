@@ -14,9 +14,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The nodes of the members in the visible catalog. Serf distinguishes "web" from "Web", but a
- * catalog has one node for both. The catalog prefers a Paceline member, and then the member whose
- * name sorts first, so the result does not depend on arrival order.
+ * Maintains the members' node entries in the visible catalog. Serf treats "web" and "Web" as
+ * different members, but the catalog treats them as one node. When names collide, a Paceline member
+ * wins, and ties go to the name that sorts first, so the result does not depend on arrival order.
  */
 final class ShownNodes {
   private final SnapshotBuilder builder;
@@ -54,7 +54,7 @@ final class ShownNodes {
     }
   }
 
-  /** Sets the checks of a member's node, if that node is shown. */
+  /** Sets the health checks on a member's node, if the node is visible. */
   void setChecks(String name, List<CheckReport> checks) {
     member(name)
         .filter(shown -> shown.name().equals(name))

@@ -12,12 +12,12 @@ final class VersionRanges {
   private final TreeMap<Long, Long> beyond = new TreeMap<>();
   private long upTo;
 
-  /** Returns the version up to which all versions were seen. */
+  /** Returns the highest version seen with no gaps before it. */
   long upTo() {
     return upTo;
   }
 
-  /** Returns the highest version that was seen. */
+  /** Returns the highest version seen so far. */
   long highest() {
     return beyond.isEmpty() ? upTo : beyond.lastEntry().getValue();
   }
@@ -49,7 +49,8 @@ final class VersionRanges {
     } else {
       beyond.put(start, end);
       if (beyond.size() > CatalogLimits.RANGES) {
-        beyond.pollLastEntry(); // will be sent again
+        // Drop the highest range; peers will resend it.
+        beyond.pollLastEntry();
       }
     }
     return true;

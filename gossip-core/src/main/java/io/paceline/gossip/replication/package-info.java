@@ -1,8 +1,8 @@
 /**
- * The replicated service catalog. Every member keeps a log of its own services, and every other
- * member keeps a copy of that log. Broadcasts spread a change immediately, and digests repair what
- * the broadcasts missed. Like the rest of the engine, the catalog has no clock, socket, thread or
- * randomness of its own, and is confined to one thread.
+ * The replicated service catalog. Each member keeps a log of its own services, which all other
+ * members replicate. Changes are broadcast immediately, and digest comparisons recover any that
+ * were missed. Like the rest of the engine, the catalog has no clock, sockets, threads or random
+ * source of its own, and is confined to one thread.
  */
 @NullMarked
 package io.paceline.gossip.replication;

@@ -8,12 +8,12 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Spreads a jump of the event clock or the query clock through push/pulls.
+ * Starts extra push/pulls to propagate a sudden jump in the event clock or query clock.
  *
- * <p>A member drops events and queries that are 512 ticks behind its clock. A forged message that
- * advances only one member's clock would therefore make that member drop all events and queries
- * until the regular push/pulls have carried that clock to all peers. That takes minutes. So a
- * member whose clocks jump passes them on within seconds.
+ * <p>A member drops events and queries that are 512 ticks behind its clock. If a forged message
+ * advanced just one member's clock, that member would drop all events and queries until its peers'
+ * clocks caught up. Regular push/pulls take minutes to achieve that, so this class shares the new
+ * values within seconds.
  */
 final class ClockSync {
   private static final long LEAP = EventBuffer.SLOTS / 2;
@@ -42,7 +42,7 @@ final class ClockSync {
     this.queryClock = queryClock;
   }
 
-  /** Checks whether the clocks have jumped. */
+  /** Schedules a sync if either clock has jumped since it was last shared. */
   void check(long nowNanos) {
     boolean leapt =
         eventClock.getAsLong() - eventsShared > LEAP

@@ -11,12 +11,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the user events of the last 512 Lamport times, to detect duplicates and to send the
- * events to peers in a push/pull. Not thread-safe.
+ * Buffers user events from the last 512 Lamport ticks, for duplicate detection and for sending to
+ * peers in push/pulls. Not thread-safe.
  *
  * <p>The buffer limits both the number of events and their total size, and evicts the oldest events
- * when either limit is reached. Events as old as the evicted ones are rejected from then on,
- * because duplicates could no longer be detected.
+ * when either limit is reached. After an eviction, events of the same age or older are rejected,
+ * because they can no longer be checked for duplicates.
  */
 final class EventBuffer {
   static final int SLOTS = 512;
@@ -25,7 +25,7 @@ final class EventBuffer {
 
   /** The classification of a received event. */
   enum Verdict {
-    /** The event is new, and must be delivered and rebroadcast. */
+    /** The event is new and must be delivered and rebroadcast. */
     NEW,
     /** The event has been seen before. */
     DUPLICATE,

@@ -17,14 +17,14 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Serf's join and leave intents, ordered by the member clock. If two intents concern the same
- * member, the later one wins, regardless of arrival order. {@link MemberStates} applies the winning
- * intent.
+ * Handles Serf's join and leave intents, which are ordered by the member Lamport clock. If two
+ * intents refer to the same member, the later one wins, regardless of arrival order. {@link
+ * MemberStates} applies the winning intent.
  */
 final class Intents {
   /**
-   * How long a peer may stay in the leaving status. SWIM's leave follows the intent within the
-   * broadcast timeout of 5 s.
+   * How long a peer may remain in the leaving status. The SWIM leave message normally follows the
+   * intent within the 5 s broadcast timeout.
    */
   private static final long LEAVING_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
@@ -62,16 +62,16 @@ final class Intents {
     this.clock = new LamportClock(limit);
   }
 
-  // ---- from peers ----
+  // ---- intents from peers ----
 
-  /** Handles a gossiped intent, and rebroadcasts it if it is new. */
+  /** Applies a gossiped leave intent and rebroadcasts it if it is new. */
   void onLeave(long nowNanos, LeaveIntent intent, Bytes body) {
     if (handleLeaveIntent(nowNanos, intent)) {
       rebroadcast(intent.node(), body);
     }
   }
 
-  /** Handles a gossiped intent, and rebroadcasts it if it is new. */
+  /** Applies a gossiped join intent and rebroadcasts it if it is new. */
   void onJoin(long nowNanos, JoinIntent intent, Bytes body) {
     if (handleJoinIntent(nowNanos, intent)) {
       rebroadcast(intent.node(), body);
@@ -79,12 +79,13 @@ final class Intents {
   }
 
   /**
-   * Merges a peer's member statuses by applying the intents that led to them. Those intents are not
-   * rebroadcast.
+   * Merges a peer's member statuses by applying the equivalent intents, without rebroadcasting
+   * them.
    *
-   * <p>If the peer lists a member as left and this node lists it as failed, the member becomes
-   * left, and its Lamport time is raised by one so that the change applies. If the member is alive
-   * here, or appears later, it has rejoined. Serf agents mark it as leaving instead.
+   * <p>If the peer lists a member as left but this node lists it as failed, the member is marked as
+   * left; the Lamport time is incremented so that the intent takes effect. If this node sees the
+   * member as alive, now or later, it assumes that the member has rejoined. This differs from Serf
+   * agents, which mark the member as leaving.
    */
   void merge(long nowNanos, SerfState state) {
     clock.witness(nowNanos, state.lTime() - 1);
@@ -112,14 +113,16 @@ final class Intents {
   }
 
   /**
-   * Merges the status time of a member that has not left. An unknown time for the local member may
-   * come from a leave before a restart, which the peer still expects to complete. A join intent
-   * overrides that leave.
+   * Merges the status time for a member that the peer does not list as left. If the peer has a
+   * newer time for the local member, it may still be waiting on a leave from before a restart. In
+   * that case, a join intent is broadcast to override the leave.
    */
   private void mergeStatus(long nowNanos, String name, long lTime) {
     MemberEntry entry = directory.get(name);
     if (entry != null && lTime == entry.statusLTime()) {
-      return; // a peer's state does not distinguish leaving from alive
+      // Don't treat an equal time as a join, because push/pull state doesn't distinguish leaving
+      // members from alive ones.
+      return;
     }
     boolean changed = handleJoinIntent(nowNanos, new JoinIntent(lTime, name));
     if (changed && name.equals(localName) && !leaving) {
@@ -139,7 +142,8 @@ final class Intents {
       return false;
     }
     if (intent.node().equals(localName) && !leaving) {
-      announceJoin(nowNanos); // a peer remembers an earlier run of this node
+      // Refute the leave intent, which is left over from an earlier run of this node.
+      announceJoin(nowNanos);
       return false;
     }
     states.onLeaveIntent(entry, intent.lTime(), intent.prune());
@@ -150,7 +154,7 @@ final class Intents {
     return true;
   }
 
-  /** See {@link #expireLeaving}. */
+  /** Starts the leave timeout if the peer is leaving. See {@link #expireLeaving}. */
   void watchIfLeaving(long nowNanos, String name) {
     MemberEntry entry = directory.get(name);
     if (entry != null && entry.status() == MemberStatus.LEAVING && !name.equals(localName)) {
@@ -160,9 +164,9 @@ final class Intents {
   }
 
   /**
-   * Reverts leave intents that were not followed by an actual leave. This is needed because a
-   * member cannot refute a forged intent that it never receives, and push/pulls do not carry the
-   * status. A suspect is not reverted, because it may have crashed while leaving.
+   * Marks leaving members as alive again if they never actually left. A member cannot refute a
+   * forged leave intent that it never receives, and push/pulls can't fix this because they don't
+   * carry the status. Suspect members are skipped, since they may have crashed while leaving.
    */
   void expireLeaving(long nowNanos) {
     for (String name : List.copyOf(leavingSince.keySet())) {
@@ -177,8 +181,9 @@ final class Intents {
   }
 
   /**
-   * Remembers the Lamport time of a prune. An older intent still in transit must not count as a new
-   * intent about an unknown member, because it would replace the prune in the broadcast queue.
+   * Records the Lamport time at which a member was pruned. Without this, an older intent still in
+   * transit would look like news about an unknown member and would replace the prune in the
+   * broadcast queue.
    */
   private void rememberPruned(long nowNanos, LeaveIntent intent) {
     recent.offer(nowNanos, intent.node(), false, intent.lTime());
@@ -200,8 +205,9 @@ final class Intents {
   }
 
   /**
-   * Returns whether a join intent overrides the member's status. A join with the same time as a
-   * leave comes from a later run; see {@link RecentIntents#offer}.
+   * Returns whether a join intent overrides the member's status. A join wins over a leave with the
+   * same Lamport time, because it must have been sent after a restart; see {@link
+   * RecentIntents#offer}.
    */
   private static boolean isLater(JoinIntent intent, MemberEntry entry) {
     return intent.lTime() > entry.statusLTime()
@@ -233,7 +239,7 @@ final class Intents {
     broadcasts.intent(localName, SerfCodec.encode(intent));
   }
 
-  /** Broadcasts a leave intent. Leave intents about the local member are no longer refuted. */
+  /** Broadcasts a leave intent and stops refuting leave intents about the local member. */
   Broadcast announceLeave(long nowNanos) {
     leaving = true;
     LeaveIntent intent = new LeaveIntent(clock.tick(), localName, false);
@@ -250,10 +256,12 @@ final class Intents {
   }
 
   /**
-   * Broadcasts a leave intent for a member (Serf: force-leave). A prune is broadcast even if the
-   * member is unknown here, because nothing else repairs a missed prune.
+   * Broadcasts a leave intent on behalf of another member (Serf: force-leave). A prune is broadcast
+   * even if this node doesn't know the member, because that is the only way to reach peers that
+   * missed an earlier prune.
    *
-   * @throws IllegalArgumentException if the member is unknown; nothing is changed
+   * @throws IllegalArgumentException if the member is unknown, unless this is a prune of a valid
+   *     name. The call then has no effect
    */
   void forceLeave(long nowNanos, String name, boolean prune) {
     MemberEntry entry = directory.get(name);
@@ -261,7 +269,8 @@ final class Intents {
       throw new IllegalArgumentException("unknown member \"" + name + "\"");
     }
     if (name.equals(localName)) {
-      return; // the local member would refute its own intent at once
+      // Ignore the request, because this node would immediately refute the intent.
+      return;
     }
     LeaveIntent intent = new LeaveIntent(clock.tick(), name, prune);
     if (entry == null) {

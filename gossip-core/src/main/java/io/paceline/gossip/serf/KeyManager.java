@@ -11,21 +11,22 @@ public interface KeyManager {
   /**
    * Adds a decryption key.
    *
-   * @throws IllegalArgumentException if that is not possible; nothing is changed
+   * @throws IllegalArgumentException if the key cannot be installed; the keyring is left unchanged
    */
   void install(Bytes key);
 
   /**
    * Makes an installed key the primary key, which is used for encryption.
    *
-   * @throws IllegalArgumentException if that is not possible; nothing is changed
+   * @throws IllegalArgumentException if the key cannot be made primary; the keyring is left
+   *     unchanged
    */
   void use(Bytes key);
 
   /**
-   * Removes a key that is not the primary.
+   * Removes a non-primary key.
    *
-   * @throws IllegalArgumentException if that is not possible; nothing is changed
+   * @throws IllegalArgumentException if the key cannot be removed; the keyring is left unchanged
    */
   void remove(Bytes key);
 
@@ -33,15 +34,15 @@ public interface KeyManager {
   List<Bytes> keys();
 
   /**
-   * Returns the Lamport time of the last requested change, even if an earlier run made it. Returns
-   * 0 if there has been none.
+   * Returns the Lamport time of the last requested keyring change, including changes made before a
+   * restart, or 0 if there has been none.
    */
   long changeTime();
 
   /**
-   * Remembers the Lamport time of a change that is about to be made.
+   * Records the Lamport time of a keyring change before the change is applied.
    *
-   * @throws IllegalArgumentException if that is not possible
+   * @throws IllegalArgumentException if the time cannot be recorded
    */
   void changeTime(long lTime);
 }

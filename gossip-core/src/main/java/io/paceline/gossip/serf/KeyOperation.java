@@ -1,14 +1,14 @@
 package io.paceline.gossip.serf;
 
-/** An operation on the keyrings of all members, sent as one of Serf's internal queries. */
+/** A cluster-wide keyring operation, sent as an internal Serf query. */
 public enum KeyOperation {
-  /** Add a key for decryption. */
+  /** Adds a decryption key. */
   INSTALL("_serf_install-key"),
-  /** Make an installed key the primary key. */
+  /** Makes an installed key the primary key. */
   USE("_serf_use-key"),
-  /** Remove a key other than the primary key. */
+  /** Removes a non-primary key. */
   REMOVE("_serf_remove-key"),
-  /** List the keys of each member. */
+  /** Lists each member's keys. */
   LIST("_serf_list-keys");
 
   private final String queryName;

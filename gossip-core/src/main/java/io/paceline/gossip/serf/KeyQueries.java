@@ -20,11 +20,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends and responds to the internal queries that list and change keys. Any process with a key may
- * send them, because Serf's protocol has no further authorization.
+ * Sends and answers the internal queries that list and change gossip keys. Any process that holds a
+ * key may send them, because the Serf protocol has no other authorization.
  *
- * <p>A recorded query must not change the keys when it is replayed. So a change has to come from a
- * member, and must not predate the last change or this process's join.
+ * <p>To prevent replay attacks, a change is accepted only if it comes from a member and does not
+ * predate the last change or the time this process joined.
  */
 final class KeyQueries {
   private static final String NO_KEYS = "Keyring is empty (encryption not enabled)";
@@ -83,8 +83,8 @@ final class KeyQueries {
     }
 
     /**
-     * Records the query that was sent. It may already be complete, because the local response
-     * arrives before this call.
+     * Records the sent query and finishes it if all members have already responded. This can happen
+     * because the local response arrives before this call.
      */
     void begun(long nowNanos, QueryMessage begun) {
       query = begun;
@@ -146,8 +146,8 @@ final class KeyQueries {
   // ---- responding ----
 
   /**
-   * Restores the query clock from the Lamport time of the last key change. After a restart of all
-   * members, no peer's clock would show which changes are old.
+   * Restores the query clock from the Lamport time of the last key change. Without this, a full
+   * cluster restart would reset every clock, and old changes could not be recognized.
    */
   void start(long nowNanos, LamportClock clock) {
     if (keys != null && clock.witness(nowNanos, keys.changeTime())) {
@@ -156,8 +156,9 @@ final class KeyQueries {
   }
 
   /**
-   * Rejects key changes older than the query clock of a seed or of the first peer; see {@link
-   * Queries#merge}. Later push/pulls do not count, because they can overtake a new query.
+   * Uses the query clock from a seed or the first peer as the cutoff for rejecting old key changes;
+   * see {@link Queries#merge}. Later push/pulls don't move the cutoff, because they can arrive
+   * ahead of a new, valid query.
    */
   void onPeerClock(long peerTime, boolean joining) {
     if (joining || !knowsClock) {
@@ -180,7 +181,8 @@ final class KeyQueries {
       return refused("the request is not from a member");
     }
     if (query.lTime() < changesFrom) {
-      queries.shareClock(nowNanos, query.source()); // a genuine sender's next attempt then succeeds
+      // Share our clock, so that a legitimate sender succeeds when it retries.
+      queries.shareClock(nowNanos, query.source());
       return refused("the request is out of date and may be a replay; send it again");
     }
     changesFrom = query.lTime();

@@ -25,7 +25,7 @@ final class LamportClock {
   /**
    * Advances the clock past a received Lamport time.
    *
-   * @return false if the time is beyond the limit; nothing is changed
+   * @return false if the time exceeds the limit, in which case the clock is unchanged
    */
   boolean witness(long nowNanos, long seen) {
     if (!limit.admits(nowNanos, seen)) {

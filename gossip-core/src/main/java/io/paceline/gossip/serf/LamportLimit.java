@@ -4,12 +4,14 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
 /**
- * The highest Lamport time that is accepted: 2^62 plus the microseconds since 1970 (rule M16).
+ * An upper bound on accepted Lamport times, equal to 2^62 plus the number of microseconds since
+ * 1970 (rule M16).
  *
- * <p>Without a limit, one forged message could wrap a clock around. A fixed limit would leave no
- * valid Lamport time for later messages once a clock reached it. A limit relative to the local
- * Lamport clock would be different for a new member. This limit is about the same everywhere, and
- * rises faster than a cluster can advance its clocks.
+ * <p>Without a limit, a single forged message could make a clock wrap around. With a fixed limit, a
+ * clock that reached it would have no valid times left for later messages. With a limit relative to
+ * the local Lamport clock, new members would disagree with existing ones. A limit based on
+ * wall-clock time is about the same on every member and rises faster than a cluster can advance its
+ * clocks.
  */
 final class LamportLimit {
   private static final long BASE = 1L << 62;
@@ -17,7 +19,7 @@ final class LamportLimit {
   private long startNanos;
   private long atStart = BASE;
 
-  /** Relates the engine's time to the wall clock. */
+  /** Records the wall-clock time that corresponds to the engine time {@code nowNanos}. */
   void start(long nowNanos, Instant wallClock) {
     startNanos = nowNanos;
     atStart = BASE + ChronoUnit.MICROS.between(Instant.EPOCH, wallClock);

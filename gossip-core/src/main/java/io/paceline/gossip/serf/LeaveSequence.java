@@ -7,27 +7,26 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /**
- * Runs the steps of a graceful leave. It broadcasts the leave intent, then SWIM's leave, and waits
- * for each broadcast to finish. It then keeps running briefly, so that the leave propagates before
- * probes start to fail.
+ * Performs a graceful leave. It broadcasts the leave intent and then the SWIM leave message,
+ * waiting for each broadcast to finish. The node then stays up briefly, so that the leave
+ * propagates before probes start to fail.
  *
- * <p>The order matters: a member whose SWIM leave overtakes its intent counts as failed. In a small
- * cluster the intent is sent so few times that a peer may miss it. The intent is therefore repeated
- * in the same packets as the SWIM leave.
+ * <p>The order matters, because a member is considered failed if its SWIM leave arrives before its
+ * intent. In a small cluster, the intent is sent so few times that a peer may miss it, so it is
+ * resent in the same packets as the SWIM leave.
  *
- * <p>A node without peers first waits for a join in progress, because the other process may already
+ * <p>A node without peers first waits for any pending join, because the remote node may already
  * list it as a member. Every wait has a timeout.
  */
 final class LeaveSequence {
   private static final long POLL_NANOS = Duration.ofMillis(20).toNanos();
 
-  /** How long a leave waits for a join in progress. It is less than a node's leave timeout. */
+  /** How long to wait for a pending join before leaving. Shorter than the node's leave timeout. */
   private static final long JOIN_WAIT_NANOS = Duration.ofSeconds(3).toNanos();
 
   /**
-   * How long each of the two leave broadcasts may take to spread. The two timeouts and the
-   * propagate delay must together fit into the time that a closing node allows, or else peers see a
-   * crash.
+   * The timeout for each of the two leave broadcasts. Both timeouts plus the propagation delay must
+   * fit within the node's shutdown deadline; otherwise peers treat the shutdown as a crash.
    */
   private static final long BROADCAST_NANOS = Duration.ofMillis(1_500).toNanos();
 
@@ -39,7 +38,10 @@ final class LeaveSequence {
 
   private boolean begun;
 
-  /** Creates the sequence. {@code hasPeers} tells whether any peer can receive the broadcasts. */
+  /**
+   * Creates the sequence. {@code hasPeers} returns whether there are any peers to receive the
+   * broadcasts.
+   */
   LeaveSequence(
       Duration propagateDelay,
       SwimView swim,

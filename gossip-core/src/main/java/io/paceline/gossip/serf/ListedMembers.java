@@ -6,13 +6,14 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Chooses the members whose status a push/pull carries (rule M17). Serf lists every member that it
- * remembers, at 75 bytes for each former pod. Here, members that departed long ago are included
- * round-robin.
+ * Selects which member statuses to include in a push/pull (rule M17). Serf includes every member it
+ * remembers, which costs 75 bytes per terminated pod. This class instead rotates through
+ * long-departed members, including only some of them each time.
  */
 final class ListedMembers {
   /**
-   * How long a former member is listed in every push/pull: two intervals in a cluster of 10,000.
+   * How long a departed member is still included in every push/pull. This equals two push/pull
+   * intervals in a 10,000-member cluster.
    */
   static final Duration RECENT = Duration.ofMinutes(10);
 

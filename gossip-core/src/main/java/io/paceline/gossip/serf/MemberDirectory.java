@@ -20,9 +20,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All members that the Serf layer remembers, in any status, ordered by name. The rules for their
- * transitions are in {@link MemberStates}. Not thread-safe, but the list that it publishes is
- * immutable.
+ * Stores all members known to the Serf layer, regardless of status, ordered by name. {@link
+ * MemberStates} implements the status transitions. Not thread-safe, but the published member list
+ * is immutable.
  */
 final class MemberDirectory {
   private static final Comparator<MemberEntry> BY_DEPARTURE =
@@ -97,8 +97,8 @@ final class MemberDirectory {
   }
 
   /**
-   * Returns how close the directory is to its nearest limit, as a fraction where 1 means full.
-   * Former members do not count, because they can be evicted.
+   * Returns the fraction of the member limit or heap limit in use, whichever is higher. Departed
+   * members are excluded because they can be evicted.
    */
   double utilization(int membersMax) {
     double upBytes =
@@ -123,14 +123,12 @@ final class MemberDirectory {
     return Collections.unmodifiableNavigableSet(left);
   }
 
-  /** Returns the member that failed or left first. */
+  /** Returns the member that failed or left the longest ago. */
   Optional<MemberEntry> firstDeparted() {
     return Stream.concat(failed.stream().limit(1), left.stream().limit(1)).min(BY_DEPARTURE);
   }
 
-  /**
-   * Returns the number of members that have neither failed nor left, which is the cluster's size.
-   */
+  /** Returns the cluster size, excluding members that have failed or left. */
   int up() {
     return byName.size() - failed.size() - left.size();
   }
@@ -144,7 +142,7 @@ final class MemberDirectory {
     return byName.random(random, count, wanted);
   }
 
-  /** Returns all members as they are now. The same instance is returned until something changes. */
+  /** Returns a snapshot of all members. The same instance is returned until something changes. */
   List<Member> members() {
     if (view == null) {
       view = byName.values(MemberEntry::view);
@@ -152,7 +150,7 @@ final class MemberDirectory {
     return view;
   }
 
-  /** Returns the last member that failed or left at an address, or null if there is none. */
+  /** Returns the most recently departed member with the given address, or null if there is none. */
   @Nullable FormerMember formerMemberAt(PeerAddress address) {
     if (up() == size()) {
       return null;
@@ -170,10 +168,10 @@ final class MemberDirectory {
   }
 
   /**
-   * Updates the local member's entry. This is needed because the SWIM layer emits no event when it
-   * raises the local incarnation to refute a claim.
+   * Syncs the local member's entry with its SWIM state. This is needed because the SWIM layer emits
+   * no event when it increments the local incarnation for a refutation.
    */
-  @SuppressWarnings("ReferenceEquality") // every change replaces a member's object
+  @SuppressWarnings("ReferenceEquality") // every change creates a new SwimMember
   MemberEntry refreshLocal(SwimMember local) {
     MemberEntry entry = get(local.name());
     if (entry == null) {

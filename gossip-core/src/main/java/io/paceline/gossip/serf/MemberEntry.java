@@ -7,10 +7,10 @@ import io.paceline.gossip.swim.SwimMember;
 import java.util.Map;
 
 /**
- * The Serf layer's state of one member. It outlives the SWIM layer's entry.
+ * A member's Serf-level state, which outlives its SWIM entry.
  *
- * @param view the member as users see it
- * @param statusLTime the Lamport time of the last intent that was applied; older ones are ignored
+ * @param view the member as exposed in the public API
+ * @param statusLTime the Lamport time of the last applied intent; older intents are ignored
  * @param departedAtNanos when the member failed or left
  * @param prunePending whether to remove the member as soon as it has failed or left
  */

@@ -41,6 +41,8 @@ final class MemberStates {
   private final Consumer<String> forgotten;
 
   /**
+   * Creates the state machine.
+   *
    * @param forgotten called with the name of each removed member
    */
   MemberStates(
@@ -59,7 +61,7 @@ final class MemberStates {
   // ---- SWIM events ----
 
   /**
-   * Handles an unknown, failed or left member that has become alive.
+   * Handles a member that has joined, or has rejoined after failing or leaving.
    *
    * @param recent an intent that arrived while the member was still unknown, if any
    */
@@ -169,8 +171,8 @@ final class MemberStates {
   }
 
   /**
-   * Evicts the members that failed or left first, for as long as the directory is full. The SWIM
-   * layer limits alive members.
+   * Evicts departed members, oldest first, until the directory has room. The limit on alive members
+   * is enforced by the SWIM layer.
    */
   private void makeRoom() {
     while (directory.up() < directory.size()

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Converts the engine's types to the public {@link Member}, and searches the engine's list. */
+/**
+ * Utilities for creating public {@link Member} objects from engine types and for searching member
+ * lists.
+ */
 public final class Members {
   private Members() {}
 
@@ -51,7 +54,8 @@ public final class Members {
             .status(status)
             .suspect(suspect)
             .incarnation(incarnation);
-    if (!versions.equals(Versions.SERF)) { // most members share the default objects
+    // Skip the default versions, so that most members share the same VersionRange objects.
+    if (!versions.equals(Versions.SERF)) {
       member.protocolVersions(
           VersionRange.of(
               versions.protocolMin(), versions.protocolMax(), versions.protocolCurrent()));

@@ -14,10 +14,7 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Carries the local member's coordinate to peers in acks, and learns their coordinates from the
- * acks that they send.
- */
+/** Exchanges network coordinates with peers by piggybacking them on acks. */
 final class NetworkCoordinates {
   private final String localName;
   private final Vivaldi vivaldi;
@@ -40,7 +37,10 @@ final class NetworkCoordinates {
     return payload;
   }
 
-  /** Handles an ack's payload. Members without a Serf layer send none. */
+  /**
+   * Updates the coordinates from an ack's payload. The payload is empty if the peer doesn't run
+   * Serf.
+   */
   void onPingAcked(String peer, long rttNanos, Bytes received) {
     if (received.isEmpty()) {
       return;

@@ -28,33 +28,33 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends and receives Serf queries. Every new query is rebroadcast, even by members that its filters
- * exclude. Matching members ack and respond directly to the originator. Queries whose names start
- * with {@code _serf_} are answered here; the application answers all other queries.
+ * Sends and receives Serf queries. Members rebroadcast every new query, even if they don't match
+ * its filters. Matching members send acks and responses directly to the originator. This class
+ * answers queries whose names start with {@code _serf_}; the application answers all others.
  */
 final class Queries {
   /**
-   * The maximum encoded size of a query or a response. A message of this size fits into a packet
-   * with any label.
+   * The maximum encoded size of a query or response. Small enough to fit in a packet regardless of
+   * label length.
    */
   static final int BYTES_MAX = 1_024;
 
   /**
-   * The default timeout, in gossip intervals, is this value × ceil(log10(n + 1)), so that a query
-   * can reach all members.
+   * The multiplier for the default query timeout. With n members, the timeout is this value ×
+   * ceil(log10(n + 1)) gossip intervals, long enough for a query to reach every member.
    */
   private static final int TIMEOUT_GOSSIP_INTERVALS = 16;
 
   /** The name prefix of Serf's internal queries. */
   static final String INTERNAL = "_serf_";
 
-  /** The limit on this node's queries that are collecting responses. */
+  /** The maximum number of outgoing queries that can be in flight at once. */
   static final int RUNNING_MAX = 256;
 
-  /** The limit on peers' queries that await the application's response. */
+  /** The maximum number of incoming queries that can be waiting for the application to respond. */
   static final int PENDING_MAX = 1024;
 
-  /** Caps the timeout that the originator requests. */
+  /** The maximum timeout for an incoming query. Longer timeouts are clamped to this value. */
   private static final long TIMEOUT_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
 
   private static final String CONFLICT = "_serf_conflict";
@@ -105,7 +105,8 @@ final class Queries {
   /**
    * Sends a query to the cluster, including this member.
    *
-   * @throws IllegalArgumentException if the request is invalid; nothing is changed
+   * @throws IllegalArgumentException if the request is invalid, in which case the call has no
+   *     effect
    */
   QueryMessage ask(long nowNanos, QueryRequest request, Listener listener) {
     if (running.size() >= RUNNING_MAX) {
@@ -125,7 +126,7 @@ final class Queries {
   private QueryMessage query(QueryRequest request) {
     return new QueryMessage(
         clock.time(),
-        random.nextInt() & Integer.MAX_VALUE, // Serf's agents use 31 bits
+        random.nextInt() & Integer.MAX_VALUE, // Serf agents use 31-bit query IDs
         swim.local().address(),
         swim.local().name(),
         QueryFilters.encode(request),
@@ -144,7 +145,7 @@ final class Queries {
 
   // Acks and responses are collected until the timeout, and relayed duplicates are counted once.
 
-  /** Receives the progress of a query. */
+  /** Receives progress updates for a query. */
   @FunctionalInterface
   interface Listener {
     void onProgress(long nowNanos, QueryProgress progress);
@@ -182,7 +183,7 @@ final class Queries {
     }
   }
 
-  /** Ends a query before its timeout. */
+  /** Finishes a query without waiting for its timeout. */
   void finish(long nowNanos, QueryMessage query) {
     Running found = running.get(query.lTime());
     if (found != null) {
@@ -190,7 +191,10 @@ final class Queries {
     }
   }
 
-  /** Handles a response. Only members may respond, which bounds what a query collects. */
+  /**
+   * Handles a query response. Responses from non-members are dropped, so a query can collect only a
+   * bounded number of them.
+   */
   void onResponse(long nowNanos, QueryResponse response) {
     Running found = running.get(response.lTime());
     if (found == null || found.query.id() != response.id()) {
@@ -204,7 +208,9 @@ final class Queries {
 
   // ---- incoming queries ----
 
-  /** Handles a gossiped query. A new one is rebroadcast unless its flags forbid that. */
+  /**
+   * Handles a gossiped query, rebroadcasting it if it is new and the no-broadcast flag is not set.
+   */
   void onQuery(long nowNanos, QueryMessage query, Bytes body) {
     if (!clock.witness(nowNanos, query.lTime())) {
       drops.increment(SerfDrop.IMPLAUSIBLE_TIME);
@@ -235,8 +241,8 @@ final class Queries {
   }
 
   /**
-   * Handles one of Serf's internal queries. {@code _serf_ping} needs only its ack; unknown internal
-   * queries get no response.
+   * Handles an internal Serf query. No response is sent for unknown queries or for {@code
+   * _serf_ping}, which requires only an ack.
    */
   private void handleInternal(long nowNanos, QueryMessage query) {
     if (query.name().equals(CONFLICT)) {
@@ -418,7 +424,7 @@ final class Queries {
   /**
    * Merges a peer's query clock.
    *
-   * @param joining whether the peer is a seed of this member
+   * @param joining whether this member is joining the cluster through that peer
    */
   void merge(long nowNanos, long peerTime, boolean joining) {
     if (clock.witness(nowNanos, peerTime - 1)) {
@@ -426,7 +432,7 @@ final class Queries {
     }
   }
 
-  /** Brings the query clock of a member up to the local one. */
+  /** Starts a push/pull with a member, so that its query clock catches up with the local clock. */
   void shareClock(long nowNanos, PeerAddress member) {
     swim.pushPull(nowNanos, member, false, SwimView.PushPullOutcome.IGNORED);
   }
@@ -436,7 +442,7 @@ final class Queries {
   }
 
   /**
-   * Remembers the queries of the last 512 Lamport times by ID, to detect duplicates. Not
+   * Detects duplicate queries by tracking the IDs seen in the last 512 Lamport ticks. Not
    * thread-safe.
    */
   private static final class QueryBuffer {
@@ -451,8 +457,8 @@ final class Queries {
     }
 
     /**
-     * Records a query and returns whether it is new. A query that is too old, or exceeds the limit
-     * for its Lamport time, counts as seen.
+     * Records a query and returns whether it is new. Also returns false if the query is too old or
+     * too many queries share its Lamport time.
      *
      * @param clock the query clock after it has witnessed the query
      */

@@ -5,9 +5,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Buffers intents about members that are not known yet, because an intent may overtake its member's
- * alive message. It keeps the latest intent for a few minutes, for a limited number of names. Not
- * thread-safe.
+ * Buffers intents for members that are not known yet, since an intent can arrive before the
+ * member's alive message. Only the latest intent per name is kept, and only for a few minutes. The
+ * number of names is bounded. Not thread-safe.
  */
 final class RecentIntents {
   /** The latest intent for a name. */
@@ -21,9 +21,9 @@ final class RecentIntents {
   }
 
   /**
-   * Stores an intent if it is newer than the stored one, and returns whether it was stored. A join
-   * with the same time as a leave comes from a later run, because within one run the leave follows
-   * the join.
+   * Stores an intent if it is newer than the existing one, and returns whether it was stored. A
+   * join counts as newer than a leave with the same Lamport time. A process always leaves after it
+   * joins, so such a join must have been sent after a restart.
    */
   boolean offer(long nowNanos, String name, boolean leave, long lTime) {
     Recent known = byName.remove(name);
@@ -31,7 +31,7 @@ final class RecentIntents {
       byName.put(name, known);
       return false;
     }
-    // Moves it to the end, as the newest entry.
+    // Reinsert the entry at the end of the map, so that it is evicted last.
     byName.put(name, new Recent(leave, lTime, nowNanos));
     if (byName.size() > namesMax) {
       byName.remove(byName.keySet().iterator().next());

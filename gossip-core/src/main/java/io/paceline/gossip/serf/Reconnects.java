@@ -8,21 +8,22 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * Reconnects to failed members, long after the SWIM layer has removed them. The halves of a
- * partition thus merge in little more than one interval after it heals.
+ * Keeps trying to reconnect to failed members long after the SWIM layer has removed them. When a
+ * partition heals, the two sides therefore merge in little more than one reconnect interval.
  *
- * <p>A failed member is first pinged by its name, and a push/pull follows only if it acks. Its
- * address may belong to a member of another cluster by now, and a single push/pull would merge the
- * two clusters.
+ * <p>A failed member is first pinged by name, and a push/pull follows only if it acks. This guards
+ * against the address having been reassigned to another cluster, in which case a single push/pull
+ * would merge the two clusters.
  *
- * <p>All members together ping each failed member about once per interval. Each member's share is
- * the ratio of failed to alive members. Serf tries at most one failed member per interval, so two
- * halves that know many crashed members may miss each other for minutes.
+ * <p>Across the cluster, each failed member is pinged about once per interval, so the number of
+ * pings that each member sends is the ratio of failed to alive members. Serf, by contrast, tries at
+ * most one failed member per interval, so the two sides can take minutes to find each other if many
+ * members have crashed.
  */
 final class Reconnects {
   /**
-   * The limit on dials per round. A member that is partitioned from a large cluster needs to reach
-   * only a few peers.
+   * The maximum number of reconnect attempts per round. A member that is partitioned from a large
+   * cluster needs to reach only a few peers.
    */
   private static final int DIALS_MAX = 16;
 
@@ -52,7 +53,10 @@ final class Reconnects {
     int dials = (int) Math.floor(share + random.nextDouble());
     if (dials <= DIALS_MAX) {
       pingAtRandom(nowNanos, dials);
-    } else { // thousands of former members must not hide the other half of a partition
+      // Spend half the attempts on the most recent failures. Otherwise thousands of long-dead
+      // members
+      // could crowd out the other side of a partition.
+    } else {
       pingLatest(nowNanos, DIALS_MAX / 2);
       pingAtRandom(nowNanos, DIALS_MAX / 2);
     }

@@ -18,7 +18,7 @@ public record RequestRules(String nodeName) {
   private static final long FIRST_LTIME = 1;
   private static final int LONGEST_ID = Integer.MAX_VALUE;
 
-  /** Rejects the names of Serf's internal queries. */
+  /** Rejects names that are reserved for Serf's internal queries. */
   public static void requireUnreserved(String name) {
     if (name.startsWith(Queries.INTERNAL)) {
       throw new IllegalArgumentException(

@@ -10,11 +10,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The Serf layer's broadcasts: three queues, served in the order intents, queries, events. Messages
- * from peers are forwarded unchanged. Not thread-safe.
+ * The Serf layer's three broadcast queues. Intents have the highest priority, followed by queries
+ * and then events. Messages from peers are forwarded unchanged. Not thread-safe.
  */
 final class SerfBroadcasts {
-  /** The length limit of a queue, as in Serf. */
+  /** The maximum length of each queue, the same as in Serf. */
   static final int LENGTH_MAX = 4096;
 
   private final MessageSizer sizer;
@@ -29,7 +29,7 @@ final class SerfBroadcasts {
     this.events = new BroadcastQueue(sizer, LENGTH_MAX);
   }
 
-  /** Broadcasts an intent, which replaces any older one about the same member. */
+  /** Queues an intent for broadcast, replacing any queued intent for the same member. */
   Broadcast intent(String node, Bytes body) {
     return intents.add(node, new UserMessage(body));
   }
@@ -43,8 +43,8 @@ final class SerfBroadcasts {
   }
 
   /**
-   * Returns whether a body can be broadcast at all. A peer's message that came by stream may be too
-   * large for any packet. Such a message is applied but not rebroadcast.
+   * Returns whether a body is small enough to broadcast. A message received over a stream may be
+   * too large for a packet, in which case it is applied but not rebroadcast.
    */
   boolean fits(Bytes body) {
     return sizer.bytes(new UserMessage(body)) <= intents.packetBytesMax();

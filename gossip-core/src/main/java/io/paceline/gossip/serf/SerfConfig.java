@@ -3,12 +3,12 @@ package io.paceline.gossip.serf;
 import java.time.Duration;
 
 /**
- * Settings of the Serf layer. The defaults are those of Serf's agent.
+ * Settings for the Serf layer. The defaults match the Serf agent's.
  *
  * @param leavePropagateDelay how long a node keeps acking probes while its leave propagates
- * @param reconnectInterval how often a reconnect to a failed member may be attempted
- * @param reconnectTimeout how long a failed member is kept
- * @param tombstoneTimeout how long a left member is kept
+ * @param reconnectInterval how often to try reconnecting to failed members
+ * @param reconnectTimeout how long to retain a failed member
+ * @param tombstoneTimeout how long to retain a member that has left
  */
 public record SerfConfig(
     Duration leavePropagateDelay,

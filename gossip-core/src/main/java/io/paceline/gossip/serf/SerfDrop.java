@@ -1,7 +1,7 @@
 package io.paceline.gossip.serf;
 
 /**
- * The reasons for which a peer's message is dropped. A drop is counted, and has no other effect.
+ * Reasons for dropping a message from a peer. Dropped messages are counted and otherwise ignored.
  */
 public enum SerfDrop {
   MALFORMED("The message cannot be decoded."),
@@ -18,7 +18,7 @@ public enum SerfDrop {
     this.description = description;
   }
 
-  /** Returns the description that {@code docs/reference/metrics.md} shows. */
+  /** Returns the description shown in {@code docs/reference/metrics.md}. */
   public String description() {
     return description;
   }

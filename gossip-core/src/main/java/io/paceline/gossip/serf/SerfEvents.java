@@ -5,9 +5,9 @@ import io.paceline.gossip.cluster.QueryProgress;
 import io.paceline.gossip.cluster.UserEvent;
 
 /**
- * Receives the Serf layer's events, in order. The methods are called on the engine's thread in the
- * middle of a transition, so an implementation must record the event and return without calling
- * back.
+ * Receives the Serf layer's events, in order. Methods are called on the engine thread in the middle
+ * of a state transition, so implementations must only record the event and must not call back into
+ * the Serf layer.
  */
 public interface SerfEvents {
   void membership(MembershipEvent event);
@@ -17,7 +17,7 @@ public interface SerfEvents {
   /** Delivers a query to the application, which may call {@link SerfProtocol#respond}. */
   void query(ReceivedQuery query);
 
-  /** Reports progress of the local query with this token. */
+  /** Reports progress on the outgoing query identified by {@code token}. */
   void queryProgress(long token, QueryProgress progress);
 
   /** Called when the leave broadcasts have finished or timed out. */

@@ -40,18 +40,18 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Serf layer on top of SWIM. It has no clock, socket, thread or randomness of its own; it uses
- * the SWIM layer's timers. It is confined to one thread.
+ * Implements the Serf layer on top of SWIM. It has no clock, sockets, threads or random source of
+ * its own, and uses the SWIM layer's timers. Confined to one thread.
  *
- * <p>The main parts:
+ * <p>The main components:
  *
  * <ul>
- *   <li>{@link MemberStates}: alive, leaving, left, failed; {@link Intents}: join and leave
- *       intents;
- *   <li>{@link UserEvents} and {@link EventBuffer}: events, each delivered once;
- *   <li>{@link Queries}: queries and responses;
- *   <li>{@link Vivaldi}: network coordinates;
- *   <li>{@link Reconnects}, {@link LeaveSequence}: timer-driven tasks.
+ *   <li>{@link MemberStates} tracks member status (alive, leaving, left or failed), and {@link
+ *       Intents} handles join and leave intents.
+ *   <li>{@link UserEvents} and {@link EventBuffer} deliver and deduplicate user events.
+ *   <li>{@link Queries} handles queries and responses.
+ *   <li>{@link Vivaldi} computes network coordinates.
+ *   <li>{@link Reconnects} and {@link LeaveSequence} run timer-driven tasks.
  * </ul>
  */
 public final class SerfProtocol {
@@ -84,20 +84,22 @@ public final class SerfProtocol {
   private final LeaveSequence leaving;
   private final ClockSync clockSync;
 
-  /** The seeds through which a requested join is in progress. */
+  /** The seeds that this node is currently joining through. */
   private final Set<PeerAddress> joining = new LinkedHashSet<>();
 
   /**
-   * The cache key of the encoded state. It is not a record, because a record's equals() is linked
-   * on first use, which would delay the first exchange with a seed by 40 ms.
+   * The cache key for the encoded state. A list is used instead of a record because linking a
+   * record's equals() on first use would delay the first exchange with a seed by 40 ms.
    */
   private List<Object> stateKey = List.of();
 
   private Bytes encodedState = Bytes.EMPTY;
 
   /**
-   * @param swim the SWIM layer, not started yet; its delegate must pass its events on to this layer
-   * @param keys null if nothing is encrypted
+   * Creates the Serf layer.
+   *
+   * @param swim the SWIM layer, not yet started; its delegate must forward events to this layer
+   * @param keys the keyring, or null if gossip is not encrypted
    */
   public SerfProtocol(
       String localName,
@@ -153,9 +155,9 @@ public final class SerfProtocol {
   // ---- commands ----
 
   /**
-   * Starts this layer, before or after the SWIM layer.
+   * Starts this layer. May be called before or after the SWIM layer is started.
    *
-   * @param wallClock see {@link LamportLimit}
+   * @param wallClock the current time, used by {@link LamportLimit}
    */
   public void start(long nowNanos, Instant wallClock) {
     limit.start(nowNanos, wallClock);
@@ -165,8 +167,8 @@ public final class SerfProtocol {
   }
 
   /**
-   * Joins through a seed. Events from before the join are not delivered, whereas a reconnect does
-   * deliver earlier events.
+   * Joins the cluster through a seed. Unlike a reconnect, a join does not replay earlier user
+   * events.
    */
   public void join(long nowNanos, PeerAddress seed, PushPullOutcome outcome) {
     joining.add(seed);
@@ -184,20 +186,22 @@ public final class SerfProtocol {
   }
 
   /**
-   * Sends an event to all members, this one included.
+   * Sends an event to all members, including this one.
    *
-   * @throws IllegalArgumentException if the event is too large; nothing is changed
+   * @throws IllegalArgumentException if the event is too large, in which case the call has no
+   *     effect
    */
   public void fireEvent(long nowNanos, String name, Bytes payload, boolean coalesce) {
     userEvents.fire(nowNanos, name, payload, coalesce);
   }
 
   /**
-   * Sends a query to the cluster, including this member; {@link SerfEvents#queryProgress} receives
-   * the results.
+   * Sends a query to the cluster, including this member. Results are reported to {@link
+   * SerfEvents#queryProgress}.
    *
-   * @param token the owner's identifier for this query
-   * @throws IllegalArgumentException if the request is invalid; nothing is changed
+   * @param token a caller-chosen identifier for this query
+   * @throws IllegalArgumentException if the request is invalid, in which case the call has no
+   *     effect
    */
   public void ask(long nowNanos, long token, QueryRequest request) {
     RequestRules.requireUnreserved(request.name());
@@ -215,11 +219,12 @@ public final class SerfProtocol {
   }
 
   /**
-   * Lists or changes the keys of all members.
+   * Lists or changes the keys on all members.
    *
-   * @param key empty when listing keys
-   * @param out called once with the result, like a {@link SerfEvents} method
-   * @throws IllegalArgumentException if too many queries are running; nothing is changed
+   * @param key the key to operate on; empty when listing keys
+   * @param out called once with the result; subject to the same rules as {@link SerfEvents} methods
+   * @throws IllegalArgumentException if too many queries are running, in which case the call has no
+   *     effect
    */
   public void operateKeys(
       long nowNanos, KeyOperation operation, Bytes key, Consumer<KeyringReport> out) {
@@ -230,13 +235,16 @@ public final class SerfProtocol {
    * Marks a failed member as left.
    *
    * @param prune whether to remove the member from all member lists
-   * @throws IllegalArgumentException if the member is unknown; nothing is changed
+   * @throws IllegalArgumentException if the member is unknown, in which case the call has no effect
    */
   public void forceLeave(long nowNanos, String name, boolean prune) {
     intents.forceLeave(nowNanos, name, prune);
   }
 
-  /** Leaves gracefully; {@link SerfEvents#leaveFinished} tells when it is done. Idempotent. */
+  /**
+   * Starts a graceful leave. {@link SerfEvents#leaveFinished} is called when it completes.
+   * Idempotent.
+   */
   public void leave(long nowNanos) {
     leaving.begin(nowNanos);
   }
@@ -256,7 +264,7 @@ public final class SerfProtocol {
     return directory.refreshLocal(swim.local()).view();
   }
 
-  /** Returns how many members are alive, this one included. */
+  /** Returns the number of alive members, including this one. */
   public int membersUp() {
     return directory.up();
   }
@@ -267,7 +275,7 @@ public final class SerfProtocol {
     return entry != null && entry.swim().address().equals(address);
   }
 
-  /** Returns the last member that failed or left at an address; null if none did. */
+  /** Returns the most recently departed member with the given address, or null if there is none. */
   public @Nullable FormerMember formerMemberAt(PeerAddress address) {
     return directory.formerMemberAt(address);
   }
@@ -338,9 +346,7 @@ public final class SerfProtocol {
     broadcasts.fill(packet, SwimMath.retransmitLimit(retransmitMultiplier, clusterSize()));
   }
 
-  /**
-   * Returns the cluster's size as the SWIM layer counts it, which always includes the local member.
-   */
+  /** Returns the cluster size. As in the SWIM layer, the local member is always counted. */
   private int clusterSize() {
     return directory.up() + (swim.local().state().isDown() ? 1 : 0);
   }
@@ -392,9 +398,9 @@ public final class SerfProtocol {
   }
 
   /**
-   * Returns whether a peer's state equals the last local one, so that there is nothing to merge. If
-   * so, the peer's bytes replace the local copy, which lets a thousand simulated engines share one
-   * copy.
+   * Returns whether a peer's state equals the cached local state, in which case there is nothing to
+   * merge. On a match, the cache adopts the peer's bytes so that a thousand simulated engines can
+   * share one copy.
    */
   private boolean isLocalState(Bytes state) {
     if (!state.equals(encodedState)) {
@@ -406,10 +412,12 @@ public final class SerfProtocol {
 
   public void mergeState(long nowNanos, Bytes state, boolean join) {
     if (state.isEmpty()) {
-      return; // a memberlist peer without a Serf layer
+      // The peer runs plain memberlist, without Serf.
+      return;
     }
     if (!join && isLocalState(state)) {
-      return; // the common case in a converged cluster
+      // Nothing to merge. This is the common case in a converged cluster.
+      return;
     }
     if (decode(state) instanceof SerfState decoded) {
       intents.merge(nowNanos, decoded);

@@ -18,27 +18,30 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends and receives user events. Each member delivers an event once, and rebroadcasts it
- * unchanged. Events arrive only roughly in the order of their Lamport times, and are not sorted.
+ * Sends and receives user events. Each member delivers an event once and rebroadcasts it unchanged.
+ * Events are not reordered, so delivery only roughly follows Lamport time order.
  */
 final class UserEvents {
 
   /**
-   * The maximum number of event names with pending events. If it is exceeded, all pending events
-   * are flushed.
+   * The maximum number of distinct event names that can be held for coalescing. Exceeding it
+   * flushes all pending events.
    */
   static final int NAMES_MAX = 1024;
 
   /**
-   * The limit on events with the same name and Lamport time. None supersedes another, so all are
-   * kept.
+   * The maximum number of pending events with the same name and Lamport time. Such events cannot be
+   * coalesced, because none is newer than the others.
    */
   private static final int EVENTS_PER_NAME_MAX = 64;
 
-  /** The maximum encoded size of an event that this node fires. */
+  /** The maximum encoded size of an outgoing event. */
   static final int BYTES_MAX = 512;
 
-  /** The highest event size limit that a Serf peer can be configured with. */
+  /**
+   * The maximum size of an incoming event. Matches the largest limit that Serf can be configured
+   * with.
+   */
   private static final int RECEIVED_BYTES_MAX = 9 * 1024;
 
   private static final Duration COALESCE_PERIOD = Duration.ofSeconds(3);
@@ -71,9 +74,10 @@ final class UserEvents {
   }
 
   /**
-   * Sends an event to all members, this one included.
+   * Sends an event to all members, including this one.
    *
-   * @throws IllegalArgumentException if the event is too large; nothing is changed
+   * @throws IllegalArgumentException if the event is too large, in which case the call has no
+   *     effect
    */
   void fire(long nowNanos, String name, Bytes payload, boolean coalesce) {
     UserEventMessage event = new UserEventMessage(clock.time(), name, payload, coalesce);
@@ -83,7 +87,7 @@ final class UserEvents {
     broadcasts.event(body);
   }
 
-  /** Handles a gossiped event, and rebroadcasts it if it is new. */
+  /** Handles a gossiped event, rebroadcasting it if it is new. */
   void onEvent(long nowNanos, UserEventMessage event, Bytes body) {
     if (handleUserEvent(nowNanos, event) && broadcasts.fits(body)) {
       broadcasts.event(body);
@@ -93,7 +97,7 @@ final class UserEvents {
   /**
    * Merges a peer's recent events.
    *
-   * @param ignoreOld whether to ignore them because they precede our join
+   * @param ignoreOld whether to skip events that were fired before this node joined
    */
   void merge(long nowNanos, SerfState state, boolean ignoreOld) {
     if (clock.witness(nowNanos, state.eventLTime() - 1) && ignoreOld) {

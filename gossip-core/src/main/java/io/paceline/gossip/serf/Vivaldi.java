@@ -10,13 +10,13 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * The local member's network coordinate. Each measured round trip moves it a little, until
- * distances between coordinates predict round trips. Not thread-safe.
+ * Computes the local member's network coordinate. Each round-trip time sample nudges the
+ * coordinate, until the distances between coordinates predict round-trip times. Not thread-safe.
  *
- * <p>The algorithm is Vivaldi with a height [1], stabilized by a median filter over the last
- * samples of each peer and by gravity towards the origin [2], and with an adjustment term for what
- * a Euclidean space cannot express [3]. The constants are Serf's, because all members of a cluster
- * must move by the same rules.
+ * <p>The algorithm is Vivaldi with height vectors [1]. It is stabilized by a median filter over
+ * each peer's recent samples and by gravity toward the origin [2]. An adjustment term accounts for
+ * latency that a Euclidean space cannot model [3]. The constants match Serf's, because all members
+ * of a cluster must use the same parameters.
  *
  * <ol>
  *   <li>Dabek, Cox, Kaashoek, Morris: Vivaldi, a Decentralized Network Coordinate System (2004).
@@ -45,7 +45,7 @@ public final class Vivaldi {
   private final double[] adjustments = new double[ADJUSTMENT_WINDOW];
   private int adjustmentIndex;
 
-  /** The latest round trips to each peer, in seconds, oldest first. */
+  /** The most recent round-trip times for each peer, in seconds, oldest first. */
   private final Map<String, double[]> peers = new HashMap<>();
 
   private Coordinate coordinate = ORIGIN;
@@ -58,15 +58,16 @@ public final class Vivaldi {
     return coordinate;
   }
 
-  /** Forgets a peer that is gone. */
+  /** Discards the samples for a departed peer. */
   void forget(String peer) {
     peers.remove(peer);
   }
 
   /**
-   * Moves the local coordinate according to one measurement.
+   * Updates the local coordinate with a round-trip time sample.
    *
-   * @return false if the peer's coordinate or the round trip is implausible; nothing is changed
+   * @return false if the sample was ignored because the peer's coordinate or the round-trip time is
+   *     implausible
    */
   boolean update(String peer, Coordinate other, long rttNanos) {
     double measured = rttNanos / 1e9;
@@ -78,12 +79,13 @@ public final class Vivaldi {
     updateAdjustment(rtt - rawDistanceSeconds(coordinate, other));
     updateGravity();
     if (!isPlausible(coordinate())) {
-      reset(); // peers would ignore it
+      // Start over from the origin, because peers would ignore an implausible coordinate.
+      reset();
     }
     return true;
   }
 
-  /** Records a round trip, and returns the median of the latest ones to this peer. */
+  /** Records a round-trip time and returns the median of the peer's recent samples. */
   private double median(String peer, double rtt) {
     double[] earlier = peers.getOrDefault(peer, new double[0]);
     double[] samples =
@@ -127,7 +129,10 @@ public final class Vivaldi {
     move(-share * share, ORIGIN, coordinate.error());
   }
 
-  /** Applies a force that pushes the local coordinate away from another one, and sets its error. */
+  /**
+   * Pushes the local coordinate away from {@code other} with the given force and updates the local
+   * error estimate.
+   */
   private void move(double force, Coordinate other, double error) {
     double[] vector = coordinate.vector().toArray();
     double height = coordinate.height();
@@ -145,7 +150,7 @@ public final class Vivaldi {
     coordinate = new Coordinate(Vector.of(vector), error, coordinate.adjustment(), height);
   }
 
-  /** Returns a random direction, so that two members at the same point move apart. */
+  /** Returns a random unit vector, used to separate two members that have the same position. */
   private double[] randomDirection() {
     double[] direction = new double[DIMENSIONS];
     Arrays.setAll(direction, i -> random.nextDouble() - 0.5);
@@ -165,7 +170,10 @@ public final class Vivaldi {
     adjustmentIndex = 0;
   }
 
-  /** Returns the estimated round trip between two members, or empty if one has no coordinate. */
+  /**
+   * Returns the estimated round-trip time between two members, or empty if either has no
+   * coordinate.
+   */
   public static Optional<Duration> rtt(Map<String, Coordinate> coordinates, String a, String b) {
     Coordinate from = coordinates.get(a);
     Coordinate to = coordinates.get(b);
@@ -174,7 +182,7 @@ public final class Vivaldi {
         : Optional.of(Duration.ofNanos((long) (distanceSeconds(from, to) * 1e9)));
   }
 
-  /** Returns the estimated round trip between two valid coordinates, in seconds. */
+  /** Returns the estimated round-trip time between two valid coordinates, in seconds. */
   public static double distanceSeconds(Coordinate a, Coordinate b) {
     double raw = rawDistanceSeconds(a, b);
     double adjusted = raw + a.adjustment() + b.adjustment();
@@ -186,8 +194,9 @@ public final class Vivaldi {
   }
 
   /**
-   * Returns whether real round trips can explain a coordinate. An implausible one would displace
-   * the local coordinate for hours. NaN fails each comparison.
+   * Returns whether a coordinate is consistent with realistic round-trip times. Accepting an
+   * implausible coordinate would skew the local one for hours. NaN values are rejected because they
+   * fail every comparison.
    */
   private static boolean isPlausible(Coordinate coordinate) {
     return coordinate.vector().size() == DIMENSIONS

@@ -1,7 +1,7 @@
 /**
- * The Serf layer above SWIM, compatible with Serf agents: Lamport clocks, join and leave intents,
- * user events, queries, network coordinates. Like the SWIM layer it has no clock, socket, thread or
- * randomness of its own; one thread owns it.
+ * The Serf layer on top of SWIM, compatible with Serf agents. It provides Lamport clocks, join and
+ * leave intents, user events, queries and network coordinates. Like the SWIM layer, it has no
+ * clock, sockets, threads or random source of its own, and is confined to one thread.
  */
 @NullMarked
 package io.paceline.gossip.serf;

@@ -59,8 +59,8 @@ final class DataDirectory implements AutoCloseable {
   private static final int PEERS_BYTES_MAX = 1 << 20;
 
   /**
-   * The size limit of the datacenters file. It covers the routes and the exported names, which are
-   * smaller on disk than on the heap.
+   * The maximum size of the datacenters file. Large enough for the routes and exported names, which
+   * take less space on disk than on the heap.
    */
   private static final int DATACENTERS_BYTES_MAX =
       (4 << 20) + (int) HeapShare.WAN_TOPICS.bytesUpTo(1 << 30);
@@ -69,8 +69,8 @@ final class DataDirectory implements AutoCloseable {
       (int) Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8);
 
   /**
-   * The locks that this process holds, by the real path of their directory. A lock file must not be
-   * opened twice, because closing any channel of a file releases the process's POSIX lock on it.
+   * The locks held by this process, keyed by the directory's real path. A lock file must not be
+   * opened twice, because closing any channel to a file releases the process's POSIX lock on it.
    */
   private static final Map<Path, FileChannel> LOCKS = new LinkedHashMap<>();
 
@@ -97,10 +97,10 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Opens a directory and creates it if necessary.
+   * Opens a data directory, creating it if necessary.
    *
-   * @throws DataDirectoryException if the directory cannot be used, another node uses it, or all
-   *     users may write to it
+   * @throws DataDirectoryException if the directory is unusable, in use by another node, or
+   *     world-writable
    */
   static DataDirectory open(Path directory) throws IOException {
     Path file = directory;
@@ -138,21 +138,23 @@ final class DataDirectory implements AutoCloseable {
     try {
       return channel.tryLock() != null; // released when the channel is closed
     } catch (OverlappingFileLockException e) {
-      return false; // locked by a node of another class loader
+      // A node in a different class loader holds the lock.
+      return false;
     }
   }
 
   /**
-   * Records that the directory belongs to this node. If it belonged to another node, it is probably
-   * a copy, as in a machine image. The stored services then run on the other node's host, so they
-   * are set aside and not published.
+   * Marks the directory as belonging to this node. If it belonged to another node, it was probably
+   * copied, for example as part of a machine image. In that case the stored services run on the
+   * other node's host, so their file is moved aside and they are not published.
    *
-   * @throws DataDirectoryException if the stored services could not be set aside
+   * @throws DataDirectoryException if the stored services could not be moved aside
    */
   void claim(String nodeName) throws IOException {
     AtomicFile node = new AtomicFile(directory.resolve("node"));
     Optional<String> former = readLines(node, SMALL_BYTES_MAX, line -> line).stream().findFirst();
-    String encoded = URLEncoder.encode(nodeName, StandardCharsets.UTF_8); // fits on one line
+    // URL-encode the name so that it contains no line breaks.
+    String encoded = URLEncoder.encode(nodeName, StandardCharsets.UTF_8);
     if (former.filter(name -> Names.equal(name, encoded)).isPresent()) {
       return;
     }
@@ -191,8 +193,8 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Returns the services that the node registered, with their checks and last results. The map is
-   * indexed by service key.
+   * Returns the node's stored services, including their checks and last check results, indexed by
+   * service key.
    */
   Map<String, StoredService> registrations(String nodeName) throws IOException {
     Map<String, StoredService> services = new LinkedHashMap<>();
@@ -205,7 +207,7 @@ final class DataDirectory implements AutoCloseable {
   /**
    * Replaces the stored registrations.
    *
-   * @throws IllegalArgumentException if they exceed the size limit for reading
+   * @throws IllegalArgumentException if the file would be too large to read back
    */
   void writeRegistrations(Collection<StoredService> services) throws IOException {
     byte[] content = CheckedLines.format(services.stream().map(RegistrationLine::format).toList());
@@ -267,8 +269,8 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Rejects a file that other users can access. The group is not tested, because Kubernetes opens
-   * all files of a volume to the pod's group.
+   * Rejects a file that other users can access. Group permissions are ignored, because Kubernetes
+   * grants the pod's group access to every file in a volume.
    */
   private void requirePrivate(Path file) throws IOException {
     Set<PosixFilePermission> permissions = permissions(file);
@@ -283,9 +285,9 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Returns whether this process runs as the given user. It compares the owners of files, because
-   * in a container the user often has no name to look up. It creates a file for the comparison only
-   * as a last resort, because a full disk may have no room for it.
+   * Returns whether this process runs as the given user. Compares file owners rather than user
+   * names, because users in a container often have no name. A temporary file is created for the
+   * comparison only as a last resort, since the disk may be full.
    */
   private boolean isProcessUser(UserPrincipal user) throws IOException {
     Path process = Path.of("/proc/self");
@@ -316,8 +318,8 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Stores the keyring, then the hash. After a crash between the two writes, the next start uses
-   * the configured keys again, never the keyring that they replace.
+   * Writes the keyring first and the hash second. If the process crashes in between, the next
+   * startup uses the configured keys again instead of reverting to the old keyring.
    *
    * @param configuredKeysHash the hash of the configured keys, or an empty string to keep the
    *     stored hash
@@ -369,7 +371,7 @@ final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** Returns the exception for directory content that cannot be trusted. */
+  /** Creates an exception reporting that the directory's contents cannot be trusted. */
   DataDirectoryException refused(String problem) {
     return refused(directory, problem);
   }
@@ -389,8 +391,8 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Returns the error for a directory that cannot be used. {@code file} is the directory itself, or
-   * the file in it that has failed.
+   * Creates an exception reporting that the directory is unusable. {@code file} is the path that
+   * caused the failure, which may be the directory itself.
    */
   private static DataDirectoryException unusable(Path directory, Path file, IOException cause) {
     String where = file.equals(directory) ? "" : file.getFileName() + ": ";

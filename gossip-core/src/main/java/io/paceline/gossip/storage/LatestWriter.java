@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes one file in the background after a delay. Requests are coalesced into at most one write
- * per delay, which stores the latest state. Thread-safe.
+ * Writes a file in the background after a delay. Requests made during the delay are coalesced into
+ * a single write of the latest state. Thread-safe.
  */
 final class LatestWriter {
   private static final Logger LOG = LoggerFactory.getLogger(LatestWriter.class);
@@ -43,7 +43,7 @@ final class LatestWriter {
       try {
         executor.schedule(this::flush, delayMillis.getAsLong(), TimeUnit.MILLISECONDS);
       } catch (RejectedExecutionException e) {
-        // flush() is called once more on close.
+        // The write is not lost, because the store calls flush() when it closes.
         LOG.debug("could not schedule a write of {}: the node is closing", what, e);
       }
     }

@@ -24,8 +24,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads and stores the state that survives a restart, if there is a data directory. Deferred writes
- * use a dedicated thread, which ends when idle.
+ * Persists node state across restarts, if a data directory is configured. Deferred writes run on a
+ * dedicated thread that exits when idle.
  */
 public final class NodeStore implements AutoCloseable {
   private static final long PEERS_DELAY_MILLIS = 200;
@@ -60,7 +60,8 @@ public final class NodeStore implements AutoCloseable {
     this.writer = new LoggingScheduler(writerThread);
     writer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
     writer.allowCoreThreadTimeOut(true);
-    writer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false); // close() flushes instead
+    // Discard delayed writes on shutdown, because close() flushes them directly.
+    writer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     this.peersWriter = new LatestWriter(writer, "peers", this::peersDelayMillis, this::writePeers);
     this.epochWriter =
         new LatestWriter(
@@ -99,12 +100,15 @@ public final class NodeStore implements AutoCloseable {
     return stored;
   }
 
-  /** Returns what the previous run knew of its pool's state and of linked datacenters. */
+  /** Returns the pool state and linked datacenters saved by the previous run. */
   public List<String> lastDatacenters() throws IOException {
     return directory == null ? List.of() : directory.datacenters();
   }
 
-  /** Reads the peers of the previous run. Call it once, before {@link #onGossipStarted}. */
+  /**
+   * Loads the peers saved by the previous run. Must be called once, before {@link
+   * #onGossipStarted}.
+   */
   public PreviousRun previousRun() throws IOException {
     if (directory == null) {
       return PreviousRun.UNKNOWN;
@@ -124,8 +128,8 @@ public final class NodeStore implements AutoCloseable {
   }
 
   /**
-   * Persists the epoch in the background. If a crash loses the write, the next run learns the epoch
-   * from its peers, like a node without a data directory.
+   * Persists the epoch in the background. If the write is lost in a crash, the next run learns the
+   * epoch from its peers, as a node without a data directory would.
    */
   public void keepEpoch(long latest) {
     epoch = latest;
@@ -135,10 +139,10 @@ public final class NodeStore implements AutoCloseable {
   }
 
   /**
-   * Writes the local services that outlive this process.
+   * Persists the local services that should survive a restart.
    *
-   * @return a future that completes when the write is durable; on failure, the previous content
-   *     remains
+   * @return a future that completes when the write is durable; on failure, the previous contents
+   *     are preserved
    */
   public CompletableFuture<Void> keepRegistrations(Supplier<Collection<StoredService>> current) {
     DataDirectory kept = directory;
@@ -148,7 +152,8 @@ public final class NodeStore implements AutoCloseable {
     Collection<StoredService> services =
         current.get().stream().filter(this::outlivesProcess).toList();
     if (services.isEmpty() && !mayHaveRegistrations) {
-      return CompletableFuture.completedFuture(null); // an application need not wait for the disk
+      // There is nothing to store or clear, so don't make the application wait for a disk write.
+      return CompletableFuture.completedFuture(null);
     }
     mayHaveRegistrations = true;
     CompletableFuture<Void> written = new CompletableFuture<>();
@@ -171,9 +176,9 @@ public final class NodeStore implements AutoCloseable {
   }
 
   /**
-   * Returns whether a service should survive a restart. An agent's services do, because they run in
-   * other processes. Services that an application registers, in Java or through an embedded Consul
-   * API, do not, because the application's next run may have different services or ports.
+   * Returns whether a service should survive a restart. An agent's services are kept because they
+   * run in other processes. Services that an application registers in Java or through the embedded
+   * Consul API are not kept, because its next run may have different services or ports.
    */
   private boolean outlivesProcess(StoredService service) {
     return switch (service.origin().kind()) {
@@ -183,7 +188,7 @@ public final class NodeStore implements AutoCloseable {
   }
 
   private static IOException notStored(IOException e) {
-    // The message of a NoSuchFileException is only a path.
+    // NoSuchFileException's message contains only the path, so supply a readable reason.
     String reason = e instanceof NoSuchFileException ? "it no longer exists" : e.getMessage();
     return new IOException(
         "could not write to the data directory; nothing was changed: " + reason, e);
@@ -197,7 +202,8 @@ public final class NodeStore implements AutoCloseable {
   }
 
   /**
-   * Writes the members in the background; {@code current} indicates whether the catalog is current.
+   * Persists the member list in the background. {@code current} indicates whether the catalog is up
+   * to date.
    */
   public void keepPeers(List<Member> members, boolean current) {
     cluster = new ClusterView(members, current);
@@ -205,8 +211,8 @@ public final class NodeStore implements AutoCloseable {
   }
 
   /**
-   * Allows the stored peer list to be overwritten. It must be preserved until the node starts
-   * looking for those peers.
+   * Enables writes to the stored peer list. The previous list must stay intact until the node has
+   * started trying to reach those peers.
    */
   public void onGossipStarted() {
     gossiping = true;
@@ -214,8 +220,8 @@ public final class NodeStore implements AutoCloseable {
   }
 
   /**
-   * Records a graceful leave. After that, the node rejoins its peers only if it is started with
-   * seeds.
+   * Records a graceful leave. On its next run, the node rejoins its former peers only if seeds are
+   * configured.
    */
   public void onLeft() {
     left = true;

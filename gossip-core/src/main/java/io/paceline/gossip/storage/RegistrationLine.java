@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Encodes a local service as one line of text: its key, its origin, its record in wire format, its
- * check definitions, the times of its checks, and its token.
+ * Encodes a local service as a single line of text. The line contains the service's key, origin,
+ * wire-format record, check definitions, check timings and token.
  */
 final class RegistrationLine {
   private static final String NODE_ID = "node";
@@ -53,7 +53,7 @@ final class RegistrationLine {
   }
 
   /**
-   * Reads what {@link #format} wrote.
+   * Parses a line produced by {@link #format}.
    *
    * @throws IllegalArgumentException if the line is malformed
    */
@@ -92,8 +92,8 @@ final class RegistrationLine {
   }
 
   /**
-   * Parses a check definition. Returns empty for a check from a newer version, whose service then
-   * stays critical until it is registered again.
+   * Parses a check definition. Returns empty for an unsupported check written by a newer version;
+   * the service then stays critical until it is registered again.
    */
   private static Optional<HealthCheck> check(Map<String, String> definition) {
     try {

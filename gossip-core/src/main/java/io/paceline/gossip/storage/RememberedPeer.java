@@ -52,7 +52,8 @@ record RememberedPeer(String name, PeerAddress address, Optional<Instant> lastSe
 
   private static PeerAddress address(String text) {
     HostAndPort address = HostAndPort.parse(text, PeerAddress.DEFAULT_PORT);
-    if (!address.isIpAddress()) { // a name would have to be resolved
+    // Reject host names, which would require a DNS lookup.
+    if (!address.isIpAddress()) {
       throw new IllegalArgumentException("not an IP address");
     }
     return PeerAddress.of(new InetSocketAddress(address.host(), address.port()));

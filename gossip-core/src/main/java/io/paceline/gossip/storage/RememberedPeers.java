@@ -15,12 +15,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Selects the peers to store for the next run: alive peers, failed peers, and peers of earlier runs
- * that have not been seen since. Peers that left or were forced to leave are dropped. Not
- * thread-safe.
+ * Selects the peers to save for the next run. These are the alive and failed peers, plus any peers
+ * from earlier runs that have not been seen since. Peers that left or were forced to leave are
+ * dropped. Not thread-safe.
  *
- * <p>After a total outage, a node may start first and restart again before it reaches any peer. Its
- * peer list must survive that, or the node would stay isolated.
+ * <p>After a total outage, a node may be the first to start and then restart before reaching any
+ * peer. If it lost its peer list in that restart, it would stay isolated.
  */
 final class RememberedPeers {
   static final int PEERS_MAX = 1024;
@@ -28,7 +28,7 @@ final class RememberedPeers {
   /** How long a peer is remembered after it was last seen. */
   static final Duration FORGET_AFTER = Duration.ofDays(7);
 
-  /** Peers of earlier runs that have not been seen in this run, keyed by name. */
+  /** Peers from earlier runs that have not been seen in this run, keyed by name. */
   private final Map<String, RememberedPeer> unseen = new LinkedHashMap<>();
 
   /** The time at which each member failed during this run, keyed by member name. */
@@ -39,7 +39,7 @@ final class RememberedPeers {
   /** Whether the unseen peers belong to a cluster that the node has left. */
   private boolean left;
 
-  /** Loads the peers of the previous run. */
+  /** Loads the peers saved by the previous run. */
   PreviousRun load(StoredPeers stored, Instant now) {
     for (RememberedPeer peer : stored.peers()) {
       if (peer.lastSeen().orElse(now).isAfter(now.minus(FORGET_AFTER))) {
@@ -59,14 +59,15 @@ final class RememberedPeers {
    * Returns the peers to store, most recently seen first.
    *
    * @param peers all members except the local one
-   * @param current whether the node's catalog is current. Only then does the node treat an
-   *     unreachable peer as failed
-   * @param hasLeft whether the node has left in this run
+   * @param current whether the node's catalog is current; unreachable peers are recorded as failed
+   *     only if it is
+   * @param hasLeft whether the node has left the cluster during this run
    */
   StoredPeers remember(List<Member> peers, boolean current, boolean hasLeft, Instant now) {
     hadPeer |= !peers.isEmpty();
     if (left && current && !peers.isEmpty()) {
-      // The node may have moved to another cluster, which must not merge with the old one.
+      // Forget the old peers. The node may have moved to another cluster, and contacting them would
+      // merge the two clusters.
       unseen.clear();
       left = false;
     }

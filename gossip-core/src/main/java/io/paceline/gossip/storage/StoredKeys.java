@@ -14,16 +14,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The node's keyring, stored in the data directory with every change that operators make.
+ * The node's keyring, which is saved to the data directory whenever an operator changes it.
  *
- * <p>At startup there may be two keyrings: the configured one, for example from a key file, and the
- * stored one. The stored one includes later key rotations, so it is used unless the configured keys
- * have changed since the last start. A stored hash of the configured keys detects such a change.
- * The key file's modification time cannot be used for this, because a container gets new files at
- * every start.
+ * <p>At startup, there may be both a configured keyring (from a key file, for example) and a stored
+ * keyring. The stored keyring reflects later key rotations, so it takes precedence unless the
+ * configured keys have changed since the last startup. Changes are detected with a stored hash of
+ * the configured keys. The key file's modification time would not work, because a container's files
+ * are recreated every time it starts.
  *
- * <p>If a damaged file makes it impossible to tell which keyring is the later one, the node does
- * not start. The earlier one may hold a key that was removed because it has leaked.
+ * <p>If a damaged file makes it impossible to tell which keyring is newer, the node refuses to
+ * start, since the older keyring may contain a key that was removed after a leak.
  */
 public final class StoredKeys implements KeyManager {
   private static final Logger LOG = LoggerFactory.getLogger(StoredKeys.class);
@@ -156,9 +156,9 @@ public final class StoredKeys implements KeyManager {
   }
 
   /**
-   * Stores a change before applying it. A node that confirmed a key without storing it would be
-   * locked out by its next restart. If the write fails, the error stops the rotation while the old
-   * key still works.
+   * Persists a keyring change and then applies it. A node that acknowledged a key without
+   * persisting it would be locked out after its next restart. If the write fails, the error aborts
+   * the rotation while the old key still works.
    */
   private void change(Consumer<Keyring> change) {
     Keyring next = Keyring.of(ring.keys());
@@ -169,7 +169,8 @@ public final class StoredKeys implements KeyManager {
           directory.writeKeyring(ring, configuredHash);
           hashIsStale = false;
         }
-        directory.writeKeyring(next, ""); // a single file, so the write is atomic
+        // Leave the hash file alone, so that the change is a single atomic write.
+        directory.writeKeyring(next, "");
       } catch (IOException e) {
         throw notStored(e);
       }

@@ -4,11 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The content of the {@code peers} file: a line for each {@link RememberedPeer}, and a line with
- * one word for each flag that is set.
+ * The contents of the {@code peers} file, which has one line per {@link RememberedPeer} and a
+ * one-word line for each flag that is set.
  *
- * @param last whether the node has had peers, and none of them can still be running
- * @param left whether the node has left the cluster of these peers
+ * @param last whether this node was the last one running, meaning that it had peers and none of
+ *     them can still be running
+ * @param left whether this node has left the cluster that these peers belong to
  */
 record StoredPeers(List<RememberedPeer> peers, boolean last, boolean left) {
   private static final String LAST = "last";

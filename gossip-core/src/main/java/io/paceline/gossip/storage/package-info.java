@@ -1,4 +1,7 @@
-/** The data directory: the epoch, registrations, peers and keys that survive a restart. */
+/**
+ * Manages the data directory, which persists the epoch, registrations, peers and keys across
+ * restarts.
+ */
 @NullMarked
 package io.paceline.gossip.storage;
 

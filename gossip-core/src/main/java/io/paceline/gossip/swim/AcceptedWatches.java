@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The watches that peers hold on the local member; see {@link CrashWatches}. They have a budget of
- * their own, so they neither take the slots of other streams nor are refused because of them.
+ * Tracks incoming crash watches, the connections that peers keep open to the local member; see
+ * {@link CrashWatches}. Watches have their own connection limit, so they don't compete with other
+ * streams for slots.
  *
- * <p>A watcher need not be a known member, because it may have learned of the local member first.
- * At the limit, the oldest watch that is not from a predecessor on the ring is closed.
+ * <p>Watches from unknown members are accepted, because a peer may learn about this member before
+ * this member learns about it. When the limit is reached, the oldest watch is closed, skipping
+ * watches from this member's predecessors on the ring.
  */
 final class AcceptedWatches {
   private record Accepted(String watcher, DeadlineQueue.Timer expiry) {}
@@ -32,7 +34,8 @@ final class AcceptedWatches {
     if (accepted.size() >= SwimLimits.WATCHES_MAX) {
       evict(nowNanos);
     }
-    // Watchers renew their watches, so an expired watch means that the watcher's host is gone.
+    // Expire the watch eventually. Watchers renew their watches, so the timer fires only if the
+    // watcher's host is gone.
     DeadlineQueue.Timer expiry =
         core.timers.at(nowNanos + 2 * CrashWatches.RENEWAL_NANOS, now -> close(stream));
     accepted.put(stream, new Accepted(ping.sourceNode(), expiry));

@@ -9,13 +9,14 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks whether a member is still at its address when a message claims the member's name for a
- * different address. Only the process that has the name and advertises the address acks the ping.
+ * Pings a member's known address when a message claims that the member has a different address. A
+ * process acks this ping only if both its name and its advertised address match. The new address is
+ * accepted only if there is no ack.
  *
- * <p>memberlist accepts a new address immediately after a leave, so a forged leave and a forged
- * alive message can move a healthy member to any address. After a failure, memberlist rejects a new
- * address for a fixed time. For an alive member it always rejects one, which locks out a process
- * that restarted elsewhere. Here a new address is accepted only if the old one does not ack.
+ * <p>This differs from memberlist. After a leave, memberlist accepts a new address immediately, so
+ * a forged leave followed by a forged alive message can move a healthy member to any address. After
+ * a failure, it rejects new addresses for a fixed time. While the member is alive, it always
+ * rejects them, locking out a process that has restarted elsewhere.
  */
 final class AddressChallenges {
   private static final int CHALLENGES_MAX = 256;
@@ -28,10 +29,10 @@ final class AddressChallenges {
   }
 
   /**
-   * Sends the ping, unless one is pending for that name.
+   * Pings the member at the given address, unless a ping for that name is already pending.
    *
-   * @param tcp whether to ping over TCP as well, so that a lost datagram does not decide the result
-   * @param waitNanos how long to wait for the ack, unless the round trip requires longer
+   * @param tcp whether to also ping over TCP, in case the datagram is lost
+   * @param waitNanos how long to wait for the ack; extended if the round-trip time is high
    * @return false if no ping was sent
    */
   boolean begin(

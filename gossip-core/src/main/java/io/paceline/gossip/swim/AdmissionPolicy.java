@@ -3,13 +3,13 @@ package io.paceline.gossip.swim;
 import io.paceline.gossip.message.Message.Alive;
 
 /**
- * Decides which processes may be members. The policy is called on the engine's thread before a
- * transition changes anything, so it must be fast and free of side effects.
+ * Decides which processes may become members. Called on the engine thread before any state is
+ * changed, so implementations must be fast and free of side effects.
  */
 public interface AdmissionPolicy {
   /**
-   * Returns whether only messages encrypted with a key of the cluster are accepted. If not, new
-   * names are pinged at a limited rate; see {@link UnverifiedMembers}.
+   * Returns whether incoming messages must be encrypted with a cluster key. If not, pings to newly
+   * announced members are rate-limited; see {@link UnverifiedMembers}.
    */
   boolean isAuthenticated();
 

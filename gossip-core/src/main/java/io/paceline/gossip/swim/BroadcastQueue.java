@@ -9,11 +9,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Broadcasts waiting to be piggybacked on packets (memberlist: TransmitLimitedQueue). Each is
- * transmitted a limited number of times. The order is fewest transmissions first, then longest,
- * then newest. A broadcast with a key replaces the older one with that key. Not thread-safe.
+ * A queue of broadcasts waiting to be piggybacked on packets (memberlist: TransmitLimitedQueue).
+ * Each broadcast is transmitted a limited number of times. The least transmitted are sent first,
+ * with ties going to the longest and then the newest. A keyed broadcast replaces any queued
+ * broadcast with the same key. Not thread-safe.
  *
- * <p>As in memberlist, long messages go first because they are the hardest to fit. Shorter ones
+ * <p>As in memberlist, long messages go first because they are the hardest to fit. Shorter messages
  * fill the remaining space.
  */
 public final class BroadcastQueue {
@@ -66,8 +67,10 @@ public final class BroadcastQueue {
   private long sequence;
 
   /**
-   * @param lengthMax the maximum queue length, beyond which the most transmitted broadcasts are
-   *     dropped
+   * Creates an empty queue.
+   *
+   * @param lengthMax the maximum queue length; on overflow, the broadcasts that have been sent most
+   *     often are dropped
    */
   public BroadcastQueue(MessageSizer sizer, int lengthMax) {
     this.sizer = sizer;
@@ -77,10 +80,9 @@ public final class BroadcastQueue {
   /**
    * Queues a message.
    *
-   * @param key the message's key. A queued message with the same key is replaced, unless the key is
-   *     null
-   * @throws IllegalArgumentException if the message could never fit into a packet; nothing is
-   *     queued
+   * @param key if non-null, the message replaces any queued message with the same key
+   * @throws IllegalArgumentException if the message is too large for any packet, in which case it
+   *     is not queued
    */
   public Broadcast add(@Nullable String key, Message message) {
     int bytes = sizer.bytes(message);
@@ -117,7 +119,7 @@ public final class BroadcastQueue {
   }
 
   /**
-   * Adds as many broadcasts to a packet as fit, and counts one transmission for each.
+   * Fills a packet with as many broadcasts as fit and increments their transmission counts.
    *
    * @param transmitsMax how many times each broadcast may be sent in total
    */
@@ -136,8 +138,8 @@ public final class BroadcastQueue {
   }
 
   /**
-   * Adds the broadcasts that fit to the packet. They are taken out of the queue, because their
-   * position depends on their transmission count.
+   * Moves as many broadcasts as fit from the queue into the packet. They must be dequeued because
+   * the queue is sorted by transmission count, which is about to change.
    */
   private List<Broadcast> pick(PacketBuilder packet) {
     List<Broadcast> picked = new ArrayList<>();
@@ -145,7 +147,8 @@ public final class BroadcastQueue {
     while (next != null && packet.remaining() > 0) {
       if (next.bytes > packet.remaining()) {
         next = queue.ceiling(next.firstThatFits(packet.remaining()));
-        continue; // avoids scanning a long queue when the packet is full
+        // Skipping ahead avoids scanning a long queue when the packet is nearly full.
+        continue;
       }
       Broadcast after = queue.higher(next);
       packet.add(next.message, next.bytes);

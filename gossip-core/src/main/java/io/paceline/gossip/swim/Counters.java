@@ -3,7 +3,7 @@ package io.paceline.gossip.swim;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** A counter for each constant of an enum. Not thread-safe. */
+/** Keeps one counter per enum constant. Not thread-safe. */
 public final class Counters<E extends Enum<E>> {
   private final Class<E> kinds;
   private final long[] counts;
@@ -25,7 +25,7 @@ public final class Counters<E extends Enum<E>> {
     return counts[kind.ordinal()];
   }
 
-  /** Returns a copy of all counts, in the order of the constants. */
+  /** Returns a copy of all counts, in enum declaration order. */
   public Map<E, Long> snapshot() {
     Map<E, Long> all = new EnumMap<>(kinds);
     for (E kind : kinds.getEnumConstants()) {

@@ -16,47 +16,48 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Determines within milliseconds that a member has crashed (rule S1). That requires two pieces of
- * evidence:
+ * Detects a member's crash within milliseconds (rule S1). Two pieces of evidence are required:
  *
  * <ol>
- *   <li>Two watchers report that their {@linkplain CrashWatches watch} broke, and that their pings
- *       then failed. One is enough if the member has no other peer.
- *   <li>The local member's own pings fail too. Reports are not signed, so a single peer could forge
- *       both.
+ *   <li>Two watchers report that their {@linkplain CrashWatches watch} connections broke and their
+ *       follow-up pings failed. One report is enough if the member has no other peer.
+ *   <li>The local member's own pings also fail. This check is needed because reports are unsigned,
+ *       so a single peer could forge both of them.
  * </ol>
  *
- * <p>A report has no effect, and is not forwarded, until the local check has failed. It then counts
- * as an ordinary suspicion, which is all that Serf members get. The member is declared dead only
- * when that suspicion times out.
+ * <p>A report is neither applied nor forwarded until the local pings have failed. It is then
+ * treated as an ordinary suspicion, and Serf members see only that suspicion. The member is not
+ * declared dead until the suspicion times out.
  */
 final class CrashReports {
   /**
-   * How many peers a report is forwarded to. Each member forwards a report once, so the report
-   * misses one member in e^16. That member falls back to the ordinary suspicion.
+   * The number of peers to forward a report to. With every member forwarding once, the chance that
+   * a given member misses the report is 1 in e^16. Such a member falls back on the normal suspicion
+   * mechanism.
    */
   private static final int FANOUT = 16;
 
   /**
-   * How many peers a watcher sends its own report to. In clusters up to this size, no member waits
-   * for a forwarded report, which is delayed by the forwarder's check.
+   * The number of peers that a watcher sends its own report to. In clusters up to this size, every
+   * member receives the report directly, without waiting for a forwarder to verify it.
    */
   private static final int WATCHER_FANOUT = 128;
 
   /**
-   * How many steps fit into the probe timeout. A check pings once per step: every 10 ms on a LAN.
+   * The number of crash check pings per probe timeout. On a LAN, this works out to one ping every
+   * 10 ms.
    */
   private static final int STEPS_PER_PROBE_TIMEOUT = 50;
 
   /**
-   * The number of steps to wait after a refused connection. A firewall can refuse TCP for a live
-   * process, whose ack over UDP takes a little longer.
+   * The number of ping intervals to wait if the connection is refused. The process may still be
+   * alive behind a firewall that rejects TCP, and its UDP ack takes slightly longer to arrive.
    */
   private static final int STEPS_IF_REFUSED = 2;
 
   /**
-   * The number of steps to wait if there is no response at all. A container's address may vanish
-   * with its process, and then no connection is refused.
+   * The number of ping intervals to wait if there is no response at all. A container's address may
+   * disappear along with its process, leaving nothing to refuse the connection.
    */
   private static final int STEPS_IF_SILENT = 5;
 
@@ -78,8 +79,8 @@ final class CrashReports {
   // ---- inputs ----
 
   /**
-   * Starts a check after a local watch has broken. The watch's backoff limits how often that
-   * happens.
+   * Starts a crash check when one of this member's watch connections breaks. The watch's reconnect
+   * backoff limits how often this is called.
    */
   void onWatchBroken(String name, long nowNanos) {
     SwimMember member = core.table.get(name);
@@ -89,8 +90,8 @@ final class CrashReports {
   }
 
   /**
-   * Handles a crash report. If it concerns another incarnation, or a member without watches, it
-   * counts only as a suspicion.
+   * Handles a crash report. A report about a different incarnation or an unwatched member is
+   * treated as an ordinary suspicion.
    */
   void onReport(long nowNanos, PeerAddress from, Suspect report) {
     SwimMember member = core.table.get(report.node());
@@ -102,7 +103,7 @@ final class CrashReports {
     }
   }
 
-  /** Drops the evidence about a member whose incarnation or address has changed. */
+  /** Cancels a member's pending crash check if its incarnation or address has changed. */
   void onMember(SwimMember member) {
     Check check = checks.get(member.name());
     if (check != null && !check.isAbout(member)) {
@@ -140,7 +141,10 @@ final class CrashReports {
     return check;
   }
 
-  /** The evidence about one member: the local pings, and the watchers that have reported it. */
+  /**
+   * A crash check for one member. Tracks the local pings and the watchers that have reported the
+   * crash.
+   */
   private final class Check {
     private final SwimMember member;
     private final PendingPing ping;
@@ -162,8 +166,8 @@ final class CrashReports {
     }
 
     /**
-     * Starts the pings. Only an ack counts as a sign of life, because the listening socket of a
-     * dying process still accepts connections.
+     * Starts pinging the member. Only an ack proves that it is alive, because a dying process's
+     * listening socket still accepts connections.
      */
     void begin(long nowNanos) {
       ping.whenAcked((now, from, ack) -> onAck());
@@ -173,9 +177,10 @@ final class CrashReports {
     }
 
     /**
-     * Runs a step. Each step starts when the previous one ends, so a pause of this process uses up
-     * only one step. Steps are longer while the local member is slow (Lifeguard). A distant member
-     * gets at least the two round trips that a ping over TCP needs.
+     * Sends the next ping, or fails the check once it has waited long enough. Each step is
+     * scheduled when the previous one ends, so a local pause costs only one step. Steps are longer
+     * while the local member is slow (Lifeguard). The total wait is at least two round trips, so
+     * that a distant member has time to answer a TCP ping.
      */
     private void step(long nowNanos) {
       long localStepNanos =
@@ -189,7 +194,8 @@ final class CrashReports {
         ping.sendUdp();
         ping.timeoutAt(nowNanos + stepNanos, this::step);
       } else {
-        failed = true; // the ping stays open: a late ack still disproves the crash
+        // Leave the ping pending, so that a late ack can still disprove the crash.
+        failed = true;
         String detail = refused ? "crash check: no ack, connection refused" : "crash check: no ack";
         core.suspicionHistory.add(
             member.name(),
@@ -217,7 +223,7 @@ final class CrashReports {
       }
     }
 
-    /** Applies the reports of the given watchers, now that the local pings have failed. */
+    /** Applies the given watchers' reports. Called only after the local pings have failed. */
     private void conclude(long nowNanos, List<String> newWatchers) {
       for (String watcher : newWatchers) {
         membership.onSuspect(
@@ -225,7 +231,9 @@ final class CrashReports {
       }
       SwimMember suspect = core.table.get(member.name());
       if (suspect == null || suspect.state() != SwimState.SUSPECT) {
-        drop(); // it has no incarnation left to refute with
+        // The suspicion was ignored because the member has no higher incarnation left to refute it
+        // with.
+        drop();
         return;
       }
       List<String> expected = ring.get().predecessors(member.name());
@@ -241,8 +249,9 @@ final class CrashReports {
     }
 
     /**
-     * Forwards the reports. The other watchers always get them, so that two reports meet in one
-     * place. The reported member gets them too, so that it can refute.
+     * Forwards the reports to random peers. The other watchers are always included, so that at
+     * least one member collects two reports. The reported member is also included, so that it can
+     * refute them.
      */
     private void send(List<String> otherWatchers, int fanout) {
       Set<String> receivers = new LinkedHashSet<>(otherWatchers);

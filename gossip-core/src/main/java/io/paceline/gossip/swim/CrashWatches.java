@@ -13,26 +13,26 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watches that the local member holds: idle connections to its successors on the {@link
- * WatchRing}. The kernel closes such a connection when the successor's process dies (rule S1). A
- * watch is a TCP ping whose stream stays open after the ack. {@link CrashReports} decides what a
- * broken watch means.
+ * Maintains outgoing crash watches, which are idle connections to this member's successors on the
+ * {@link WatchRing}. When a successor's process dies, its kernel closes the connection (rule S1). A
+ * watch is opened by sending a TCP ping and keeping the stream open after the ack. {@link
+ * CrashReports} determines whether a broken watch indicates a crash.
  */
 final class CrashWatches {
   /**
-   * The maximum lifetime of a watch. A NAT may forget an idle connection without telling either
-   * side; Azure's does so after four minutes.
+   * The maximum lifetime of a watch connection. NATs may silently drop idle connections; Azure's
+   * NAT does so after four minutes.
    */
   static final long RENEWAL_NANOS = TimeUnit.SECONDS.toNanos(210);
 
   private static final long RENEWAL_JITTER_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-  /** A watch that has lasted this long resets the backoff. */
+  /** How long a watch must stay open for the reconnect backoff to be reset. */
   private static final long STABLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /**
-   * The process that a watch connects to. A higher incarnation may be a new process on a host that
-   * lost power, and then nothing would ever close the old connection.
+   * Identifies the watched process. A higher incarnation forces a reconnect, because the member may
+   * have restarted after a power loss, in which case the old connection would never be closed.
    */
   private record Target(PeerAddress address, long incarnation) {}
 
@@ -44,8 +44,8 @@ final class CrashWatches {
   private boolean changed;
 
   /**
-   * Creates the watches. {@code onBroken} receives each member whose established watch has ended,
-   * along with the current time.
+   * Creates an instance with no open watches. When an established watch breaks, {@code onBroken} is
+   * called with the member's name and the current time.
    */
   CrashWatches(SwimCore core, PendingPings pings, ObjLongConsumer<String> onBroken) {
     this.core = core;
@@ -71,8 +71,8 @@ final class CrashWatches {
   }
 
   /**
-   * Opens and closes watches to match the ring. It runs once per input, because one input may add
-   * many members.
+   * Opens and closes watches to match the ring. Runs once per engine input rather than once per
+   * change, because a single input may add many members.
    */
   void reconcile(long nowNanos) {
     if (!changed) {
@@ -94,16 +94,17 @@ final class CrashWatches {
   }
 
   /**
-   * Reopens all watches, because a connection from an address that this host has lost would never
-   * be reported as closed.
+   * Reopens all watches after the local address changes. Connections from the old address would
+   * never be reported as closed.
    */
   void onLocalMoved(long nowNanos) {
     watches.values().forEach(watch -> watch.onRenewal(nowNanos));
   }
 
   /**
-   * Reopens an established watch, because it may lead to the member's previous process. A member
-   * that restarts before any peer suspects it can have the same incarnation as before.
+   * Reopens an established watch, which may still be connected to the member's previous process.
+   * The incarnation doesn't reveal this, because it may be unchanged if the member restarted before
+   * any peer suspected it.
    */
   void onPossibleRestart(long nowNanos, String name) {
     Watch watch = watches.get(name);
@@ -125,8 +126,8 @@ final class CrashWatches {
   }
 
   /**
-   * One watched member. During a renewal, the established connection stays open until its
-   * replacement is acked, so that no crash falls between the two.
+   * The watch on a single member. During renewal, the old connection stays open until the new one
+   * is acked, so that a crash in between is not missed.
    */
   private final class Watch {
     final String member;
@@ -154,7 +155,8 @@ final class CrashWatches {
       opened.whenAcked(
           (now, from, ack) -> {
             if (from == null) {
-              // It took two round trips: the handshake, and the ping.
+              // Halve the elapsed time, which covers two round trips: the TCP handshake and the
+              // ping.
               pings.roundTrips().record(now, member, (now - nowNanos) / 2);
               onAck(now, opened);
             }
@@ -192,8 +194,8 @@ final class CrashWatches {
     }
 
     /**
-     * Handles the end of a connection. A connection that was never acked is not evidence of a
-     * crash, because a firewall may have refused it.
+     * Called when a watch connection closes or fails. This suggests a crash only if the watch's
+     * ping was acked; otherwise a firewall may simply have refused the connection.
      */
     private void onEnded(long nowNanos, PendingPing opened) {
       boolean broken = opened.equals(established);

@@ -4,12 +4,12 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Timers of an engine, ordered by their time and, at equal times, by the order in which they were
- * set. Times are compared by subtraction, so that a clock may wrap around. Not thread-safe.
+ * A timer queue ordered by deadline, with ties broken in scheduling order. Deadlines are compared
+ * by subtraction to tolerate clock wraparound. Not thread-safe.
  *
- * <p>The timers are in a sorted array, the earliest last. An engine has about a dozen, and new ones
- * are usually due soon, so few have to move. Even with thousands, moving them costs less than the
- * cache misses of a heap.
+ * <p>Timers are stored in a sorted array with the earliest deadline last. An engine has about a
+ * dozen timers and new ones are usually due soon, so an insertion shifts few elements. Even with
+ * thousands of timers, shifting is cheaper than the cache misses that a heap would incur.
  */
 public final class DeadlineQueue {
   /** The value that {@link #next} returns when no timer is set. */
@@ -27,7 +27,7 @@ public final class DeadlineQueue {
       this.action = action;
     }
 
-    /** Cancels the timer. It does nothing if the timer has already run. */
+    /** Cancels the timer. Has no effect if it has already fired. */
     public void cancel() {
       if (action != null) {
         action = null;
@@ -50,14 +50,14 @@ public final class DeadlineQueue {
   private @Nullable Timer[] timers = new @Nullable Timer[CAPACITY];
 
   /**
-   * The deadline of each timer, at the timer's index. Deadlines have their own contiguous array,
-   * because insertion reads nothing else.
+   * The deadlines, parallel to {@code timers}. Kept in a separate contiguous array because
+   * insertion only needs to read the deadlines.
    */
   private long[] times = new long[CAPACITY];
 
   private int size;
 
-  /** The earliest deadline. It is cached, because it is read after every input of the engine. */
+  /** The earliest deadline, cached because the engine reads it after every input. */
   private long next = NONE;
 
   public Timer at(long atNanos, Action action) {
@@ -75,8 +75,8 @@ public final class DeadlineQueue {
   }
 
   /**
-   * Returns the index for a new timer: after all that are due later, and before those with the same
-   * time.
+   * Returns the insertion index for a new timer, which is after all timers with later deadlines and
+   * before any with the same deadline.
    */
   private int indexOf(long atNanos) {
     int low = 0;
@@ -119,7 +119,8 @@ public final class DeadlineQueue {
   }
 
   /**
-   * Runs every timer that is due, in order. This includes due timers that are set during the call.
+   * Runs all due timers in order, including any that are scheduled during this call and are already
+   * due.
    */
   public void run(long nowNanos) {
     while (size > 0 && next - nowNanos <= 0) {

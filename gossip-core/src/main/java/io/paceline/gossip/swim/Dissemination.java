@@ -9,16 +9,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Spreads broadcasts (SWIM section 4.1). They are piggybacked on outgoing packets, and sent in
- * gossip packets once per gossip interval on average.
+ * Disseminates broadcasts (SWIM section 4.1). Broadcasts are piggybacked on outgoing packets and
+ * are also sent in dedicated gossip packets, on average once per gossip interval.
  *
- * <p>memberlist uses a ticker, which delays a broadcast by half an interval at every hop. Here the
- * first broadcast after an idle period is sent immediately, and receivers forward it immediately.
- * Only broadcasts that follow soon after have to wait. The packet rate is the same.
+ * <p>memberlist uses a fixed ticker, which delays a broadcast by half an interval at every hop.
+ * This class sends the first broadcast after an idle period immediately, and receivers forward it
+ * immediately. Only broadcasts that follow soon afterward have to wait, so the packet rate is the
+ * same as memberlist's.
  *
- * <p>That rate carries about 13 changes per second, but a rollout causes changes in proportion to
- * the cluster's size. So a large cluster sends further rounds while its packets are full (rule
- * M18).
+ * <p>That packet rate is enough for about 13 changes per second, but during a rollout the number of
+ * changes grows with the cluster size. Members of a large cluster therefore send extra rounds as
+ * long as their packets are full (rule M18).
  */
 final class Dissemination {
   private static final int INTERVALS_TO_THE_DEAD = 10;
@@ -27,7 +28,7 @@ final class Dissemination {
   private final BroadcastQueue queue;
   private final long intervalNanos;
 
-  /** The earliest time for the next gossip packets. */
+  /** The earliest time at which the next gossip round may be sent. */
   private long nextTickNanos;
 
   private DeadlineQueue.@Nullable Timer tick;
@@ -55,7 +56,7 @@ final class Dissemination {
     queue.cancel(about);
   }
 
-  /** Sends a message, and piggybacks broadcasts on it if the address belongs to an alive member. */
+  /** Sends a message, piggybacking broadcasts on it if the recipient is an alive member. */
   void sendWithBroadcasts(long nowNanos, PeerAddress to, Message message) {
     SwimMember member = core.table.at(to);
     if (member != null && getsBroadcasts(member)) {
@@ -74,9 +75,9 @@ final class Dissemination {
   }
 
   /**
-   * Fills a packet with broadcasts. SWIM's broadcasts go first, as in memberlist. But if they have
-   * left no room for the delegate's broadcasts, the delegate goes first in the next packet. In a
-   * rollout, the delegate's broadcasts would otherwise wait for seconds.
+   * Fills a packet with broadcasts. As in memberlist, SWIM broadcasts take priority. If they leave
+   * no room for the delegate's broadcasts, the delegate goes first in the next packet. This keeps
+   * it from being starved for seconds during a rollout.
    */
   private void fill(long nowNanos, PacketBuilder packet) {
     boolean delegateFirst = delegateStarved;
@@ -101,7 +102,7 @@ final class Dissemination {
     return packet.remaining() < core.sizer.packetBytesMax() / 4;
   }
 
-  /** Returns whether the packets of the latest round of gossip were full. */
+  /** Returns whether the last gossip round filled its packets. */
   boolean isBacklogged() {
     return backlogged;
   }
@@ -116,8 +117,8 @@ final class Dissemination {
   }
 
   /**
-   * Schedules the tick if broadcasts are queued; called after every input. No tick is used while
-   * there are no peers, so that the first broadcast to a seed is not delayed.
+   * Schedules a gossip round if any broadcasts are queued. Called after every input. Does nothing
+   * while there are no peers, because a wasted round would delay the first broadcast to a seed.
    */
   void arm(long nowNanos) {
     if (hasBroadcasts() && (tick == null || !tick.isPending()) && core.table.size() > 1) {
@@ -125,7 +126,10 @@ final class Dissemination {
     }
   }
 
-  /** Returns the time of the next tick. After an idle interval, that is now (rule M7). */
+  /**
+   * Returns when the next gossip round is due. After an idle interval, it is due immediately (rule
+   * M7).
+   */
   private long dueNanos(long nowNanos) {
     return nextTickNanos - nowNanos <= 0 ? nowNanos : nextTickNanos;
   }
@@ -141,8 +145,9 @@ final class Dissemination {
 
   private void gossipToPeers(long nowNanos) {
     gossipRounds(nowNanos, this::isPeerUp);
-    // Gossip to a recently dead member too, so that it can refute a false failure. It is an extra
-    // target, because alive members would otherwise get little gossip after a mass failure.
+    // Also gossip to a member that was recently declared dead, so that it can refute a false
+    // positive. It doesn't count toward the fan-out; otherwise alive members would receive little
+    // gossip after a mass failure.
     long recentNanos = INTERVALS_TO_THE_DEAD * intervalNanos;
     SwimMember dead = core.table.randomDead(nowNanos - recentNanos);
     if (dead != null && core.drawsContact()) {
@@ -169,9 +174,9 @@ final class Dissemination {
   }
 
   /**
-   * Sends a gossip packet to a member, and returns the packet. A suspect or dead member receives
-   * only its own state. Its address may have been given to a member of another cluster, which would
-   * merge the two clusters if it learned of a third member.
+   * Sends a gossip packet to a member and returns the packet. A suspect or dead member is sent only
+   * its own state. Its address may have been reassigned to a node in another cluster, and telling
+   * that node about other members would merge the two clusters.
    */
   private PacketBuilder gossip(long nowNanos, SwimMember member) {
     PacketBuilder packet = new PacketBuilder(member, member.address(), core.sizer);
@@ -188,9 +193,9 @@ final class Dissemination {
   }
 
   /**
-   * Returns the gossip interval with jitter. Members that received a broadcast at the same moment
-   * must not gossip in lockstep. When a partition heals, each half would otherwise use up the
-   * retransmissions internally before it knows the members of the other half.
+   * Returns the gossip interval with jitter, so that members that received a broadcast at the same
+   * time don't gossip in lockstep. Without jitter, each side of a healed partition would exhaust
+   * its retransmissions on its own members before learning about the other side.
    */
   private long nextIntervalNanos() {
     return intervalNanos / 2 + core.random.nextLong(intervalNanos);

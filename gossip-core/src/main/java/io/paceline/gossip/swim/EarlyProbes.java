@@ -4,14 +4,15 @@ import io.paceline.gossip.message.SwimState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects a suspect to probe ahead of schedule after a peer has suspected it. Lifeguard shortens a
- * suspicion only on independent confirmations. With the regular probe order and six members, about
- * one crash in six stays unconfirmed and is detected seconds later. A healthy suspect also learns
- * of the suspicion sooner, because the ping carries it.
+ * Selects a member to probe ahead of schedule after a peer suspects it. Lifeguard shortens the
+ * suspicion timeout only when other members independently confirm the suspicion. In a six-member
+ * cluster, the regular probe order leaves about one crash in six unconfirmed, delaying detection by
+ * seconds. Early probes also alert a healthy suspect sooner, because the ping carries the
+ * suspicion.
  *
- * <p>To keep a large cluster from flooding the suspect, members take part at random: about {@value
- * #PROBERS_PER_CONFIRMATION} for each expected confirmation. At most every second probe is an early
- * one, so that forged suspicions cannot starve regular probes.
+ * <p>To avoid flooding the suspect in a large cluster, only a random subset of members probe early,
+ * about {@value #PROBERS_PER_CONFIRMATION} per expected confirmation. Two early probes never run
+ * back to back, so forged suspicions cannot starve regular probes.
  */
 final class EarlyProbes {
   private static final int PROBERS_PER_CONFIRMATION = 3;
@@ -30,12 +31,13 @@ final class EarlyProbes {
     int n = core.clusterSize();
     int confirmations = SwimMath.confirmationsExpected(core.config.suspicion().multiplier(), n);
     if (core.random.nextInt(n) < PROBERS_PER_CONFIRMATION * confirmations) {
-      wanted = member; // replaces an older suspect: one slot is enough
+      // Overwrite any earlier suspect; tracking one at a time is enough.
+      wanted = member;
       requested = false;
     }
   }
 
-  /** Records that the layer above has asked for a probe while another round was running. */
+  /** Queues a probe that the upper layer requested while another probe was in progress. */
   void onRequested(String member) {
     wanted = member;
     requested = true;

@@ -3,26 +3,29 @@ package io.paceline.gossip.swim;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts a push/pull ahead of schedule if the local member has probably missed broadcasts, as
- * happens to about one member in ten when a partition heals. There are two signs:
+ * Starts a push/pull ahead of schedule if the local member has probably missed broadcasts, as about
+ * one member in ten does when a partition heals. There are two triggers:
  *
  * <ul>
- *   <li>a member that is not known to be alive pings the local one by its name, or appears in a
- *       peer's catalog (rule M8);
- *   <li>several members join at once, so that their broadcasts crowd each other out (rule M8).
+ *   <li>A member that is not known to be alive pings this member by name or appears in a peer's
+ *       catalog (rule M8).
+ *   <li>Several members join at once, causing their broadcasts to crowd each other out (rule M8).
  * </ul>
  *
- * <p>A non-member can fake both signs. So the push/pull goes to a known member, and the pause
- * between consecutive early push/pulls doubles, up to the regular interval.
+ * <p>A non-member can fake either trigger. To limit abuse, the push/pull always targets a known
+ * member, and consecutive early push/pulls back off exponentially up to the regular interval.
  */
 final class EarlyPushPulls {
-  /** How long a join broadcast may still be in transit. */
+  /** How many gossip intervals to wait for a join broadcast that may still be in transit. */
   private static final int GRACE_GOSSIP_INTERVALS = 5;
 
-  /** The longest gap between two joins of one burst. */
+  /** The maximum gap between joins in the same burst, in gossip intervals. */
   private static final int BURST_GOSSIP_INTERVALS = 6;
 
-  /** A burst requires at least one join per this many members, and at least two joins in total. */
+  /**
+   * Scales the burst threshold. A series of joins counts as a burst once it reaches the cluster
+   * size divided by this value, with a minimum of two joins.
+   */
   private static final int MEMBERS_PER_JOIN = 25;
 
   private final SwimCore core;
@@ -40,7 +43,7 @@ final class EarlyPushPulls {
   private boolean scheduled;
   private long lastPushPullNanos;
 
-  /** The pause before the next push/pull, or 0 if it need not wait. */
+  /** The current backoff between early push/pulls, or 0 for no delay. */
   private long pauseNanos;
 
   EarlyPushPulls(SwimCore core, Dissemination gossip, DeadlineQueue.Action pushPull) {
@@ -64,7 +67,8 @@ final class EarlyPushPulls {
     lastJoinNanos = nowNanos;
     if (joins >= Math.max(2, core.clusterSize() / MEMBERS_PER_JOIN)) {
       unknownMember = null;
-      if (!scheduled) { // jittered, because all members see the same burst
+      // Add jitter, because all members see the same burst.
+      if (!scheduled) {
         schedule(nowNanos, burstNanos / 2 + core.random.nextLong(burstNanos));
       }
     }
@@ -80,11 +84,10 @@ final class EarlyPushPulls {
   }
 
   /**
-   * Returns whether to postpone the push/pull until the backlog of broadcasts has cleared. In a
-   * large cluster, a push/pull costs as much as hundreds of broadcasts, and would have to be
-   * repeated while the broadcasts are in progress. A member that has just discovered much of the
-   * cluster does not wait. Such a member has just joined or was partitioned, so the broadcasts were
-   * not sent to it.
+   * Returns whether to postpone the push/pull until the broadcast backlog has cleared. In a large
+   * cluster, a push/pull costs as much as hundreds of broadcasts, and would have to be repeated if
+   * changes were still spreading. The exception is a member that has just discovered much of the
+   * cluster. It must be new or recovering from a partition, so it was never sent those broadcasts.
    */
   private boolean awaitsBroadcasts() {
     return gossip.isBacklogged() && !core.isSmallCluster() && joins < core.clusterSize() / 4;
@@ -97,9 +100,11 @@ final class EarlyPushPulls {
     }
     scheduled = false;
     if (unknownMember == null) {
-      lastJoinNanos = nowNanos; // joins that this push/pull reveals continue the burst
+      // Count any joins discovered by this push/pull as part of the same burst.
+      lastJoinNanos = nowNanos;
     } else if (!isStillUnknown()) {
-      return; // its broadcast has arrived
+      // No push/pull is needed, because the member's join broadcast has since arrived.
+      return;
     }
     long intervalNanos = core.config.pushPull().interval().toNanos();
     long regularNanos = SwimMath.pushPullIntervalNanos(intervalNanos, core.clusterSize());

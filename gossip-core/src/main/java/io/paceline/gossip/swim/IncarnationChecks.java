@@ -6,18 +6,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Asks members for their incarnation, when claims about them cannot be ordered (rule M16).
+ * Asks a member for its current incarnation when it is unclear which of two messages about it is
+ * newer (rule M16).
  *
- * <p>Only forged claims push an incarnation into the upper half of its range. At the end of the
- * range, a member starts again from 1. If a claim and the known incarnation are in different
- * halves, the claim may therefore be newer or older, and only a packet from the member itself can
- * decide. To get one, this class sends the member a stale suspicion, to which a Paceline member
- * replies with its alive message.
+ * <p>Only forged messages can push an incarnation into the upper half of its range, and at the top
+ * of the range it wraps around to 1. So if a received incarnation and the known one are in
+ * different halves, either could be newer, and only the member itself can say which. This class
+ * finds out by sending the member a stale suspect message, which a Paceline member answers with its
+ * current alive message.
  */
 final class IncarnationChecks {
   /**
-   * The limit on attempts. It is high because all peers may ask at once, and a member replies to
-   * only 128 of them per second.
+   * The maximum number of attempts. It is generous because all peers may ask at once, and a member
+   * sends only 128 replies per second.
    */
   private static final int ATTEMPTS_MAX = 60;
 
@@ -44,7 +45,7 @@ final class IncarnationChecks {
     return isFirst;
   }
 
-  /** Records that an alive message has come from the member itself. */
+  /** Stops querying a member. Called when an alive message arrives directly from it. */
   void onReply(String member) {
     attempts.replace(member, 0);
   }

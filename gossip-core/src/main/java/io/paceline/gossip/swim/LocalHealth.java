@@ -3,9 +3,9 @@ package io.paceline.gossip.swim;
 import java.util.function.BooleanSupplier;
 
 /**
- * Lifeguard's local health multiplier (memberlist: awareness). It grows when this node misses
- * messages that a healthy member would receive. It stretches the probe interval, so that a slow
- * process suspects its peers later.
+ * Lifeguard's local health multiplier (memberlist: awareness). The multiplier increases when this
+ * node misses messages that a healthy member would receive. It scales the probe interval, so that a
+ * slow process waits longer before suspecting its peers.
  */
 final class LocalHealth {
   private final int scoreMax;
@@ -18,7 +18,7 @@ final class LocalHealth {
     this.scoreMax = multiplierMax - 1;
   }
 
-  /** Adds a delta to the score, which stays between 0 and the maximum. */
+  /** Adds {@code delta} to the score, clamping the result between 0 and the maximum. */
   void apply(int delta) {
     score = Math.max(0, Math.min(scoreMax, score + delta));
   }
@@ -27,29 +27,34 @@ final class LocalHealth {
     messages++;
   }
 
-  /** Records that the target of a probe has acked, or that a peer has sent a nack. */
+  /**
+   * Records that a probe was answered, either by an ack from the target or by a nack from a peer.
+   */
   void onProbeAnswered() {
     isolated = false;
   }
 
-  /** Records that neither the target of a probe nor any other peer has responded in time. */
+  /** Records that a probe timed out with no response from the target or any other peer. */
   void onProbeUnanswered(boolean nackWasDue) {
     isolated = true;
     unansweredProbes += nackWasDue ? 1 : 0;
   }
 
-  /** Returns whether the latest probe went unanswered, so that no peer is known to be reachable. */
+  /**
+   * Returns whether the latest probe went unanswered, meaning that no peer is known to be
+   * reachable.
+   */
   boolean seemsIsolated() {
     return isolated;
   }
 
   /**
-   * Returns a check for local lag. The check returns true if, since this call, a probe went
-   * unanswered even though other messages arrived. The local member is then probably slow to read
-   * its input, or was partitioned for part of that time. A member that is still isolated receives
-   * nothing.
+   * Starts watching for local lag. The returned supplier reports whether, since this call, a probe
+   * has gone unanswered even though other messages arrived. That suggests that this member is slow
+   * to read its input or was temporarily partitioned; a member that is still isolated would receive
+   * nothing at all.
    *
-   * @param withLatestProbe whether the probe before this call counts, too
+   * @param withLatestProbe whether to also count the last probe before this call
    */
   BooleanSupplier watchForLag(boolean withLatestProbe) {
     boolean wasIsolated = withLatestProbe && isolated;

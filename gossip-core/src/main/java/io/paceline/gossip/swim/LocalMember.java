@@ -9,8 +9,9 @@ import io.paceline.gossip.swim.SuspicionEvent.Kind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The local member's entry in the table. Only this node raises its incarnation, to refute claims
- * about itself. Once the node leaves, it no longer refutes claims.
+ * Manages the local member's entry in the member table. Only this node increments its own
+ * incarnation, which it does to refute claims about itself. It stops refuting once it starts to
+ * leave.
  */
 final class LocalMember {
   private final SwimCore core;
@@ -37,7 +38,7 @@ final class LocalMember {
     core.delegate.onJoined(nowNanos, local);
   }
 
-  /** Broadcasts new encoded tags. */
+  /** Updates the local member's encoded tags and broadcasts the change. */
   void updateMeta(long nowNanos, Bytes meta) {
     SwimMember before = core.localMember();
     SwimMember local = announce(nextIncarnation(0), before.address(), meta);
@@ -45,8 +46,8 @@ final class LocalMember {
   }
 
   /**
-   * Returns how long this process has been a member, even of a one-member cluster. The result is at
-   * least 1.
+   * Returns how long this process has been a member, including any time without peers. The result
+   * is at least 1.
    */
   long uptimeMillis(long nowNanos) {
     return Math.max(1, (nowNanos - startNanos) / 1_000_000);
@@ -118,9 +119,9 @@ final class LocalMember {
   }
 
   /**
-   * Returns an incarnation above both the local one and the claimed one. If the range is exhausted,
-   * it returns one in the lower half, which peers accept only from this member itself; see {@link
-   * IncarnationChecks}.
+   * Returns an incarnation higher than both the current and the claimed incarnation. If the range
+   * is exhausted, wraps around to the lower half. Peers accept a wrapped value only if it comes
+   * directly from this member; see {@link IncarnationChecks}.
    */
   private long nextIncarnation(long claimed) {
     long own = core.localMember().incarnation();
@@ -131,7 +132,10 @@ final class LocalMember {
     return SwimLimits.isInUpperHalf(own + 1) ? 1 : own + 1;
   }
 
-  /** Stores and broadcasts a new incarnation of the local member, and returns it. */
+  /**
+   * Updates the local member to a new incarnation and broadcasts the change. Returns the updated
+   * member.
+   */
   private SwimMember announce(long incarnation, PeerAddress address, Bytes meta) {
     SwimMember before = core.localMember();
     SwimMember local =

@@ -15,40 +15,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which process keeps the local member's name if another process claims it too (Serf: the
- * name conflict vote). Between two Paceline members, names are compared case-insensitively. The
- * decision takes up to three steps:
+ * Decides which process keeps the local member's name when another process also claims it (Serf:
+ * the name conflict vote). If both are Paceline members, names are compared case-insensitively.
+ * Resolution takes up to three steps:
  *
  * <ol>
- *   <li>The other process is pinged. If it does not ack, it was an earlier run of this process, and
- *       a higher incarnation overrides what the members still know of it.
- *   <li>A few members are asked which address they have for the name. If they all agree, the
- *       process at that address keeps the name. The question is an empty push/pull instead of
- *       Serf's query, because every kind of member responds to that, even if the sender is not a
- *       member. The losing process is usually not a member.
- *   <li>If the members disagree, or there are none, the process that started first keeps the name.
- *       An ack tells how long the other process has been running.
+ *   <li>Ping the other process. If it does not ack, the claim is left over from an earlier run of
+ *       this node and is overridden with a higher incarnation.
+ *   <li>Ask a few members which address they have for the name. If they all agree, the process at
+ *       that address wins. This step uses an empty push/pull rather than Serf's conflict query,
+ *       because every implementation answers a push/pull even from a non-member, and the losing
+ *       process is usually not a member.
+ *   <li>If the members disagree or there are none, the process that started first wins. The other
+ *       process reports its uptime in its ack.
  * </ol>
  *
- * <p>The two processes decide independently, from different responses. If the members disagree,
- * each process could conclude that it has lost. So the one with the lower address does not give up
- * at once, but waits and pings the other one again. If each concludes that it has won, the next
- * alive message starts another round.
+ * <p>The two processes decide independently, based on different responses, so both could conclude
+ * that they have lost if the members disagree. To guard against this, the process with the lower
+ * address waits and pings the other again before giving up. If both conclude that they have won,
+ * the next alive message starts another round.
  *
- * <p>A Serf agent exits if no member responds to its own vote. So if there is no other member, the
- * local member keeps its name against a Serf agent.
+ * <p>A Serf agent exits if no member responds to its own vote, so the local member always wins
+ * against a Serf agent when there are no other members.
  */
 final class LocalNameConflict {
   static final int MEMBERS_ASKED_MAX = 5;
 
-  /**
-   * The vote's timeout. A member that has not responded by then is treated as having no address for
-   * the name.
-   */
+  /** The vote timeout. Members that don't respond in time are treated as not knowing the name. */
   private static final long VOTE_TIMEOUT_NANOS = Duration.ofSeconds(3).toNanos();
 
   /**
-   * The pause between two rounds. It keeps a non-member from making this node open many streams.
+   * The minimum delay between votes. Prevents a non-member from tricking this node into opening
+   * many streams.
    */
   private static final long PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
 
@@ -67,7 +65,7 @@ final class LocalNameConflict {
   private @Nullable Round round;
   private DeadlineQueue.@Nullable Timer pause;
 
-  /** The members' responses in one vote. */
+  /** Tallies the responses to a single vote. */
   private static final class Round {
     final String otherName;
     final PeerAddress other;
@@ -80,7 +78,7 @@ final class LocalNameConflict {
     /**
      * Starts a vote.
      *
-     * @param claim the alive message of the other process
+     * @param claim the other process's alive message
      * @param first whether the local process started first
      */
     Round(Alive claim, boolean first) {
@@ -94,7 +92,8 @@ final class LocalNameConflict {
     }
 
     /**
-     * Returns whether the members that responded disagree, or none of them knows either process.
+     * Returns whether the vote is inconclusive, because the responders disagree or don't know
+     * either process.
      */
     private boolean isUndecided() {
       return (forUs > 0) == (forOther > 0);
@@ -109,7 +108,7 @@ final class LocalNameConflict {
     this.streams = streams;
   }
 
-  /** Handles an alive message that places the local member's name at another address. */
+  /** Handles an alive message that has the local member's name but a different address. */
   void onClaim(long nowNanos, Alive claim) {
     boolean paused = pause != null && pause.isPending();
     if (round == null && !paused && !local.isLeaving()) {
@@ -129,7 +128,7 @@ final class LocalNameConflict {
   }
 
   /**
-   * Pings the other process. Returns false if nothing was done, because too many pings are in
+   * Pings the other process. Returns false without sending anything if too many pings are in
    * progress.
    */
   private boolean ping(
@@ -167,14 +166,15 @@ final class LocalNameConflict {
   }
 
   private boolean isFirst(long nowNanos, PeerAddress other, long uptimeMillis) {
-    if (uptimeMillis == 0) { // the other process is a Serf agent; see the class comment
+    // No uptime means that the other process is a Serf agent; see the class Javadoc.
+    if (uptimeMillis == 0) {
       return true;
     }
     long lead = local.uptimeMillis(nowNanos) - uptimeMillis;
     return Math.abs(lead) < SAME_START_MILLIS ? isLower(other) : lead > 0;
   }
 
-  /** Returns whether the local address comes before the other one. */
+  /** Returns whether the local address sorts before {@code other}. */
   private boolean isLower(PeerAddress other) {
     PeerAddress ours = core.localAddress();
     int order = Arrays.compareUnsigned(ours.ip().getAddress(), other.ip().getAddress());
@@ -184,7 +184,9 @@ final class LocalNameConflict {
   private void count(long nowNanos, Round vote, List<PushPullNode> nodes) {
     boolean hasUs = shows(nodes, core.localName, core.localAddress());
     boolean hasOther = shows(nodes, vote.otherName, vote.other);
-    if (hasUs != hasOther) { // a Serf agent lists both spellings of a name, and so has no vote
+    // Count the vote only if it lists exactly one of the two processes. A Serf agent lists both if
+    // their names differ in case.
+    if (hasUs != hasOther) {
       vote.forUs += hasUs ? 1 : 0;
       vote.forOther += hasOther ? 1 : 0;
     }
@@ -200,7 +202,8 @@ final class LocalNameConflict {
 
   private void decide(long nowNanos, Round vote) {
     if (vote.decided) {
-      return; // already decided by the last response, before the timeout
+      // All responses arrived before the timeout, so the vote is already decided.
+      return;
     }
     vote.decided = true;
     if (vote.isWon()) {

@@ -14,43 +14,45 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether peers have failed or the local member is isolated, by checking whether a
- * majority of members responds to pings (rule F4). Both cases look like a series of failures, but
- * an isolated member must not report that its peers' services don't exist.
+ * Distinguishes peer failures from local isolation by checking whether a majority of members
+ * respond to pings (rule F4). Both cases look like a series of failures, but an isolated member
+ * must not report that its peers' services don't exist.
  *
- * <p>A new suspicion starts a round of pings, which usually ends after one round trip to a small
- * sample. The member is isolated if a round fails, or if a suspect is declared dead before a round
- * has succeeded. It then retries until a round succeeds. Peers that are declared dead meanwhile
- * still count, so a minority cannot shrink the cluster until it is a majority.
+ * <p>Each new suspicion starts a round of pings, which usually takes just one round trip to a small
+ * sample of peers. This member considers itself isolated if a round fails, or if a suspect is
+ * declared dead before any round succeeds. It then retries until a round succeeds. Peers that are
+ * declared dead in the meantime still count toward the cluster size, so a minority cannot turn
+ * itself into a majority by declaring the rest dead.
  *
- * <p>Without a new suspicion, this class sends nothing and has no timer.
+ * <p>Until a peer is suspected, this class sends no packets and runs no timers.
  */
 public final class MajorityCheck {
   /**
-   * How long members that can still reach each other wait before they accept that the unreachable
-   * members are gone.
+   * How long a minority of members that can still reach each other waits before concluding that the
+   * unreachable members have failed.
    */
   public static final Duration HOLD = Duration.ofMinutes(5);
 
-  /** The size of the random sample of peers. A round ends once all but one of them have acked. */
+  /** The number of peers in the random sample. A round ends once all but one of them have acked. */
   private static final int SAMPLE = 12;
 
   /**
-   * The maximum number of peers in a round. In a larger cluster, this panel represents all peers.
+   * The maximum number of peers to ping in a round. In larger clusters, a subset of this size
+   * stands in for the whole cluster.
    */
   private static final int PANEL = 128;
 
   /**
-   * The length of a round, in steps of one probe interval. An ack counts until the round ends, and
-   * a round outlasts any round trip or pause that the failure detector tolerates.
+   * The length of a round, in probe intervals. Acks are accepted for the whole round, which is
+   * longer than any round-trip time or pause that the failure detector tolerates.
    */
   private static final int STEPS = 5;
 
   private static final int PINGS_PER_STEP = 64;
 
   /**
-   * The number of TCP pings that a round starts with. Each response allows two more, as in TCP's
-   * slow start.
+   * The size of a round's first batch of TCP pings. Each response triggers two more, as in TCP slow
+   * start.
    */
   private static final int FIRST_TCP_PINGS = 8;
 
@@ -63,7 +65,9 @@ public final class MajorityCheck {
    */
   private final Map<String, Long> unchecked = new HashMap<>();
 
-  /** The peers that were declared dead while the majority was in question. */
+  /**
+   * Peers that were declared dead while this member had not confirmed that it can reach a majority.
+   */
   private final Map<String, PushPullNode> lost = new LinkedHashMap<>();
 
   private @Nullable Round round;
@@ -77,12 +81,14 @@ public final class MajorityCheck {
     this.pushPulls = pushPulls;
   }
 
-  /** Returns when the local member lost its majority, or null if it is not isolated. */
+  /**
+   * Returns when the local member lost contact with the majority, or null if it is not isolated.
+   */
   public @Nullable Long isolatedSinceNanos() {
     return isolatedSinceNanos;
   }
 
-  /** Handles a member that is new or has changed its state. */
+  /** Called when a member is added or changes state. */
   public void onStateChanged(long nowNanos, SwimMember member) {
     switch (member.state()) {
       case ALIVE -> onAlive(member.name());
@@ -95,7 +101,8 @@ public final class MajorityCheck {
   private void onAlive(String peer) {
     unchecked.remove(peer);
     if (lost.remove(peer) != null && round != null) {
-      round.count(peer); // it had to ack a ping to return (rule M9)
+      // Count the peer as reachable, because it had to ack a ping to become alive again (rule M9).
+      round.count(peer);
     }
   }
 
@@ -117,9 +124,9 @@ public final class MajorityCheck {
   }
 
   /**
-   * Returns whether a majority was confirmed within the minimum suspicion timeout. A suspicion may
-   * reach this member late, but it always starts at least that long before the peer is declared
-   * dead.
+   * Returns whether a majority was confirmed less than one minimum suspicion timeout ago. Even if
+   * this member hears about a suspicion late, the suspicion must have started at least that long
+   * before the peer was declared dead.
    */
   private boolean hadMajorityWithinSuspicionTimeout(long nowNanos) {
     long timeoutNanos =
@@ -137,7 +144,10 @@ public final class MajorityCheck {
     }
   }
 
-  /** Accepts that the peers that were suspect or dead at the given time have really failed. */
+  /**
+   * Clears the isolated state, treating peers that were suspect or dead at the given time as
+   * genuine failures.
+   */
   public void accept(long asOfNanos) {
     endRound();
     unchecked.values().removeIf(suspectedNanos -> suspectedNanos - asOfNanos <= 0);
@@ -150,7 +160,7 @@ public final class MajorityCheck {
     return !unchecked.isEmpty() || isolatedSinceNanos != null;
   }
 
-  /** Marks the member as isolated, and returns when the isolation began. */
+  /** Marks the local member as isolated and returns the time at which isolation began. */
   private long isolate(long sinceNanos) {
     if (isolatedSinceNanos == null) {
       isolatedSinceNanos = sinceNanos;
@@ -158,7 +168,10 @@ public final class MajorityCheck {
     return isolatedSinceNanos;
   }
 
-  /** Sends the next pings. All rounds share this timer, which bounds their traffic. */
+  /**
+   * Sends the next batch of pings. A single timer drives all rounds, so the overall ping rate is
+   * bounded.
+   */
   private void step(long nowNanos) {
     nextStep = null;
     if (round != null && round.steps == STEPS) {
@@ -202,8 +215,8 @@ public final class MajorityCheck {
   }
 
   /**
-   * Returns the peers to ping. Every round uses the same panel, because with random panels a large
-   * minority would eventually see a majority by chance.
+   * Returns the peers to ping. The selection is deterministic, because if it changed every round, a
+   * large minority would eventually appear to be a majority by chance.
    */
   private List<PushPullNode> panel() {
     long salt = StableHash.of(core.localName);
@@ -217,7 +230,7 @@ public final class MajorityCheck {
     return member.state().isUp() && !core.isLocal(member.name());
   }
 
-  /** The peers that a round asks. */
+  /** Which set of peers to ping in a round. */
   private enum Scope {
     SAMPLE,
     PANEL
@@ -303,7 +316,9 @@ public final class MajorityCheck {
     private void onAck(long nowNanos, PushPullNode peer, @Nullable PeerAddress udpSource) {
       if (core.table.isUp(peer.name())) {
         count(peer.name());
-      } else if (!reconnected) { // the partition has healed, and one push/pull finds all members
+        // An ack from a dead peer means that the partition has healed. One push/pull is enough to
+        // rediscover all members.
+      } else if (!reconnected) {
         reconnected = true;
         pushPulls.open(nowNanos, peer.address());
       }
@@ -313,8 +328,8 @@ public final class MajorityCheck {
     }
 
     /**
-     * Handles the end of a ping's stream. A refused connection shows that the host is reachable,
-     * and that the peer has crashed.
+     * Called when a TCP ping's stream ends. A refused connection means that the host is reachable
+     * but the peer has crashed.
      */
     private void onStreamEnded(PushPullNode peer, PendingPing ping) {
       if (ping.wasRefused()) {
@@ -344,9 +359,9 @@ public final class MajorityCheck {
     }
 
     /**
-     * Returns whether a majority is reachable. The local member counts too, so half of the peers
-     * are enough. If the member has only one peer and that peer does not respond, the peer is
-     * treated as crashed, because a partition looks the same.
+     * Returns whether a majority is reachable. The local member counts toward the majority, so acks
+     * from half of the peers are enough. In a two-member cluster, an unresponsive peer is assumed
+     * to have crashed, since a crash is indistinguishable from a partition.
      */
     private boolean hasMajority() {
       boolean hasOnePeer = acks + crashed + silent.size() == 1;

@@ -9,16 +9,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a {@link MemberTable}, indexed by name and by address. Immutable, so that the
- * engines of a simulation can start from one copy (ADR 51).
+ * Indexes the members of a {@link MemberTable} by name and by address. Immutable, so that simulated
+ * engines can share the same initial index (ADR 51).
  */
 final class MemberIndex {
   static final MemberIndex EMPTY =
       new MemberIndex(SortedTree.empty(), SortedTree.empty(), SortedTree.empty());
 
   /**
-   * A member and its slot number in the table's orderings. The number is stable across state
-   * changes.
+   * A member and the number that identifies it in the table's orderings. The number is stable
+   * across state changes.
    */
   record Slot(int number, SwimMember member) {}
 

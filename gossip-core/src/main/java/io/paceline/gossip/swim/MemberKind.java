@@ -4,14 +4,17 @@ package io.paceline.gossip.swim;
 public enum MemberKind {
   /** Serf, Consul, or another program that is built on memberlist. */
   MEMBERLIST,
-  /** A Paceline agent. Its services outlive its process, so it is not watched. */
+  /**
+   * A Paceline agent. Peers don't open crash watches on it, because its services outlive its
+   * process.
+   */
   AGENT,
-  /** Paceline inside an application, whose services end with its process. */
+  /** Paceline embedded in an application. Its services stop when the process exits. */
   EMBEDDED;
 
   /**
-   * Returns whether the member has Paceline's additions to memberlist. Such a member verifies
-   * members before it broadcasts them, ignores the case of names, and holds and accepts watches.
+   * Returns whether the member supports Paceline's memberlist extensions: verifying members before
+   * broadcasting them, case-insensitive names, and opening and accepting crash watches.
    */
   boolean isPaceline() {
     return this != MEMBERLIST;

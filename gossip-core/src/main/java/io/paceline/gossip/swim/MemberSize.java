@@ -3,7 +3,7 @@ package io.paceline.gossip.swim;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.footprint.HeapSize;
 
-/** Estimates the heap that a member takes in all layers, before its tags are decoded. */
+/** Estimates a member's heap usage across all layers, without decoding its tags. */
 public final class MemberSize {
   /**
    * The fixed heap cost of a member, measured with 10,000 members that share their tags. See
@@ -34,8 +34,9 @@ public final class MemberSize {
   }
 
   /**
-   * Returns the number of tags. Serf encodes them as a marker byte and a msgpack map; only a small
-   * map's size is read.
+   * Returns the number of tags, which Serf encodes as a marker byte followed by a msgpack map. The
+   * count is read from a fixmap or map16 header; for any other encoding, an upper bound is
+   * returned.
    */
   private static int tags(Bytes meta) {
     boolean small = meta.size() > 1 && (meta.at(1) & ~FIXMAP_ENTRIES) == FIXMAP;

@@ -19,14 +19,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All known members in any state, the local one included, and the order in which they are probed.
- * It only stores state; the transition rules are in {@link Membership}. While most members are
- * alive, no operation visits all of them.
+ * Stores all known members, in any state and including the local member, along with their probe
+ * order. The state transition rules are in {@link Membership}. As long as most members are alive,
+ * no operation scans the whole table.
  */
 final class MemberTable {
   /**
-   * The frequency of round-robin probes. One in this many probes picks its target round-robin,
-   * regardless of the last contact.
+   * How often a probe target is chosen round-robin instead of by last contact time. A value of N
+   * means every Nth probe.
    */
   private static final int PROBES_PER_TURN = 4;
 
@@ -50,7 +50,7 @@ final class MemberTable {
   private @Nullable SwimMember[] bySlot = new SwimMember[0];
   private final Deque<Integer> freeSlots = new ArrayDeque<>();
 
-  /** The members in random order, for the round robin. */
+  /** The members in random order, used for round-robin selection. */
   private final SlotOrder ring = new SlotOrder();
 
   private final Round gossipRound = new Round();
@@ -69,8 +69,8 @@ final class MemberTable {
   private final List<SwimMember> deaths = new ArrayList<>();
 
   /**
-   * Counts the probes. It starts at a random value, so that members that start together do their
-   * round-robin probes at different times.
+   * The probe counter. It starts at a random value to stagger the round-robin probes of members
+   * that start at the same time.
    */
   private int probed;
 
@@ -92,23 +92,23 @@ final class MemberTable {
     return memberOf(index.byName.get(name));
   }
 
-  /** Returns the members in any state whose names differ from this one, but only in case. */
+  /** Returns all members, in any state, whose names differ from {@code name} only in case. */
   List<SwimMember> caseVariants(String name) {
     return index.caseVariants(name);
   }
 
-  /** Returns whether a member of that name is known and alive or suspect. */
+  /** Returns whether the named member is known to be alive or suspect. */
   boolean isUp(String name) {
     SwimMember member = get(name);
     return member != null && member.state().isUp();
   }
 
-  /** Returns whether a member of that name is known and dead or left. */
+  /** Returns whether the named member is known to have died or left. */
   boolean isDown(String name) {
     return down.containsKey(name);
   }
 
-  /** Returns the member that listens at an address, if any. */
+  /** Returns the member with the given address, or null if there is none. */
   @Nullable SwimMember at(PeerAddress address) {
     return memberOf(index.byAddress.get(address));
   }
@@ -122,8 +122,8 @@ final class MemberTable {
   }
 
   /**
-   * Returns all members as sent in a push/pull. They are ordered by name, so that equal tables give
-   * equal lists.
+   * Returns all members in push/pull format. The list is sorted by name, so that equal tables
+   * produce equal lists.
    */
   List<PushPullNode> shown() {
     return index.byName.values(slot -> slot.member().shown());
@@ -170,7 +170,7 @@ final class MemberTable {
     }
   }
 
-  /** Stores a member's incarnation, if that is higher than the known one. */
+  /** Updates a member's incarnation if the given value is higher. */
   void raiseIncarnation(SwimMember known, long incarnation) {
     if (incarnation > known.incarnation()) {
       put(known.withState(known.state(), incarnation, known.stateSinceNanos()));
@@ -200,14 +200,14 @@ final class MemberTable {
   }
 
   /**
-   * Selects the next member to probe among those that pass the filter. Returns null if none does.
-   * The selection counts as a contact. Being skipped counts as a contact too, because otherwise
-   * every probe would have to skip all dead members.
+   * Returns the next member to probe, or null if no member matches the filter. The selected member
+   * moves to the back of the contact order. So do skipped members; otherwise every probe would have
+   * to skip past all the dead members again.
    *
-   * <p>Usually this is the member that has been silent for longest. One in {@value
-   * #PROBES_PER_TURN} probes is round-robin, because a member that pings often might otherwise
-   * never be probed. With three members, each could be pinged by one peer and probe the other
-   * indefinitely, and never measure the round trip to the first.
+   * <p>The target is usually the member that has been silent the longest. One in {@value
+   * #PROBES_PER_TURN} probes uses round robin instead, because a member that pings often might
+   * otherwise never be probed. In a three-member cluster, for example, each member could be pinged
+   * by one peer and probe the other indefinitely, never measuring its round-trip time to the first.
    */
   @Nullable SwimMember nextToProbe(Predicate<SwimMember> filter) {
     boolean inTurn = ++probed % PROBES_PER_TURN == 0;
@@ -221,7 +221,10 @@ final class MemberTable {
     return null;
   }
 
-  /** Records a contact with the member at an address, if there is one, and returns that member. */
+  /**
+   * Marks the member at the given address as recently contacted. Returns that member, or null if
+   * there is none.
+   */
   @Nullable SwimMember recordContact(PeerAddress address) {
     Slot slot = index.byAddress.get(address);
     if (slot != null) {
@@ -230,7 +233,7 @@ final class MemberTable {
     return memberOf(slot);
   }
 
-  /** Removes and returns the members that have been dead or left since before the given time. */
+  /** Removes and returns the members that died or left before the given time. */
   List<SwimMember> purge(long downSinceNanos) {
     List<SwimMember> purged = new ArrayList<>();
     for (Slot slot : List.copyOf(down.values())) {
@@ -242,8 +245,8 @@ final class MemberTable {
   }
 
   /**
-   * Removes and returns the member that has been dead or left the longest. Returns null if there is
-   * no such member.
+   * Removes and returns the member that has been down the longest, or returns null if no member is
+   * down.
    */
   @Nullable SwimMember purgeLongestDown() {
     return down.isEmpty() ? null : remove(down.values().iterator().next());
@@ -264,9 +267,9 @@ final class MemberTable {
   }
 
   /**
-   * Returns the next members in round-robin order that pass the filter, at most {@code count}. A
-   * broadcast is sent only a few times, and random selection would reach some members twice and
-   * miss others.
+   * Returns up to {@code count} matching members in round-robin order. Round robin is used because
+   * a broadcast is sent only a few times, and random selection would reach some members twice while
+   * missing others.
    */
   List<SwimMember> inTurn(int count, Predicate<SwimMember> filter) {
     List<SwimMember> chosen = new ArrayList<>(count);
@@ -279,7 +282,7 @@ final class MemberTable {
     return chosen;
   }
 
-  /** Lets {@link #inTurn} continue after a random member that passes the filter (rule M19). */
+  /** Moves the {@link #inTurn} cursor to a random member that matches the filter (rule M19). */
   void restartTurns(Predicate<SwimMember> filter) {
     for (Slot drawn : index.byName.random(random, 1, slot -> filter.test(slot.member()))) {
       gossipRound.position = drawn.number();
@@ -307,12 +310,15 @@ final class MemberTable {
     return null;
   }
 
-  /** Returns up to {@code count} different random members that pass the filter. */
+  /** Returns up to {@code count} distinct random members that match the filter. */
   List<SwimMember> random(int count, Predicate<SwimMember> filter) {
     return random(count, filter, size());
   }
 
-  /** Returns random members that pass the filter, but examines at most {@code drawsMax} members. */
+  /**
+   * Returns up to {@code count} random members that match the filter, examining at most {@code
+   * drawsMax} candidates.
+   */
   List<SwimMember> random(int count, Predicate<SwimMember> filter, int drawsMax) {
     return index.byName.random(random, count, slot -> filter.test(slot.member()), drawsMax).stream()
         .map(Slot::member)
@@ -330,14 +336,14 @@ final class MemberTable {
   }
 
   /**
-   * An order of slot numbers: a doubly linked list in two arrays, with 8 bytes for each slot. Every
-   * operation takes constant time. Not thread-safe.
+   * A doubly linked list of slot numbers, backed by two arrays at a cost of 8 bytes per slot. All
+   * operations take constant time. Not thread-safe.
    */
   private static final class SlotOrder {
-    /** The position after the last slot and before the first. */
+    /** The sentinel position that follows the last slot and precedes the first. */
     static final int END = -1;
 
-    // Indexed by number + 1, so that END has links too.
+    // Both arrays are indexed by slot number + 1, leaving index 0 for the END sentinel.
     private int[] previous = {END};
     private int[] next = {END};
 
@@ -351,7 +357,7 @@ final class MemberTable {
       return next[END + 1];
     }
 
-    /** Returns the slot after a position; the first one follows the last. */
+    /** Returns the slot after the given position, wrapping around at the end. */
     int after(int position) {
       return next[position + 1] == END ? first() : next[position + 1];
     }

@@ -17,18 +17,18 @@ import org.slf4j.LoggerFactory;
 /**
  * Applies alive, suspect and dead messages to the member table and the suspicion timers
  * (memberlist: aliveNode, suspectNode, deadNode). {@link LocalMember} handles messages about this
- * node. Each state change is broadcast, then reported to the layer above.
+ * node. Each state change is broadcast and then reported to the layer above.
  *
- * <p>Each message is a claim about one incarnation of a member, and only that member raises its
- * incarnation. At the same incarnation, dead overrides suspect, and suspect overrides alive. An
- * alive message needs a higher incarnation. Suppose that A's probe of B fails while B has
- * incarnation 4. A broadcasts suspect(B, 4), and each receiver starts a timer. If B is running, it
- * receives that claim too, and broadcasts alive(B, 5), which cancels the timers. A late copy of
- * suspect(B, 4) is then ignored. Otherwise a timer expires, and the member that set it broadcasts
- * dead(B, 4).
+ * <p>Each message is a claim about a specific incarnation of a member, and only the member itself
+ * increments its incarnation. Within an incarnation, dead overrides suspect and suspect overrides
+ * alive. An alive message takes effect only if it has a higher incarnation. For example, suppose
+ * A's probe of B fails while B is at incarnation 4. A broadcasts suspect(B, 4), and each receiver
+ * starts a timer. If B is running, it also receives the message and broadcasts alive(B, 5), which
+ * cancels the timers. Any late copy of suspect(B, 4) is then ignored. If B is not running, the
+ * first member whose timer expires broadcasts dead(B, 4).
  *
- * <p>The rules are memberlist's, except that claims that could harm a cluster permanently are
- * dropped: see {@link SwimLimits}.
+ * <p>The rules match memberlist's, except that this class drops claims that could permanently
+ * damage a cluster; see {@link SwimLimits}.
  */
 final class Membership {
 
@@ -91,10 +91,10 @@ final class Membership {
   }
 
   /**
-   * Handles an alive message from a peer that is trusted because this node contacted it. A joining
-   * node accepts the members that its seed lists.
+   * Handles an alive message from a peer that is trusted because this node initiated the exchange.
+   * For example, a joining node trusts its seed's member list.
    *
-   * @param quiet whether to skip the broadcast of a new member, because the peers already know it
+   * @param quiet whether to skip broadcasting a new member because the peers already know about it
    */
   void onTrustedAlive(long nowNanos, Alive claim, boolean quiet) {
     boolean isNew = core.table.get(claim.node()) == null;
@@ -133,12 +133,13 @@ final class Membership {
       }
       return;
     }
-    if (!core.admission.admits(alive)) { // it can change nothing, not even cause a conflict
+    // Drop a disallowed claim before it can have any effect, including triggering a name conflict.
+    if (!core.admission.admits(alive)) {
       core.counters.increment(SwimCounter.CLAIMS_REFUSED);
       return;
     }
 
-    // The claim is new and valid. It is accepted now, or after a ping.
+    // The claim is new and valid. Either accept it now or verify it with a ping first.
     SwimMember nameHolder = isLocal ? known : caseConflictOf(alive, null);
     boolean joins = known == null || known.state().isDown();
     if (nameHolder != null) {
@@ -157,9 +158,9 @@ final class Membership {
   }
 
   /**
-   * Returns whether a member has to ack a ping before it is accepted. A member that was declared
-   * dead always has to, because it may be alive and yet unreachable, for instance if it advertises
-   * a wrong address. With memberlist, such a member flaps between alive and dead.
+   * Returns whether a member must ack a ping before it is accepted. This is always required for a
+   * member that was declared dead, because it may be running but unreachable, for example if it
+   * advertises the wrong address. In memberlist, such a member flaps between alive and dead.
    */
   private boolean needsVerification(@Nullable SwimMember known, Alive alive, boolean trusted) {
     return known == null
@@ -181,8 +182,8 @@ final class Membership {
   }
 
   /**
-   * Makes room by evicting dead or left members, because the limit applies only to alive and
-   * suspect ones.
+   * Evicts departed members until a new member fits, and returns whether it does. Only alive and
+   * suspect members count toward the limit.
    */
   private boolean makeRoom(Alive alive) {
     long heapMax =
@@ -206,11 +207,11 @@ final class Membership {
   }
 
   /**
-   * Applies a claim that a ping has verified, unless a conflicting update has arrived in the
-   * meantime. If another process has taken the name, the next copy of the claim is handled as a
-   * conflict.
+   * Applies an alive message after a ping has verified it, unless a conflicting update arrived in
+   * the meantime. If another process has taken the name, the next copy of the message is handled as
+   * a name conflict.
    *
-   * @param displaced the previous holder of the name, which has not acked at its address
+   * @param displaced the previous holder of the name, which failed to ack at its address
    */
   private void onVerified(long nowNanos, Alive alive, @Nullable SwimMember displaced) {
     SwimMember known = core.table.get(alive.node());
@@ -260,9 +261,10 @@ final class Membership {
   }
 
   /**
-   * Returns the claim with at least the given incarnation. A member that returns at another address
-   * may not know its previous incarnation. We keep the known one, so that older messages stay
-   * invalid. The member learns of that incarnation and refutes it.
+   * Returns the claim with its incarnation raised to at least the given value. A member that comes
+   * back at a new address may not know its previous incarnation, and lowering the stored one would
+   * make old messages valid again. The member catches up when it sees the higher incarnation and
+   * refutes it.
    */
   private static Alive atLeast(long incarnation, Alive claim) {
     return claim.incarnation() >= incarnation
@@ -280,11 +282,12 @@ final class Membership {
     }
   }
 
-  // ---- claims that only the member can decide ----
+  // ---- ambiguous claims, resolved by asking the member ----
 
   /**
-   * Handles an alive message from the member itself. Returns the entry, whose incarnation is
-   * lowered if the member has started again from 1.
+   * Handles an alive message received directly from the member it describes. Lowers the stored
+   * incarnation if the member's incarnation has wrapped around to 1, and returns the resulting
+   * entry.
    */
   private SwimMember onFirstHand(SwimMember known, Alive alive) {
     checks.onReply(known.name());
@@ -299,10 +302,10 @@ final class Membership {
   }
 
   /**
-   * Returns whether a peer's claim must be dropped because it is in the other half of the
-   * incarnation range. In that case the member is asked for its incarnation, and the sender is sent
-   * the local entry, so that the sender asks too. Go members do not reply, so for them the higher
-   * incarnation wins, as in memberlist.
+   * Returns whether a claim must be dropped because its incarnation and the known one are in
+   * different halves of the range. If so, this node asks the member for its incarnation, and
+   * replies to the sender with the known entry to prompt it to ask as well. Go implementations
+   * don't answer that request, so for them the higher incarnation wins, as in memberlist.
    */
   private boolean isUnordered(
       long nowNanos, @Nullable PeerAddress sender, SwimMember known, long claimed) {
@@ -319,8 +322,8 @@ final class Membership {
   }
 
   /**
-   * Tells a member about two different claims with the same incarnation, so that it refutes the
-   * false one. Otherwise each peer would keep its own version.
+   * If two alive messages with the same incarnation disagree, sends both to the member so that it
+   * can refute the false one. Otherwise each peer would keep its own version.
    */
   private void reportIfContradictory(long nowNanos, SwimMember known, Alive alive) {
     if (contradicts(alive, known)
@@ -332,7 +335,7 @@ final class Membership {
     }
   }
 
-  // ---- a known name at another address ----
+  // ---- address conflicts ----
 
   /*
    * Either the member has moved, or two processes have one name. A ping to the old address decides.
@@ -344,7 +347,8 @@ final class Membership {
    */
 
   /**
-   * Returns the live member that a claim conflicts with because their names differ only in case.
+   * Returns a live member whose name differs only in case from the claimed name, or null if there
+   * is no such conflict.
    *
    * @param ignored a member to exclude from the search
    */
@@ -375,8 +379,8 @@ final class Membership {
   }
 
   /**
-   * Returns how long to wait for an ack from the old address. An alive member gets the duration of
-   * a full probe, because a mistake would displace it.
+   * Returns how long to wait for an ack from the old address. A live member is given a full probe
+   * interval, because timing out too early would wrongly displace it.
    */
   private long challengeNanos(SwimState state) {
     SwimConfig.Probe probe = core.config.probe();
@@ -394,7 +398,9 @@ final class Membership {
             known.address(),
             alive.address());
       }
-    } else { // verified like a new name, or like any return from the dead (rule M9)
+      // The old address didn't ack. Verify the new one, as for any new or previously dead member
+      // (rule M9).
+    } else {
       unverified.verify(nowNanos, alive, (claim, now) -> onVerified(now, claim, pinged));
     }
   }
@@ -425,9 +431,9 @@ final class Membership {
   }
 
   /**
-   * Suspects a member after a local probe has failed. This counts even if the target has no
-   * incarnation left to refute with. Otherwise a forged maximum incarnation would keep the target
-   * from ever being declared dead.
+   * Suspects a member after a local probe fails. Unlike a peer's suspicion, this applies even if
+   * the target's incarnation is too high for it to refute. Otherwise, forging the maximum
+   * incarnation would prevent the target from ever being declared dead.
    */
   void onProbeFailed(long nowNanos, SwimMember target) {
     SwimMember known = core.table.get(target.name());
@@ -463,8 +469,8 @@ final class Membership {
   }
 
   /**
-   * Records a confirmation of a suspicion. The first confirmation is broadcast even if no
-   * confirmations are expected, because it is visible to users.
+   * Records that another member has confirmed a suspicion. The first confirmation is always
+   * broadcast, even if none are expected, because users can see whether a suspicion is confirmed.
    */
   private void confirm(long nowNanos, SwimMember known, Suspicions.Timer running, Suspect suspect) {
     String node = suspect.node();
@@ -481,7 +487,8 @@ final class Membership {
   }
 
   /**
-   * Marks a suspect as crashed, on the evidence of {@link CrashReports}. Its timer keeps running.
+   * Marks a suspect as crashed once {@link CrashReports} has confirmed the crash. The suspicion
+   * timer keeps running.
    */
   void onCrashed(long nowNanos, SwimMember known, List<String> watchers) {
     SwimMember member = new SwimMember(known.shown(), known.stateSinceNanos(), true);
@@ -498,9 +505,9 @@ final class Membership {
   }
 
   /**
-   * Declares a suspect dead. A member that appears to be isolated does not broadcast this (rule
-   * M6). The broadcast could only arrive after the partition has healed, and peers would then
-   * declare a healthy member dead.
+   * Declares a suspect dead. The broadcast is suppressed if this node appears to be isolated (rule
+   * M6), because it would arrive only after the partition heals and would make peers declare a
+   * healthy member dead.
    */
   private void onSuspicionExpired(String node, long nowNanos) {
     SwimMember member = core.table.get(node);
@@ -530,7 +537,10 @@ final class Membership {
     }
   }
 
-  /** Replies with the known state of a member, if the sender is an alive or suspect member. */
+  /**
+   * Replies with this node's entry for {@code known}, provided that the sender is an alive or
+   * suspect member.
+   */
   private void replyWithEntry(long nowNanos, @Nullable PeerAddress sender, SwimMember known) {
     SwimMember peer = sender == null ? null : core.table.at(sender);
     if (peer != null && peer.state().isUp()) {
@@ -539,9 +549,10 @@ final class Membership {
   }
 
   /**
-   * Replies to an accuser that was declared dead, because after a partition its suspicions keep
-   * running until it learns that it was declared dead. The message must name the accuser, because
-   * its address may now belong to another cluster (rule M12).
+   * Sends a refutation to an accuser that this node considers dead. After a partition, the
+   * accuser's suspicion timers keep running until it learns that it was declared dead. The accuser
+   * is matched by name as well as address, because the address may now belong to another cluster
+   * (rule M12).
    */
   private void replyToDeadAccuser(long nowNanos, @Nullable PeerAddress sender, Suspect suspect) {
     SwimMember peer = core.table.get(suspect.from());
@@ -586,8 +597,9 @@ final class Membership {
   }
 
   /**
-   * Applies a dead message. If the member is already dead or left, its incarnation is still raised.
-   * memberlist ignores such a message, so an older alive message can revive the member there.
+   * Applies a dead message. The stored incarnation is raised even if the member has already died or
+   * left. memberlist ignores the message in that case, allowing an older alive message to revive
+   * the member.
    */
   private void applyDead(long nowNanos, SwimMember known, Dead dead) {
     if (!deadOverrides(dead.incarnation(), known)) {
@@ -598,9 +610,9 @@ final class Membership {
   }
 
   /**
-   * Returns whether a dead message is deferred, so that the member can refute it. A dead message
-   * without a prior suspicion starts a short suspicion (rule M6). When a partition heals, each side
-   * still broadcasts that the members of the other side are dead.
+   * Returns whether to defer a dead message to give the member time to refute it. If the member was
+   * not already suspect, a short suspicion is started (rule M6). This matters when a partition
+   * heals, because each side is still broadcasting that the other side's members are dead.
    */
   private boolean awaitsRefutation(long nowNanos, SwimMember known, Dead dead) {
     if (suspectOverrides(dead.incarnation(), known)) {
@@ -626,7 +638,7 @@ final class Membership {
     core.note(nowNanos, dead.node(), kind, dead.incarnation(), dead.from(), "");
   }
 
-  /** Removes members that have been dead or left for long enough. */
+  /** Removes members that died or left and whose retention period has expired. */
   void purge(long nowNanos) {
     long toTheDeadNanos = core.config.gossip().toTheDead().toNanos();
     core.table.purge(nowNanos - toTheDeadNanos);
@@ -640,7 +652,7 @@ final class Membership {
    */
 
   /**
-   * Returns whether an alive message overrides the known state. In any state, that takes a strictly
+   * Returns whether an alive message overrides the known state. This always requires a strictly
    * higher incarnation.
    */
   private static boolean aliveOverrides(long incarnation, SwimMember known) {
@@ -648,17 +660,17 @@ final class Membership {
   }
 
   /**
-   * Returns whether a peer's suspect or dead message counts. It must refer to the known incarnation
-   * or a later one, and the member must have an incarnation left to refute it with.
+   * Returns whether a peer's suspect or dead message should be processed. Its incarnation must be
+   * at least the known one, but low enough that the member can still refute it with a higher one.
    */
   private static boolean isCurrent(long accused, SwimMember known) {
     return accused >= known.incarnation() && accused <= SwimLimits.ACCUSED_INCARNATION_MAX;
   }
 
   /**
-   * Returns whether a suspect message overrides the known state. A message with the known
-   * incarnation or a later one makes an alive member suspect. For a suspect, a later incarnation
-   * starts a new suspicion, because the member must have refuted the previous one.
+   * Returns whether a suspect message overrides the known state. An alive member becomes suspect if
+   * the incarnation is the same or higher. If the member is already suspect, a higher incarnation
+   * starts a new suspicion, since the member must have refuted the previous one.
    */
   private static boolean suspectOverrides(long incarnation, SwimMember known) {
     return switch (known.state()) {
@@ -669,17 +681,17 @@ final class Membership {
   }
 
   /**
-   * Returns whether a dead message overrides the known state. It does if the member is alive or
-   * suspect, and the message has the known incarnation or a later one.
+   * Returns whether a dead message overrides the known state. The member must be alive or suspect,
+   * and the message's incarnation must be the same or higher.
    */
   private static boolean deadOverrides(long incarnation, SwimMember known) {
     return incarnation >= known.incarnation() && known.state().isUp();
   }
 
   /**
-   * Returns whether a claim about the local member must be refuted, because it differs from our
-   * state and peers would keep it. An older incarnation is stale, and an equal one may be our own
-   * echo.
+   * Returns whether an alive message about the local member must be refuted, because it is wrong
+   * and peers would otherwise keep it. A lower incarnation is already stale. An equal incarnation
+   * may just be an echo of our own broadcast, so it is refuted only if the contents differ.
    */
   private static boolean needsRefutation(Alive claim, SwimMember local) {
     return claim.incarnation() > local.incarnation() || contradicts(claim, local);

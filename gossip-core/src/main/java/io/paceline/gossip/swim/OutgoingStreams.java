@@ -12,8 +12,8 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams that the engine has opened. Whatever the peer does, each request gets its response or
- * a failure, unless the engine closes the stream first.
+ * Tracks the streams opened by the engine. Every request completes with either a response or a
+ * failure, regardless of how the peer behaves, unless the engine closes the stream first.
  */
 final class OutgoingStreams {
   private record Request(
@@ -34,14 +34,15 @@ final class OutgoingStreams {
     this.out = out;
   }
 
-  /** Sends a message, and ignores the outcome. */
+  /** Sends a fire-and-forget message on a new stream. */
   void send(PeerAddress to, Message message) {
     request(to, message, Message.class, (response, now) -> {}, (failure, now) -> {});
   }
 
   /**
-   * Sends a request. Its response closes the stream, except for an ack, because the stream of a
-   * ping may become a watch. The end of such a stream counts as a failure.
+   * Sends a request on a new stream, which is closed when the response arrives. Ping streams are
+   * left open after the ack because they may become crash watches; if such a stream later ends,
+   * {@code onFailure} is called.
    */
   <R extends Message> StreamId request(
       PeerAddress to,
@@ -83,7 +84,7 @@ final class OutgoingStreams {
     }
   }
 
-  /** Handles the end of a stream that the engine did not close itself. */
+  /** Called when a stream ends without the engine having closed it. */
   void onClosed(long nowNanos, StreamId stream, CloseReason reason) {
     Request request = open.remove(stream);
     memberLists.remove(stream);
@@ -99,12 +100,12 @@ final class OutgoingStreams {
     }
   }
 
-  /** Returns the peers with a long push/pull that is still making progress. */
+  /** Returns the peers that have a long-running push/pull still making progress. */
   Collection<PeerAddress> transferringMemberLists() {
     return memberLists.values();
   }
 
-  /** Returns the peer of an open stream that carries data, or null if it carries a ping. */
+  /** Returns the remote address of an open data stream, or null for a ping stream. */
   @Nullable PeerAddress peerOfTransfer(StreamId stream) {
     Request request = open.get(stream);
     return request == null || request.expected == Ack.class ? null : request.peer;

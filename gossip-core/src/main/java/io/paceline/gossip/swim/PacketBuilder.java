@@ -6,15 +6,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the messages of one datagram within a byte budget. */
+/** Collects messages into a single datagram, up to a size limit. */
 public final class PacketBuilder {
-  /** The compound header: its type byte and the count. */
+  /** The size of a compound message header, which consists of the type byte and the part count. */
   private static final int COMPOUND_BYTES = 2;
 
   /** The size of each part's length prefix in a compound message. */
   private static final int PART_BYTES = 2;
 
-  /** The overhead of a compound with one part. */
+  /** The overhead of a compound message with a single part. */
   static final int OVERHEAD_BYTES = COMPOUND_BYTES + PART_BYTES;
 
   private final @Nullable SwimMember member;
@@ -36,14 +36,14 @@ public final class PacketBuilder {
     this.remaining = sizer.packetBytesMax() - COMPOUND_BYTES;
   }
 
-  /** Returns the member that the packet goes to, or null if it is not a known member. */
+  /** Returns the recipient, or null if it is not a known member. */
   public @Nullable SwimMember member() {
     return member;
   }
 
   /**
-   * Adds a message that is sent regardless of its size. The size is computed lazily, because
-   * usually no broadcast is queued.
+   * Adds the first message without checking that it fits. Its size is computed lazily, because
+   * there are usually no broadcasts to add after it.
    */
   void begin(Message message) {
     parts.add(message);
@@ -69,7 +69,7 @@ public final class PacketBuilder {
     return true;
   }
 
-  /** Adds a message whose size is known to fit. */
+  /** Adds a message that is already known to fit. */
   void add(Message message, int bytes) {
     parts.add(message);
     remaining -= bytes + PART_BYTES;

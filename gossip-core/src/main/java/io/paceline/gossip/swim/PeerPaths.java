@@ -9,17 +9,17 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 
 /**
- * Detects whether UDP or TCP is blocked between the local member and a peer. A firewall that drops
- * one of them does not make the peer count as failed, since a probe tries both, but messages over
- * the blocked protocol would be lost. memberlist only logs that case.
+ * Detects whether a firewall blocks UDP or TCP between the local member and a peer. Probes try both
+ * protocols, so the peer would still appear healthy while messages on the blocked protocol were
+ * lost. memberlist only logs this condition.
  *
- * <p>No checks are sent while everything works. A peer is checked after a probe without a direct
- * ack, after a stream that failed, and when it pings over TCP, which shows that it got no ack over
- * UDP. A check is a TCP ping and up to {@value #PINGS} pings over UDP. With 40 % loss, one check in
- * a hundred mistakes the loss for a firewall. TCP counts as blocked only if UDP is acked again
- * after the wait for TCP, because the peer may have stopped meanwhile. A blocked peer is checked
- * again about once per push/pull interval while messages are sent to it. A firewall usually affects
- * all peers, so each blocked peer triggers checks of other peers.
+ * <p>No checks run during normal operation. A peer is checked when a probe gets no direct ack, when
+ * a stream fails, or when the peer pings over TCP (a sign that it got no ack over UDP). A check
+ * consists of one TCP ping and up to {@value #PINGS} UDP pings. At 40% packet loss, one check in a
+ * hundred is a false positive. TCP is considered blocked only if the peer still acks over UDP after
+ * the TCP timeout, since it may simply have stopped in the meantime. A blocked peer is rechecked
+ * about once per push/pull interval as long as there is traffic to it. Because a firewall usually
+ * affects all peers, finding one blocked peer triggers checks on others.
  */
 final class PeerPaths {
   static final int PINGS = 5;
@@ -62,14 +62,12 @@ final class PeerPaths {
   private int running;
 
   /**
-   * How many times the local address has changed. Checks and timers from before the latest change
-   * have no effect.
+   * The number of times the local address has changed. Used to invalidate checks and timers started
+   * before the latest change.
    */
   private int moves;
 
-  /**
-   * The alive or suspect peers that are being checked, were checked a moment ago, or are blocked.
-   */
+  /** The alive or suspect peers that are being checked, were checked recently, or are blocked. */
   private final Set<PeerAddress> known = new HashSet<>();
 
   PeerPaths(SwimCore core, PendingPings pings, TcpFallbackOutbox fallback) {
@@ -78,7 +76,10 @@ final class PeerPaths {
     this.fallback = fallback;
   }
 
-  /** Checks whether UDP or TCP is blocked. Does nothing if the peer was checked a moment ago. */
+  /**
+   * Checks whether UDP or TCP traffic to a peer is blocked. Does nothing if the peer was checked
+   * recently.
+   */
   void check(long nowNanos, PeerAddress peer) {
     if (!known.contains(peer) && running < CHECKS_AT_ONCE_MAX) {
       begin(nowNanos, peer);
@@ -86,8 +87,8 @@ final class PeerPaths {
   }
 
   /**
-   * Discards all checks after the local address has changed. Their acks over UDP went to the lost
-   * address, which would look like a firewall.
+   * Discards all checks after the local address changes. Their UDP acks were sent to the old
+   * address, so UDP would appear to be blocked.
    */
   void onLocalMoved() {
     moves++;
@@ -136,7 +137,8 @@ final class PeerPaths {
   private void onTcpDeadline(long nowNanos, Check check) {
     if (check.udpAcked && !check.tcpAcked && !fallback.isBlocked(check.peer, Transport.TCP)) {
       check.tcpOverdue = true;
-      check.udpAcked = false; // that ack is seconds old
+      // Require a fresh UDP ack, because the previous one is several seconds old.
+      check.udpAcked = false;
       check.pings = 0;
       pingAgain(nowNanos, check);
     } else {
@@ -149,14 +151,18 @@ final class PeerPaths {
     check.tcpAcked |= overTcp;
     check.udpAcked |= !overTcp;
     if (lateTcp && !check.udpAcked) {
-      check.pings = 0; // the peer may have started after the datagrams were sent
+      // Retry the UDP pings, because the peer may not have been running when they were sent.
+      check.pings = 0;
       pingAgain(nowNanos, check);
     } else if (check.isDecided()) {
       end(nowNanos, check);
     }
   }
 
-  /** Opens another stream after one has ended, because the peer may just be starting. */
+  /**
+   * Retries the TCP ping if its stream ended without an ack, because the peer may still be
+   * starting.
+   */
   private void onStreamEnded(long nowNanos, Check check) {
     if (!check.tcpAcked) {
       long waitNanos = core.config.probe().interval().toNanos();
@@ -173,7 +179,8 @@ final class PeerPaths {
     if (check.udpAcked != check.tcpAcked) {
       onBlocked(nowNanos, check.peer, check.udpAcked ? Transport.TCP : Transport.UDP);
     } else if (!check.udpAcked
-        && fallback.isBlocked(check.peer)) { // the peer is unreachable: inconclusive
+        // Neither protocol got through, so the check is inconclusive. Try again later.
+        && fallback.isBlocked(check.peer)) {
       checkAgain(nowNanos, check.peer);
     } else {
       fallback.unblock(check.peer);
@@ -183,8 +190,8 @@ final class PeerPaths {
   }
 
   /**
-   * Starts the fallback at once, but reports a firewall only if a second check finds it too. One
-   * protocol can also lag for seconds in a JVM that starts with little CPU time.
+   * Enables the fallback immediately, but reports a firewall only after a second check confirms it.
+   * In a CPU-starved JVM, one protocol can lag by seconds at startup and appear to be blocked.
    */
   private void onBlocked(long nowNanos, PeerAddress peer, Transport transport) {
     boolean isNew = !fallback.isBlocked(peer, transport);
@@ -211,8 +218,9 @@ final class PeerPaths {
   }
 
   /**
-   * Checks a blocked peer again if it has had traffic, or if it is selected at random. Most paths
-   * of a large cluster are idle, and checking them all would cost n connections (rule M14).
+   * Rechecks a blocked peer if there has been traffic to it. Idle peers are only sampled at random,
+   * because most paths in a large cluster are idle and checking them all would take one connection
+   * per member (rule M14).
    */
   private void onCheckDue(long nowNanos, PeerAddress peer) {
     if (fallback.hasDiverted(peer) || core.drawsContact()) {

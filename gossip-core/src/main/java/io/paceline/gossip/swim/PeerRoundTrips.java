@@ -10,21 +10,28 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Estimates the round trip to each peer as the minimum of its latest samples, like NTP's clock
- * filter (RFC 5905, section 10). A pause of either process can only lengthen a sample: a starting
- * JVM can take 100 ms for its first ack. All timeouts for a peer scale with the estimate (rule S2).
- * Network coordinates are unsuitable, because they take minutes to converge.
+ * Estimates the round-trip time to each peer as the minimum of its recent samples, like NTP's clock
+ * filter (RFC 5905, section 10). Taking the minimum filters out process pauses, which can only
+ * inflate a sample; a JVM that is starting up can take 100 ms to send its first ack. All per-peer
+ * timeouts scale with the estimate (rule S2). Network coordinates are not used because they take
+ * minutes to converge.
  */
 final class PeerRoundTrips {
   private static final int WINDOW = 3;
 
-  /** An estimate this short is not worth refining, because it extends no timeout. */
+  /**
+   * The threshold below which an estimate is too small to affect any timeout and needs no extra
+   * samples.
+   */
   private static final long NEGLIGIBLE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /** The round trip that is assumed before the first measurement. */
+  /** The round-trip time to assume before the first measurement. */
   private static final long INITIAL_NANOS = TimeUnit.MILLISECONDS.toNanos(60);
 
-  /** The number of peers whose median round trip is used for a peer that has not been measured. */
+  /**
+   * The number of peers to sample when estimating the round-trip time to an unmeasured peer. Their
+   * median is used.
+   */
   private static final int MEDIAN_OF = 9;
 
   private final SwimCore core;
@@ -37,8 +44,8 @@ final class PeerRoundTrips {
   }
 
   /**
-   * Records a sample from a probe or a watch handshake. Such samples can be minutes apart, so extra
-   * pings fill a new peer's window (NTP: iburst).
+   * Records a sample from a probe or a watch handshake. These samples can be minutes apart, so
+   * extra pings are sent to fill a new peer's sample window quickly (NTP: iburst).
    */
   void record(long nowNanos, String peer, long nanos) {
     if (!core.table.isUp(peer)) {
@@ -70,8 +77,8 @@ final class PeerRoundTrips {
   }
 
   /**
-   * Returns the cap on round-trip estimates, which ensures that a peer cannot stall the probes by
-   * acking later and later.
+   * Returns the maximum round-trip time estimate. The cap prevents a peer from stalling probes by
+   * acking more and more slowly.
    */
   private long longestNanos() {
     return core.config.probe().interval().toNanos();
@@ -98,7 +105,7 @@ final class PeerRoundTrips {
     return nanos(peer) * 3 / 2;
   }
 
-  /** Returns how long to wait for the ack of a direct ping. */
+  /** Returns the ack timeout for a direct ping. */
   long probeTimeoutNanos(String peer) {
     return Math.max(core.config.probe().timeout().toNanos(), timeoutNanos(peer));
   }

@@ -11,18 +11,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table of all pings that await an ack (memberlist: ackHandlers). It numbers the pings, and
- * hands each ack and nack to the ping that it belongs to. Each user of this table limits its own
- * number of pings.
+ * Tracks all pings that are waiting for an ack (memberlist: ackHandlers). Assigns sequence numbers
+ * and routes each ack and nack to the matching ping. Callers are responsible for limiting how many
+ * pings they add.
  */
 final class PendingPings {
-  /** Receives the acks of one ping. */
+  /** Receives the acks for a ping. */
   @FunctionalInterface
   interface AckHandler {
     /**
      * Handles an ack.
      *
-     * @param from the target, or a member that forwards its ack, or null if the ack came over TCP
+     * @param from the address of the target or of the member that relayed the ack; null if the ack
+     *     arrived over TCP
      */
     void accept(long nowNanos, @Nullable PeerAddress from, Ack ack);
   }
@@ -43,28 +44,28 @@ final class PendingPings {
     return roundTrips;
   }
 
-  /** Adds a ping that only a process with this name acks. Nothing is sent yet. */
+  /** Registers a ping without sending it. Only a process with the given name will ack it. */
   PendingPing add(String name, PeerAddress address) {
     return put(freeSeqNo(false), name, address, null, false);
   }
 
   /**
-   * Adds a ping that the process acks only if it also advertises this address. The ping does not
-   * count as contact with the sender (rule M3).
+   * Registers a ping that is acked only if both the receiver's name and its advertised address
+   * match. The receiver does not count it as contact with the sender (rule M3).
    */
   PendingPing addForAddress(String name, PeerAddress address) {
     return put(freeSeqNo(false), name, address, address, false);
   }
 
   /**
-   * Adds a ping like {@link #addForAddress}, but with a random sequence number, so that only its
-   * receiver can ack it.
+   * Like {@link #addForAddress}, but uses a random sequence number so that a third party cannot
+   * forge the ack.
    */
   PendingPing addUnguessable(String name, PeerAddress address) {
     return put(freeSeqNo(true), name, address, address, false);
   }
 
-  /** Adds an unguessable ping whose stream becomes a watch. */
+  /** Registers a ping with a random sequence number that opens a crash watch on its stream. */
   PendingPing addWatch(String name, PeerAddress address) {
     return put(freeSeqNo(true), name, address, address, true);
   }
@@ -103,7 +104,10 @@ final class PendingPings {
     }
   }
 
-  /** One ping, with at most one timer and one stream. It stays in the table until {@link #end}. */
+  /**
+   * A pending ping, with at most one timer and one stream. It remains registered until {@link #end}
+   * is called.
+   */
   final class PendingPing {
     private final Ping message;
     private final PeerAddress to;
@@ -125,7 +129,7 @@ final class PendingPings {
       return message;
     }
 
-    /** Returns the request that asks a peer to send this ping on behalf of the local member. */
+    /** Returns a message asking a peer to send this ping on the local member's behalf. */
     IndirectPing indirect(boolean nack) {
       return new IndirectPing(
           message.seqNo(), to, message.node(), nack, core.localName, core.localAddress());
@@ -135,7 +139,7 @@ final class PendingPings {
       return nacks;
     }
 
-    /** Returns whether the host has refused the last connection. */
+    /** Returns whether the last connection attempt was refused. */
     boolean wasRefused() {
       return refused;
     }
@@ -148,13 +152,16 @@ final class PendingPings {
       streamEnded = handler;
     }
 
-    /** Replaces the timer. */
+    /** Schedules the timeout action, canceling any previous one. */
     void timeoutAt(long atNanos, DeadlineQueue.Action action) {
       cancelTimer();
       timer = core.timers.at(atNanos, action);
     }
 
-    /** Sends the ping over UDP without broadcasts, because another cluster may own the address. */
+    /**
+     * Sends the ping over UDP. No broadcasts are piggybacked, because the address may belong to
+     * another cluster.
+     */
     void sendUdp() {
       core.out.packet(to, List.of(message), false);
     }

@@ -14,7 +14,7 @@ import io.paceline.gossip.swim.PendingPings.PendingPing;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Responds to the pings of peers: direct, over TCP, and indirect (memberlist: handlePing). */
+/** Responds to direct, TCP and indirect pings from peers (memberlist: handlePing). */
 final class PingResponder {
   private static final int DEAD_MESSAGES_PER_SECOND = 16;
 
@@ -49,9 +49,9 @@ final class PingResponder {
   }
 
   /**
-   * Acks a ping. A non-member gets an ack without broadcasts, because its 50-byte ping must not
-   * trigger a response of 1,400 bytes, nor use up the transmissions of broadcasts. The source that
-   * a ping names proves nothing, so the ack carries broadcasts only if the datagram came from the
+   * Acks a ping. Broadcasts are not piggybacked on acks to non-members, because that would amplify
+   * a 50-byte ping into a 1,400-byte response and waste retransmissions. The ping's source field
+   * can be forged, so the sender counts as a member only if the datagram actually came from the
    * member's address.
    */
   void onPing(long nowNanos, PeerAddress from, Ping ping) {
@@ -60,8 +60,8 @@ final class PingResponder {
     }
     PeerAddress to = replyAddress(from, ping.source());
     boolean isItself = to.equals(from);
-    // A ping with a target is not a probe, and may go to all members. If it counted as contact, no
-    // member would probe its sender.
+    // Don't count a ping with a target address as contact. Such pings are not probes and may be
+    // sent to every member, so counting them would stop all members from probing the sender.
     boolean postponesProbe = isItself && ping.target() == null;
     SwimMember member = postponesProbe ? core.table.recordContact(to) : core.table.at(to);
     Bytes payload = member == null ? Bytes.EMPTY : core.delegate.ackPayload();
@@ -72,15 +72,16 @@ final class PingResponder {
     } else {
       core.out.packet(to, List.of(ack), false);
     }
-    // The sender may be unreachable at the address that it advertises. If it is an alive member, a
-    // replayed ping from elsewhere gets no ack.
+    // Also ack to the datagram's source, in case the sender's advertised address is unreachable.
+    // Skip this for an alive member if gossip is authenticated, so that a ping replayed from
+    // elsewhere gets no ack.
     if (!isItself
         && !(core.admission.isAuthenticated()
             && member != null
             && member.state() == SwimState.ALIVE)) {
       core.out.packet(from, List.of(withoutPayload(ack)), false);
     }
-    // Most pings come from alive members, and need no lookup by name.
+    // Skip the lookup by name in the common case, where the sender is an alive member.
     if (member == null || member.state().isDown() || !member.name().equals(ping.sourceNode())) {
       core.table.reclaimAddress(ping.sourceNode(), from);
       onUnknownPinger(nowNanos, from, ping);
@@ -89,8 +90,8 @@ final class PingResponder {
 
   /**
    * Handles a ping from a member that is not known to be alive. The ping itself is not trusted. If
-   * the sender is considered dead or left, it is sent the corresponding dead message, so that it
-   * can refute the message.
+   * the sender is recorded as dead or left, replies with the corresponding dead message so that the
+   * sender can refute it.
    */
   private void onUnknownPinger(long nowNanos, PeerAddress from, Ping ping) {
     String name = ping.sourceNode();
@@ -104,13 +105,14 @@ final class PingResponder {
     earlyPushPulls.onUnknownMember(nowNanos, name);
   }
 
-  /** Acks a ping on a stream that a peer has opened. */
+  /** Acks a ping received on an incoming stream. */
   void onTcpPing(long nowNanos, StreamId stream, Ping ping) {
     if (isForUs(ping)) {
       core.out.reply(
           stream, new Ack(ping.seqNo(), Bytes.EMPTY, null, uptimeMillis(nowNanos, ping)));
       SwimMember sender = core.table.get(ping.sourceNode());
-      if (sender != null && !core.isLocal(sender.name())) { // the sender got no ack over UDP
+      // A TCP ping means that the sender got no ack over UDP, so check for a firewall.
+      if (sender != null && !core.isLocal(sender.name())) {
         paths.check(nowNanos, sender.address());
       }
     } else {
@@ -119,8 +121,8 @@ final class PingResponder {
   }
 
   /**
-   * Returns whether the ping names the given member as its sender. Pings from old versions name no
-   * sender.
+   * Returns whether the ping names the given member as its sender. Pings from older versions don't
+   * include the sender's name.
    */
   private static boolean isSentBy(SwimMember member, Ping ping) {
     return ping.sourceNode().isEmpty()
@@ -134,8 +136,9 @@ final class PingResponder {
   }
 
   /**
-   * Returns the source of a ping if its sender advertises another IP address and is not known to be
-   * alive, and otherwise null. A dual-stack host sends from an address of the receiver's family.
+   * Returns the datagram's source address if the sender advertises a different IP address and is
+   * not known to be alive; otherwise returns null. A difference in address family is ignored,
+   * because a dual-stack host sends from whichever family the receiver uses.
    */
   private @Nullable PeerAddress seenElsewhere(PeerAddress from, Ping ping) {
     if (!ping.advertisesOtherIp(from)) {
@@ -154,9 +157,9 @@ final class PingResponder {
   }
 
   /**
-   * Returns where to send a reply: to the source that the message names if that is a member's
-   * address, and otherwise to the datagram's sender. This keeps a non-member from directing acks at
-   * a third party.
+   * Returns the address to reply to. The message's source field is used only if it is a member's
+   * address; otherwise the reply goes to the datagram's sender. This prevents a non-member from
+   * directing acks at a third party.
    */
   private PeerAddress replyAddress(PeerAddress from, @Nullable PeerAddress source) {
     if (source == null || source.equals(from) || core.table.at(source) == null) {
@@ -225,9 +228,9 @@ final class PingResponder {
   }
 
   /**
-   * Confirms the requester's suspicion if the target is already known to be dead. No other member
-   * still probes the target, so the suspicion would otherwise stay unconfirmed and take six times
-   * as long to expire (rule M4).
+   * Confirms the requester's suspicion if the target is already known to be dead. Other members
+   * have stopped probing the target, so the suspicion would otherwise stay unconfirmed and take six
+   * times as long to expire (rule M4).
    */
   private void confirmIfDead(long nowNanos, Task task) {
     SwimMember target = core.table.get(task.request.node());

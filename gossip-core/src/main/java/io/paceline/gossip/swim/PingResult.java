@@ -4,11 +4,11 @@ import io.paceline.gossip.message.Message.Ack;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of a ping that was addressed to a name.
+ * The result of pinging a member by name.
  *
  * @param ack the ack, or null if none arrived in time
- * @param refused whether the host refused the connection, which means that no member is running
- *     there
+ * @param refused whether the connection was refused, meaning that no member is running at that
+ *     address
  */
 public record PingResult(@Nullable Ack ack, boolean refused) {
   public boolean acked() {

@@ -13,13 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The failure detector (SWIM section 3.1, Lifeguard). It probes one member per protocol period,
- * usually the one that has been silent for longest; see also {@link EarlyProbes}. A round starts
- * with a direct ping. Without a timely ack, indirect pings and a TCP ping follow. Without any ack
+ * usually the one that has been silent the longest; see also {@link EarlyProbes}. Each round starts
+ * with a direct ping. If that times out, indirect pings and a TCP ping are sent. If no ack arrives
  * by the end of the period, the member becomes suspect.
  *
- * <p>One round runs at a time. Rounds take longer for a distant member, and while local health is
- * degraded. The cycle catches up on one missed tick, because a failed round lasts until the next
- * tick, and would otherwise cost two intervals.
+ * <p>Only one round runs at a time. Rounds last longer if the target is distant or local health is
+ * degraded. If a tick is missed during a failed round, the next round starts as soon as that round
+ * ends. Otherwise every failure would cost two intervals, because a failed round is still running
+ * at the next tick.
  */
 final class ProbeCycle {
   private final SwimCore core;
@@ -67,7 +68,8 @@ final class ProbeCycle {
 
   private void onTick(long nowNanos, long tickNanos) {
     if (local.isLeaving()) {
-      return; // our suspicions no longer count
+      // Stop probing, because a leaving member's suspicions no longer matter.
+      return;
     }
     long missed = (nowNanos - tickNanos) / intervalNanos;
     scheduleTick(tickNanos + (missed + 1) * intervalNanos);
@@ -79,8 +81,8 @@ final class ProbeCycle {
   }
 
   /**
-   * Purges dead members once per pass over all members, as memberlist does, so that the average
-   * tick costs the same in a cluster of any size.
+   * Purges dead members once per full probe cycle, as memberlist does. This keeps the amortized
+   * cost per tick independent of the cluster size.
    */
   private void purgeIfDue(long nowNanos) {
     if (++ticksSincePurge >= core.clusterSize()) {
@@ -110,7 +112,7 @@ final class ProbeCycle {
 
   private void begin(long nowNanos, SwimMember target) {
     long timeoutNanos = pings.roundTrips().probeTimeoutNanos(target.name());
-    // An indirect ping takes two round trips, and so does one over TCP.
+    // Indirect pings and TCP pings each take two round trips.
     long indirectNanos = 2 * pings.roundTrips().timeoutNanos(target.name());
     long lengthNanos = Math.max(roundNanos(), timeoutNanos + indirectNanos);
     Round begun =
@@ -131,7 +133,7 @@ final class ProbeCycle {
     return target.state() == SwimState.ALIVE;
   }
 
-  /** Returns the length of a round, which grows while the local health is degraded. */
+  /** Returns the duration of a probe round, which increases when local health is degraded. */
   private long roundNanos() {
     return core.health.scale(intervalNanos);
   }
@@ -185,7 +187,9 @@ final class ProbeCycle {
 
   private void conclude(long nowNanos, Round of) {
     if (of.tcpAcked) {
-      core.health.apply(-1); // reachable, though datagrams get lost
+      // Count the probe as a success. The peer is reachable over TCP, even though UDP packets are
+      // being lost.
+      core.health.apply(-1);
       core.counters.increment(SwimCounter.PROBES_ACKED_BY_TCP);
       paths.check(nowNanos, of.target.address());
       return;
@@ -209,8 +213,8 @@ final class ProbeCycle {
   // ---- inputs ----
 
   /**
-   * Probes a peer that the layer above suspects of having failed. An extra round starts at once. If
-   * a round is running, the peer becomes the target of the next one.
+   * Probes a peer that the upper layer suspects has failed. Starts an extra round immediately or,
+   * if a round is already running, makes the peer the next target.
    */
   void onRequest(long nowNanos, String name) {
     SwimMember target = core.table.get(name);
@@ -231,8 +235,8 @@ final class ProbeCycle {
   }
 
   /**
-   * Handles an ack. An ack over UDP ends the round. After an ack over TCP, the round continues, to
-   * find out whether UDP works.
+   * Handles an ack. A UDP ack ends the round, but a TCP ack leaves it running to find out whether
+   * UDP also works.
    */
   private void onAck(long nowNanos, Round of, @Nullable PeerAddress from, Ack ack) {
     core.health.onProbeAnswered();
@@ -247,7 +251,8 @@ final class ProbeCycle {
     if (from.equals(of.target.address()) || !of.indirect) {
       pings.roundTrips().record(nowNanos, of.target.name(), nowNanos - of.startNanos);
     }
-    if (!of.indirect) { // as in memberlist, only a timely ack moves the coordinate
+    // As in memberlist, update the network coordinate only if the direct ping was acked in time.
+    if (!of.indirect) {
       core.delegate.onPingAcked(nowNanos, of.target, nowNanos - of.startNanos, ack.payload());
     } else if (!from.equals(of.target.address())) {
       paths.check(nowNanos, of.target.address());
@@ -255,7 +260,10 @@ final class ProbeCycle {
     unreachable.onAck(nowNanos, ack);
   }
 
-  /** One probe of a member, from the direct ping until the first ack or the end of the period. */
+  /**
+   * A single probe of a member, lasting from the direct ping until the first ack or the end of the
+   * protocol period.
+   */
   private static final class Round {
     final PendingPing ping;
     final SwimMember target;
@@ -276,15 +284,15 @@ final class ProbeCycle {
     }
 
     /**
-     * Returns the effect of a failed round on local health (Lifeguard). One timely nack proves that
-     * this member is responsive, so the other nacks may be missing only because of a partition
-     * (rule M5).
+     * Returns the local health penalty for a failed round (Lifeguard). There is no penalty if any
+     * nack arrived in time, since that proves this member is responsive and the other nacks may
+     * have been lost to a partition (rule M5).
      */
     int healthDelta() {
       return ping.nacks() > 0 ? 0 : Math.max(1, nacksExpected);
     }
 
-    /** Returns a record of the missing acks, for the suspicion history. */
+    /** Returns a suspicion history entry describing which pings went unanswered. */
     SuspicionRecord failure(long nowNanos) {
       String detail =
           "no direct ack"

@@ -15,23 +15,23 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Push/pull (anti-entropy): two members exchange their full state. It is used to join and to repair
- * missed broadcasts.
+ * Implements push/pull (anti-entropy), in which two members exchange their full state. Used to join
+ * a cluster and to recover from missed broadcasts.
  *
- * <p>memberlist rejects a whole exchange if a single listed member has an incompatible protocol
- * version. We skip that member and merge the rest, because one stray node must not partition the
- * cluster.
+ * <p>memberlist rejects the whole exchange if any listed member has an incompatible protocol
+ * version. This class skips that member and merges the rest, so that one stray node cannot
+ * partition the cluster.
  */
 final class PushPullExchange {
   private static final int WAIT_PROBE_INTERVALS = 2;
 
-  /** A request for a peer's member list that does not disclose our own. */
+  /** An empty push/pull, used to fetch a peer's member list without disclosing our own. */
   static final PushPull INSPECTION = new PushPull(false, List.of(), Bytes.EMPTY);
 
   /**
-   * A node that joins a cluster this many times larger than its own does not broadcast the members
-   * that it learns about. With 10,000 members, those broadcasts would fill its packets for ten
-   * minutes (rule M14).
+   * The size ratio above which a join is quiet. If the joined cluster is this many times larger
+   * than the node's own, the node does not broadcast the members it discovers. With 10,000 members,
+   * those broadcasts would fill its packets for ten minutes (rule M14).
    */
   private static final int QUIET_JOIN_FACTOR = 100;
 
@@ -123,8 +123,8 @@ final class PushPullExchange {
   }
 
   /**
-   * Checks the path to the peer without waiting for the stream to fail, because a blocked
-   * connection takes much longer to fail.
+   * Checks for a firewall if the push/pull appears to be stuck. Waiting for a blocked connection to
+   * fail would take much longer.
    */
   private void checkIfHanging(long nowNanos, StreamId stream) {
     PeerAddress peer = streams.peerOfTransfer(stream);
@@ -143,9 +143,7 @@ final class PushPullExchange {
     return running > 0;
   }
 
-  /**
-   * Schedules push/pulls with the peers that gossip does not reach. It is called after every input.
-   */
+  /** Schedules push/pulls with peers that gossip cannot reach. Called after every input. */
   void arm(long nowNanos) {
     if (fallback.isAnyBehind() && (catchUp == null || !catchUp.isPending())) {
       long earliest = lastCatchUpNanos + core.config.probe().interval().toNanos();
@@ -167,8 +165,8 @@ final class PushPullExchange {
   }
 
   /**
-   * Sends a suspect or dead member only its own state, which it can refute. Its address may belong
-   * to another cluster by now, so the response is ignored.
+   * Sends a suspect or dead member only its own entry, giving it a chance to refute. The response
+   * is ignored, because the address may now belong to another cluster.
    */
   private void sendPeerItsState(SwimMember peer) {
     streams.send(peer.address(), new PushPull(false, List.of(peer.shown()), Bytes.EMPTY));
@@ -178,10 +176,7 @@ final class PushPullExchange {
     return new PushPull(join, core.table.shown(), core.delegate.localState(nowNanos));
   }
 
-  /**
-   * Handles a push/pull that a peer has opened. The peer receives the local state from before the
-   * merge.
-   */
+  /** Handles an incoming push/pull. Replies with the local state before merging the peer's. */
   void onRequest(long nowNanos, StreamId stream, PushPull state) {
     core.out.reply(stream, localState(nowNanos, state.join()));
     merge(nowNanos, state, alive -> membership.onAlive(nowNanos, null, alive));
@@ -196,8 +191,9 @@ final class PushPullExchange {
   }
 
   /**
-   * Adds the suspects in a seed's member list, which the merge then marks as suspect. memberlist
-   * ignores them, but they may be alive, and a joiner's catalog is incomplete without them.
+   * Adds the seed's suspect members as alive; the subsequent merge marks them as suspect.
+   * memberlist ignores these members, but they may still be running, and the joining node's catalog
+   * would be incomplete without them.
    */
   private void addSuspects(long nowNanos, PushPull state) {
     for (PushPullNode node : state.nodes()) {
@@ -217,8 +213,8 @@ final class PushPullExchange {
   }
 
   /**
-   * Returns whether a peer's member list has nothing to merge. This is the fast path for a
-   * converged cluster, which saves thousands of lookups. It does not apply if a member is suspect,
+   * Returns whether merging a peer's member list would have no effect. This fast path saves
+   * thousands of lookups in a converged cluster. It does not apply if any member is suspect,
    * because the peer's suspicion counts as a confirmation.
    */
   private boolean isKnown(List<PushPullNode> nodes) {
@@ -227,8 +223,8 @@ final class PushPullExchange {
   }
 
   /**
-   * Merges one member of a peer's state. A report that the member is dead only starts a suspicion,
-   * so that the member can refute.
+   * Merges one entry from a peer's member list. A member that is reported dead is only marked
+   * suspect, giving it a chance to refute.
    */
   private void mergeNode(long nowNanos, PushPullNode node, Consumer<Alive> onAlive) {
     switch (node.state()) {

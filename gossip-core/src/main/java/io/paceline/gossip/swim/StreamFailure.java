@@ -1,8 +1,8 @@
 package io.paceline.gossip.swim;
 
 /**
- * Why a request on a stream has failed.
+ * Describes why a stream request failed.
  *
- * @param text a description for operators, which may quote the peer
+ * @param text a description for operators, which may include text from the peer
  */
 public record StreamFailure(CloseReason reason, String text) {}

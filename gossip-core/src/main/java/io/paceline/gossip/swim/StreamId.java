@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param number the stream's number, which is unique per direction within the lifetime of an engine
  */
 public record StreamId(boolean outgoing, long number) {
-  // Hand-written, because a record's generated methods are linked on first use. That adds 20 ms or
-  // more to the join of a new process.
+  // Written by hand because a record's generated methods are linked on first use, which would delay
+  // a new process's join by 20 ms or more.
 
   @Override
   public boolean equals(@Nullable Object other) {

@@ -6,11 +6,11 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * One entry in a member's suspicion history, which explains why it was suspected or declared dead.
- * It records a peer's message or a local observation.
+ * An entry in a member's suspicion history, recording a peer's message or a local observation. The
+ * history explains why the member was suspected or declared dead.
  *
- * @param at when the local node recorded the event, by this host's clock
- * @param incarnation the member's incarnation that the event refers to
+ * @param at when the local node recorded the event, according to this host's clock
+ * @param incarnation the incarnation that the event refers to
  * @param by the member that reported the event, or empty for a local observation
  * @param detail human-readable details, such as the missing acks or the number of confirmations
  */
@@ -37,8 +37,8 @@ public record SuspicionEvent(
     /** Another member confirmed the suspicion, which shortens its timeout. */
     CONFIRMED,
     /**
-     * The member's watchers reported a crash, and the member did not ack local pings, so its
-     * instances are hidden.
+     * The member's instances were hidden because its watchers reported a crash and it did not ack
+     * local pings.
      */
     CRASHED,
     /** The member refuted the suspicion with a higher incarnation. */

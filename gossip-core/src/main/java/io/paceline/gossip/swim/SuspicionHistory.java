@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * The suspicion history: the last {@value #PER_MEMBER_MAX} entries for each of the {@value
- * #MEMBERS_MAX} most recently suspected members. It outlives a member's entry in the table. Former
- * members are evicted first, so that many short-lived members do not displace the history of
- * current ones.
+ * Keeps the last {@value #PER_MEMBER_MAX} suspicion events for each of the {@value #MEMBERS_MAX}
+ * most recently suspected members. A member's history outlives its entry in the member table.
+ * Departed members are evicted first, so that a stream of short-lived members cannot displace the
+ * history of current ones.
  */
 final class SuspicionHistory {
   static final int PER_MEMBER_MAX = 32;
@@ -20,7 +20,7 @@ final class SuspicionHistory {
   private final Predicate<String> isUp;
   private final Map<String, Deque<SuspicionRecord>> byMember = new LinkedHashMap<>();
 
-  /** Creates a history. {@code isUp} tests whether the member with a name is alive or suspect. */
+  /** Creates an empty history. {@code isUp} tests whether the named member is alive or suspect. */
   SuspicionHistory(Predicate<String> isUp) {
     this.isUp = isUp;
   }
@@ -31,7 +31,8 @@ final class SuspicionHistory {
       lines = new ArrayDeque<>();
       dropOldestMember();
     }
-    byMember.put(member, lines); // at the end, so it is evicted last
+    // Reinsert the member at the end of the map, so that it is evicted last.
+    byMember.put(member, lines);
     if (lines.size() == PER_MEMBER_MAX) {
       lines.removeFirst();
     }

@@ -11,15 +11,16 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The running suspicions, at most one for each member, with Lifeguard's dynamic timeout. The
- * timeout starts at the maximum, and each independent confirmation shortens it. The member that
- * raised the suspicion does not count.
+ * Manages suspicion timers, at most one per member, using Lifeguard's dynamic timeout. The timeout
+ * starts at its maximum and shrinks with each independent confirmation. The original accuser does
+ * not count as a confirmation.
  *
- * <p>In each of the last {@value #REMINDERS} gossip intervals before it expires, a suspicion is
- * resent to the suspect and a few random members. An alive suspect refutes it, and a peer that has
- * the refutation replies with that refutation. This keeps lost broadcasts from causing false
- * failures, and does not delay the detection of real ones. The reminders cost each member a few
- * packets per failure, evenly spread. Sending them all to the suspect would flood it.
+ * <p>In each of the last {@value #REMINDERS} gossip intervals before the timeout, the suspicion is
+ * resent as a reminder to the suspect and a few random members. The suspect refutes it if it is
+ * alive, and any peer that has already seen a refutation replies with it. This keeps lost
+ * broadcasts from causing false positives, without delaying the detection of real failures. The
+ * reminders are spread evenly to avoid flooding the suspect, and cost each member a few packets per
+ * failure.
  */
 final class Suspicions {
   static final int REMINDERS = 10;
@@ -31,8 +32,9 @@ final class Suspicions {
   private static final int REMINDERS_MIN = 5;
 
   /**
-   * How many members a reminder examines to find alive ones. In a mass failure nearly all members
-   * are suspect, and each suspicion would otherwise cause a scan of the whole table.
+   * The maximum number of members to examine when choosing alive recipients for a reminder. In a
+   * mass failure nearly all members are suspect, so without this cap each suspicion would scan the
+   * whole table.
    */
   private static final int DRAWS_MAX = 64;
 
@@ -41,7 +43,10 @@ final class Suspicions {
   private final long reminderIntervalNanos;
   private final Map<String, Timer> running = new HashMap<>();
 
-  /** Creates the timers. {@code onExpired} receives the suspect and the time. */
+  /**
+   * Creates an instance with no running timers. When a suspicion expires, {@code onExpired} is
+   * called with the suspect's name and the current time.
+   */
   Suspicions(SwimCore core, ObjLongConsumer<String> onExpired) {
     this.core = core;
     this.onExpired = onExpired;
@@ -63,7 +68,7 @@ final class Suspicions {
     }
   }
 
-  /** The timer of one suspect. */
+  /** The suspicion timer for a single member. */
   final class Timer {
     private final Suspect raised;
     private final long startNanos;
@@ -94,7 +99,7 @@ final class Suspicions {
           core.timers.at(deadlineNanos() - REMINDERS * reminderIntervalNanos, this::onReminderDue);
     }
 
-    /** Returns the minimum time that a suspect has to refute. */
+    /** Returns the minimum time that a suspect is given to refute a suspicion. */
     private long refutationNanos() {
       return REMINDERS_MIN * reminderIntervalNanos;
     }
@@ -112,10 +117,10 @@ final class Suspicions {
     }
 
     /**
-     * Handles a peer's verdict that the suspect is dead. If the suspect has had no time to refute
-     * this suspicion, it gets that time, and the timer expires when that time is up.
+     * Handles a peer's report that the suspect is dead. If the minimum refutation period has not
+     * yet elapsed, the timer is rescheduled to fire when it does.
      *
-     * @return whether the verdict has to wait
+     * @return whether declaring the member dead must be deferred
      */
     boolean deferVerdict(long nowNanos) {
       long leftNanos = startNanos + refutationNanos() - nowNanos;
@@ -129,7 +134,7 @@ final class Suspicions {
     private void expireIn(long nowNanos, long leftNanos) {
       cancel();
       expiry = core.timers.at(nowNanos + leftNanos, this::onTimeout);
-      // A timer in the past would be counted as a stall.
+      // Clamp to zero, because a deadline in the past would be mistaken for a process stall.
       long waitNanos = Math.max(0, leftNanos - REMINDERS * reminderIntervalNanos);
       reminder = core.timers.at(nowNanos + waitNanos, this::onReminderDue);
     }
@@ -144,16 +149,16 @@ final class Suspicions {
       return first;
     }
 
-    /** Returns the received and expected confirmations, as human-readable text. */
+    /** Returns a human-readable count of received versus expected confirmations. */
     String progress() {
       return "confirmation " + confirmations() + " of " + confirmationsExpected;
     }
 
     /**
-     * Expires the suspicion, unless it is unconfirmed and the local member has been lagging. The
-     * refutation may then be waiting in the local member's input, or may have been lost in a
-     * partition that has just healed, so the suspicion starts over (rules M5 and M6). These
-     * restarts end at the latest when all peers are suspect, because then no nack is due.
+     * Expires the suspicion, or restarts it if it is unconfirmed and the local member has been
+     * lagging (rules M5 and M6). In that case the refutation may still be in the local input queue,
+     * or may have been lost in a partition that has just healed. The restarts cannot go on forever:
+     * once all peers are suspect, no nacks are expected, so no more lag is detected.
      */
     private void onTimeout(long nowNanos) {
       boolean unconfirmed = !confirmedOnce && !declaredDead;
@@ -174,8 +179,8 @@ final class Suspicions {
     }
 
     /**
-     * Resends the suspicion in the name of the first accuser, because a suspicion in the local
-     * member's name would count as a confirmation.
+     * Resends the suspicion on behalf of the original accuser. If it carried the local member's
+     * name, peers would count it as a confirmation.
      */
     private void remind(SwimMember suspect) {
       Suspect original = new Suspect(suspect.incarnation(), suspect.name(), raised.from());

@@ -3,20 +3,20 @@ package io.paceline.gossip.swim;
 import java.time.Duration;
 
 /**
- * Settings for failure detection and gossip, grouped by concern. The presets are memberlist's, so
- * that a Paceline node matches the timing of the cluster that it joins.
+ * Settings for failure detection and gossip, grouped by concern. The presets match memberlist's, so
+ * that a Paceline node uses the same timing as the cluster it joins.
  *
- * @param probe probe interval and timeout
- * @param suspicion how long a suspect has to refute
+ * @param probe the probe interval and timeout
+ * @param suspicion how long a suspect is given to refute a suspicion
  * @param gossip how broadcasts are spread
  * @param pushPull how full state is exchanged
- * @param membersMax the limit on members, the local one included
+ * @param membersMax the maximum number of members, including the local one
  */
 public record SwimConfig(
     Probe probe, Suspicion suspicion, Gossip gossip, PushPull pushPull, int membersMax) {
   /**
-   * The default member limit. It is twice the size of the largest measured cluster, so that all its
-   * members can be replaced at once.
+   * The default member limit. It is twice the largest benchmarked cluster size, leaving room to
+   * replace every member at once.
    */
   private static final int MEMBERS_MAX = 20_000;
 
@@ -24,9 +24,9 @@ public record SwimConfig(
    * Probe settings (SWIM section 3.1). One member is probed per protocol period, usually the least
    * recently contacted one.
    *
-   * @param interval the protocol period; detection time grows in proportion
-   * @param timeout how long the direct ack is awaited before indirect probes start; set it to the
-   *     99th percentile of the round trip
+   * @param interval the protocol period; failure detection time is proportional to it
+   * @param timeout how long to wait for a direct ack before starting indirect probes; should be the
+   *     99th percentile round-trip time
    * @param indirectChecks how many peers are asked to probe indirectly; 0 disables indirect probes
    * @param healthMultiplierMax the maximum factor by which the interval grows while local health is
    *     degraded (Lifeguard)
@@ -37,9 +37,9 @@ public record SwimConfig(
   /**
    * Suspicion settings (SWIM section 4.2, with Lifeguard's dynamic timeout).
    *
-   * @param multiplier scales the shortest timeout, which is multiplier × log10(n) × probe interval
-   * @param timeoutMaxMultiplier the ratio of the longest timeout, which applies without any
-   *     confirmation, to the shortest
+   * @param multiplier scales the minimum timeout, which is multiplier × log10(n) × probe interval
+   * @param timeoutMaxMultiplier the maximum timeout as a multiple of the minimum; the maximum
+   *     applies until the suspicion is confirmed
    */
   public record Suspicion(int multiplier, int timeoutMaxMultiplier) {}
 
@@ -88,9 +88,9 @@ public record SwimConfig(
   }
 
   /**
-   * Returns the preset for a single host, with shorter timeouts and fewer indirect probes. Its
-   * stream timeout is 10 s instead of memberlist's 1 s, which a starting JVM on a busy host exceeds
-   * during its first join.
+   * Returns the preset for a single host, with shorter timeouts and fewer indirect probes. The
+   * stream timeout is 10 s rather than memberlist's 1 s, because a cold JVM on a busy host takes
+   * more than 1 s for its first join.
    */
   public static SwimConfig local() {
     return new SwimConfig(

@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The state that all parts of one engine share, and the facts that they derive from it. */
+/** State and helper methods shared by all components of a SWIM engine. */
 final class SwimCore {
   private static final Logger LOG = LoggerFactory.getLogger(SwimCore.class);
 
@@ -56,7 +56,7 @@ final class SwimCore {
     this.suspicionHistory = new SuspicionHistory(table::isUp);
   }
 
-  /** Logs that a limit was reached, at most every ten seconds. */
+  /** Logs a warning that a limit was reached. Rate-limited to one message every ten seconds. */
   void warn(long nowNanos, String message) {
     if (warnings.tryTake(nowNanos)) {
       LOG.warn(message);
@@ -68,10 +68,10 @@ final class SwimCore {
   }
 
   /**
-   * Returns the cluster size that every formula uses as n. This is the number of alive or suspect
-   * members, always including the local one. memberlist also counts dead and left members until it
-   * forgets them. With that rule, after 3,000 short-lived members a crash took three times as long
-   * to detect.
+   * Returns the cluster size, the n in the protocol's formulas. It counts alive and suspect
+   * members, and always includes the local member. memberlist also counts departed members until
+   * they are purged; with that approach, crash detection took three times as long after 3,000
+   * short-lived members had come and gone.
    */
   int clusterSize() {
     return table.up() + (table.isDown(localName) ? 1 : 0);
@@ -82,9 +82,9 @@ final class SwimCore {
   }
 
   /**
-   * Decides at random whether to contact a peer that all members have a reason to contact, such as
-   * a suspect. Only about {@value SwimLimits#SMALL_CLUSTER_MAX} members do so, because 10,000 would
-   * flood the peer.
+   * Randomly decides whether this member should contact a peer that every member wants to reach,
+   * such as a suspect. Returns true on only about {@value SwimLimits#SMALL_CLUSTER_MAX} members, so
+   * that a 10,000-member cluster doesn't flood the peer.
    */
   boolean drawsContact() {
     return isSmallCluster() || random.nextInt(clusterSize()) < SwimLimits.SMALL_CLUSTER_MAX;

@@ -1,6 +1,6 @@
 package io.paceline.gossip.swim;
 
-/** The monotonic counters of the SWIM engine. */
+/** Monotonic counters maintained by the SWIM engine. */
 public enum SwimCounter {
   PROBES_ACKED("Probes that got a direct ack in time."),
   PROBES_ACKED_INDIRECTLY("Probes that got a late ack, or an ack through another member."),
@@ -44,7 +44,7 @@ public enum SwimCounter {
     this.description = description;
   }
 
-  /** Returns the description that {@code docs/reference/metrics.md} shows. */
+  /** Returns the description shown in {@code docs/reference/metrics.md}. */
   public String description() {
     return description;
   }

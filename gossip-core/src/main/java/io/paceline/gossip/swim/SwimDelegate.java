@@ -5,16 +5,16 @@ import io.paceline.catalog.Transport;
 import io.paceline.gossip.message.PeerAddress;
 
 /**
- * The layer above SWIM: Serf and the service catalog. The delegate is called on the engine's thread
- * at the end of a transition. It may send and broadcast, but must not call an {@code on…} method of
- * the engine.
+ * Callbacks from SWIM to the layer above it (Serf and the service catalog). Methods are called on
+ * the engine thread at the end of a state transition. They may send and broadcast messages, but
+ * must not call the engine's {@code on…} methods.
  */
 public interface SwimDelegate {
 
-  /** Returns this layer's part of a push/pull. */
+  /** Returns the state that this layer sends in a push/pull. */
   Bytes localState(long nowNanos);
 
-  /** Merges the peer's part of a push/pull. */
+  /** Merges the state that a peer sent for this layer in a push/pull. */
   void mergeState(long nowNanos, Bytes state, boolean join);
 
   /** Piggybacks this layer's broadcasts on an outgoing packet. */
@@ -23,15 +23,15 @@ public interface SwimDelegate {
   /** Returns whether {@link #fill} has broadcasts that should not wait for the next probe. */
   boolean hasBroadcasts();
 
-  /** Returns the payload for the ack of a direct ping. */
+  /** Returns the payload to include when acking a direct ping. */
   Bytes ackPayload();
 
   /** Called when a direct ping is acked. */
   void onPingAcked(long nowNanos, SwimMember peer, long rttNanos, Bytes payload);
 
   /**
-   * Called when a member joins, or rejoins after it was dead or had left. The local member is also
-   * reported, at startup.
+   * Called when a member joins, or rejoins after dying or leaving. Also called for the local member
+   * at startup.
    */
   void onJoined(long nowNanos, SwimMember member);
 
@@ -47,8 +47,8 @@ public interface SwimDelegate {
   void onDown(long nowNanos, SwimMember member);
 
   /**
-   * Returns whether this layer remembers a member as dead, even after SWIM has purged it. An alive
-   * message about such a member counts only once the member has acked a ping.
+   * Returns whether this layer still lists a member as dead, even if SWIM has purged it. Such a
+   * member must ack a ping before its alive message is accepted.
    */
   default boolean isRememberedDead(String name) {
     return false;
@@ -62,7 +62,7 @@ public interface SwimDelegate {
     return false;
   }
 
-  /** Returns the kind of a member with these encoded tags. */
+  /** Determines a member's kind from its encoded tags. */
   default MemberKind kindOf(Bytes meta) {
     return MemberKind.MEMBERLIST;
   }
@@ -84,9 +84,6 @@ public interface SwimDelegate {
   /** Called when a push/pull started by the local member finishes. */
   void onPushPullDone(boolean merged);
 
-  /**
-   * Called when a new member, or an update that enlarges a known member's tags, is rejected because
-   * it would exceed a limit.
-   */
+  /** Called when a new member or a tag update is rejected because it would exceed a limit. */
   default void onMemberRefused(long nowNanos, String name, PeerAddress address) {}
 }

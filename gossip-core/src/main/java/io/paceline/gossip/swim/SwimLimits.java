@@ -6,9 +6,9 @@ import io.paceline.gossip.message.Versions;
 import java.net.InetAddress;
 import java.util.Arrays;
 
-/** Limits on the state that remote parties can create, and plausibility checks for their claims. */
+/** Limits on how much state remote nodes can create, and sanity checks for their messages. */
 final class SwimLimits {
-  /** The size limit of a member's encoded tags, as in memberlist. */
+  /** The maximum size of a member's encoded tags, as in memberlist. */
   static final int META_BYTES_MAX = 512;
 
   /**
@@ -17,7 +17,10 @@ final class SwimLimits {
    */
   static final int BROADCASTS_PER_MEMBER_MAX = 2;
 
-  /** How many new names a node without a key verifies per second; see {@link UnverifiedMembers}. */
+  /**
+   * The maximum number of new members verified per second when the node has no gossip key; see
+   * {@link UnverifiedMembers}.
+   */
   static final int UNVERIFIED_MEMBERS_PER_SECOND = 200;
 
   /** The maximum number of unverified members that are pinged concurrently. */
@@ -30,8 +33,8 @@ final class SwimLimits {
   static final int UNVERIFIED_FALLBACKS_PER_SECOND = 16;
 
   /**
-   * The maximum number of new names per second that an unauthenticated node accepts because a peer
-   * has verified them.
+   * The maximum number of peer-verified new members to accept per second when gossip is
+   * unauthenticated.
    */
   static final int FORWARDED_MEMBERS_PER_SECOND = 16;
 
@@ -41,25 +44,32 @@ final class SwimLimits {
   /** The maximum number of gossip rounds per interval. On a LAN, this amounts to 340 kB/s. */
   static final int GOSSIP_ROUNDS_MAX = 16;
 
-  /** The limit on concurrent indirect pings on behalf of peers. */
+  /** The maximum number of concurrent indirect pings sent on behalf of peers. */
   static final int INDIRECT_PINGS_MAX = 1_024;
 
-  /** The limit on indirect pings per second whose requester or target is not a member. */
+  /**
+   * The per-second limit on indirect pings for which the requester or the target is not a member.
+   */
   static final int NON_MEMBER_INDIRECT_PINGS_PER_SECOND = 16;
 
   /**
-   * The maximum number of watches that peers may hold on the local member. There are usually three,
-   * and more while members join.
+   * The maximum number of incoming crash watches. A member normally has three, but may have more
+   * while other members are joining.
    */
   static final int WATCHES_MAX = 32;
 
   /** The maximum number of checks per second that peers' crash reports may trigger. */
   static final int CRASH_CHECKS_PER_SECOND = 32;
 
-  /** How many crash checks may start at once, as when a host or a rack with many members fails. */
+  /**
+   * The maximum burst of crash checks. Bursts occur when a host or rack with many members fails.
+   */
   static final int CRASH_CHECKS_BURST = 256;
 
-  /** The highest incarnation that a member may claim. Go peers wrap around two steps later. */
+  /**
+   * The highest incarnation that a member may claim. Two more increments would overflow the counter
+   * in Go implementations.
+   */
   static final long INCARNATION_MAX = 0xffff_fffeL;
 
   /**
@@ -75,15 +85,22 @@ final class SwimLimits {
 
   /** Returns whether a name is 1 to 255 bytes of UTF-8 without control characters. */
   static boolean isName(String name) {
-    return Names.isValid(name) && name.indexOf(0xfffd) < 0; // U+FFFD replaces malformed UTF-8
+    // Malformed UTF-8 decodes to U+FFFD, so reject that character too.
+    return Names.isValid(name) && name.indexOf(0xfffd) < 0;
   }
 
-  /** See {@link IncarnationChecks}. */
+  /**
+   * Returns whether an incarnation is in the upper half of the valid range. See {@link
+   * IncarnationChecks}.
+   */
   static boolean isInUpperHalf(long incarnation) {
     return incarnation > INCARNATION_MAX / 2;
   }
 
-  /** Returns whether an alive message is valid enough to be stored in the member table. */
+  /**
+   * Returns whether an alive message passes the sanity checks required to store it in the member
+   * table.
+   */
   static boolean isPlausible(Alive alive, Versions ours) {
     return alive.incarnation() >= 1
         && alive.incarnation() <= INCARNATION_MAX
@@ -94,8 +111,8 @@ final class SwimLimits {
   }
 
   /**
-   * Returns whether an address can be unicast. A peer must not make this node send to many hosts at
-   * once.
+   * Returns whether an address could be a unicast address. This stops peers from tricking this node
+   * into sending to many hosts at once.
    */
   static boolean isHost(InetAddress ip) {
     return !ip.isAnyLocalAddress()

@@ -1,7 +1,8 @@
 package io.paceline.gossip.swim;
 
 /**
- * The formulas of memberlist as pure functions, shared by the engine, the tests and the simulator.
+ * memberlist's formulas, implemented as pure functions and shared by the engine, the tests and the
+ * simulator.
  */
 public final class SwimMath {
   private static final int PUSH_PULL_SCALE_FROM = 32;

@@ -13,10 +13,11 @@ import io.paceline.gossip.message.Versions;
 /**
  * An immutable snapshot of a member's SWIM state.
  *
- * @param shown the member's entry in a push/pull, whose incarnation is the highest that any
- *     accepted message carried
- * @param stateSinceNanos the engine time of the last state change
- * @param crashed whether the member is suspect with evidence of a crash; see {@link CrashReports}
+ * @param shown the member's push/pull entry, with the highest incarnation seen in any accepted
+ *     message
+ * @param stateSinceNanos when the state last changed, in engine time
+ * @param crashed whether the member is suspect and there is evidence that it crashed; see {@link
+ *     CrashReports}
  */
 public record SwimMember(PushPullNode shown, long stateSinceNanos, boolean crashed) {
 
@@ -60,11 +61,11 @@ public record SwimMember(PushPullNode shown, long stateSinceNanos, boolean crash
   }
 
   /**
-   * Returns the suspect or dead message to send to a member that is not considered alive, so that
-   * the member can refute it. The message names no third member, because another process may have
-   * the address by now.
+   * Returns a message telling this member that it is considered suspect or dead, so that it can
+   * refute the claim. The message mentions no other members except the sender, because the address
+   * may now belong to a different process.
    *
-   * @param accuser the sender
+   * @param accuser the sender's name
    */
   Message suspectOrDeadMessage(String accuser) {
     return switch (state()) {
@@ -79,7 +80,7 @@ public record SwimMember(PushPullNode shown, long stateSinceNanos, boolean crash
         name(), address(), meta(), versions(), newIncarnation, newState, nowNanos);
   }
 
-  /** Returns the alive message for the member's known state. */
+  /** Returns an alive message describing this member. */
   Alive aliveMessage() {
     return new Alive(incarnation(), name(), address(), meta(), versions());
   }

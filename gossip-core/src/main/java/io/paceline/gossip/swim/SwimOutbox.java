@@ -5,8 +5,8 @@ import io.paceline.gossip.message.PeerAddress;
 import java.util.List;
 
 /**
- * The engine's output. Calls come in order, on the engine's thread, and must never re-enter the
- * engine. Their results arrive as later inputs.
+ * Performs network I/O for the engine. Methods are called in order on the engine thread and must
+ * not call back into the engine. Results are delivered asynchronously as engine inputs.
  */
 public interface SwimOutbox {
   /**
@@ -21,16 +21,13 @@ public interface SwimOutbox {
   void openStream(StreamId stream, PeerAddress to, Message first);
 
   /**
-   * Keeps a stream open for as long as both sides want. A kept stream has no timeout, {@link
-   * #reply} does not close it, and it no longer counts against the stream limits. The engine limits
-   * the number of kept streams.
+   * Keeps a stream open until either side closes it. The stream no longer times out, is not closed
+   * by {@link #reply}, and does not count toward the stream limits. The engine enforces its own
+   * limit on such streams.
    */
   void keepStream(StreamId stream);
 
-  /**
-   * Responds on a stream that a peer opened, and then closes the stream unless it is being kept
-   * open.
-   */
+  /** Responds on an incoming stream and then closes it, unless it is being kept open. */
   void reply(StreamId stream, Message message);
 
   /** Closes a stream. None of its messages will be delivered afterwards. */

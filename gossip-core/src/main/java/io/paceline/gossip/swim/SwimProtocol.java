@@ -21,28 +21,29 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The SWIM engine: membership and failure detection compatible with memberlist, with Lifeguard. It
- * has no clock, socket, thread or randomness of its own: each input carries the time, output goes
- * to a {@link SwimOutbox}, and the layer above is a {@link SwimDelegate}. It is confined to one
- * thread.
+ * The SWIM engine, providing memberlist-compatible membership and failure detection with the
+ * Lifeguard extensions. It has no clock, sockets, threads or random source of its own. The caller
+ * passes the current time with each input, output goes to a {@link SwimOutbox}, and the upper layer
+ * plugs in as a {@link SwimDelegate}. Confined to one thread.
  *
- * <p>The main parts:
+ * <p>The main components:
  *
  * <ul>
- *   <li>{@link Membership}: what alive, suspect and dead messages do, {@link LocalMember}: what
- *       they do to the local member;
- *   <li>{@link ProbeCycle}: how a failure is detected, {@link Suspicions}: the suspicion timeout;
- *   <li>{@link CrashWatches}, {@link AcceptedWatches} and {@link CrashReports}: how a crash is
- *       noticed sooner;
- *   <li>{@link MajorityCheck}: whether the local member is isolated;
- *   <li>{@link Dissemination} and {@link BroadcastQueue}: how broadcasts spread;
- *   <li>{@link PushPullExchange}: how full state is exchanged;
- *   <li>{@link PendingPings}: the pings that await an ack, {@link PingResponder}: the pings of
- *       peers;
- *   <li>{@link PeerPaths}: whether UDP or TCP is blocked, {@link TcpFallbackOutbox}: the fallback;
- *   <li>{@link UnverifiedMembers}: verification of new members, {@link LocalNameConflict}: two
- *       processes with the local name;
- *   <li>{@link EarlyPushPulls}: recovery from missed broadcasts.
+ *   <li>{@link Membership} applies alive, suspect and dead messages, and {@link LocalMember}
+ *       handles messages about the local member.
+ *   <li>{@link ProbeCycle} detects failures, and {@link Suspicions} runs the suspicion timers.
+ *   <li>{@link CrashWatches}, {@link AcceptedWatches} and {@link CrashReports} speed up crash
+ *       detection.
+ *   <li>{@link MajorityCheck} detects when the local member is isolated.
+ *   <li>{@link Dissemination} and {@link BroadcastQueue} spread broadcasts.
+ *   <li>{@link PushPullExchange} exchanges full state with peers.
+ *   <li>{@link PendingPings} tracks outgoing pings, and {@link PingResponder} answers incoming
+ *       pings.
+ *   <li>{@link PeerPaths} detects blocked UDP or TCP, and {@link TcpFallbackOutbox} falls back to
+ *       TCP.
+ *   <li>{@link UnverifiedMembers} verifies new members, and {@link LocalNameConflict} resolves
+ *       conflicts over the local name.
+ *   <li>{@link EarlyPushPulls} recovers from missed broadcasts.
  * </ul>
  *
  * <p>Sources: Das, Gupta, Motivala, "SWIM", DSN 2002; Dadgar, Phillips, Currey, "Lifeguard", DSN-W
@@ -125,7 +126,7 @@ public final class SwimProtocol implements SwimView {
   // ---- inputs ----
 
   /**
-   * Starts the engine: the local member becomes alive with incarnation 1.
+   * Starts the engine and marks the local member alive at incarnation 1.
    *
    * @param meta the local member's encoded tags
    */
@@ -137,7 +138,7 @@ public final class SwimProtocol implements SwimView {
     pushPulls.start(nowNanos);
   }
 
-  /** Handles one message of a packet; {@code from} is the datagram's source. */
+  /** Handles a message received in a packet. {@code from} is the datagram's source address. */
   public void onMessage(long nowNanos, PeerAddress from, Message message) {
     core.health.onMessage();
     switch (message.type()) {
@@ -148,8 +149,9 @@ public final class SwimProtocol implements SwimView {
       case ALIVE -> membership.onAlive(nowNanos, from, (Alive) message);
       case SUSPECT -> onSuspect(nowNanos, from, (Suspect) message);
       case DEAD -> membership.onDead(nowNanos, from, (Dead) message);
-      case USER -> {} // belongs to the layers above
-      case PUSH_PULL, ERROR -> {} // these belong on streams, and are ignored in a packet
+      case USER -> {} // handled by the upper layers
+      // These messages are valid only on streams, so ignore them here.
+      case PUSH_PULL, ERROR -> {}
     }
   }
 
@@ -161,7 +163,7 @@ public final class SwimProtocol implements SwimView {
     }
   }
 
-  /** Handles one message of a stream, which either side may have opened. */
+  /** Handles a message received on an incoming or outgoing stream. */
   public void onStream(long nowNanos, StreamId stream, Message message) {
     if (stream.outgoing()) {
       streams.onMessage(nowNanos, stream, message);
@@ -176,9 +178,9 @@ public final class SwimProtocol implements SwimView {
     }
   }
 
-  /** Handles the end of a stream that the engine did not close itself. */
+  /** Called when a stream ends without the engine having closed it. */
   public void onStreamClosed(long nowNanos, StreamId stream, CloseReason reason) {
-    // A failed ping suggests a crash, but a failed transfer suggests a firewall.
+    // Check for a firewall only if a data transfer failed. A failed ping more likely means a crash.
     PeerAddress peer = streams.peerOfTransfer(stream);
     if (peer != null && reason.isConnectionFailure()) {
       paths.check(nowNanos, peer);
@@ -198,7 +200,8 @@ public final class SwimProtocol implements SwimView {
   }
 
   /**
-   * Runs after each input to any layer. It updates the watches and schedules any queued broadcasts.
+   * Updates the crash watches and schedules any queued broadcasts. Called after each input to any
+   * layer.
    */
   public void afterInput(long nowNanos) {
     watches.reconcile(nowNanos);
@@ -211,13 +214,14 @@ public final class SwimProtocol implements SwimView {
     countStall(nowNanos);
     core.timers.run(nowNanos);
     afterInput(nowNanos);
-    core.timers.run(nowNanos); // new broadcasts may be sent immediately
+    // Run the timers again, because newly scheduled broadcasts may already be due.
+    core.timers.run(nowNanos);
   }
 
   /**
-   * Counts a pause of this process. A timer that is late by at least the probe timeout means that
-   * this process did not run (garbage collection, or a suspended machine). A pause does not affect
-   * local health (rule M5).
+   * Increments the stall counter if a timer is late by at least the probe timeout. Such a delay
+   * means that the process was paused, for example by garbage collection or a machine suspend.
+   * Stalls do not affect local health (rule M5).
    */
   private void countStall(long nowNanos) {
     long due = core.timers.next();
@@ -248,8 +252,8 @@ public final class SwimProtocol implements SwimView {
   }
 
   /**
-   * Fetches the member list of a process without revealing the local one. It sends a push/pull with
-   * an empty state, and does not merge the response.
+   * Fetches a remote node's member list without revealing the local one. Sends an empty push/pull
+   * and does not merge the response.
    */
   public void inspect(
       PeerAddress address,
@@ -261,29 +265,29 @@ public final class SwimProtocol implements SwimView {
   /**
    * Replaces the local member's encoded tags and broadcasts them.
    *
-   * @throws IllegalArgumentException if the tags are too long; nothing is changed
+   * @throws IllegalArgumentException if the tags are too long, in which case the old tags are kept
    */
   public void updateMeta(long nowNanos, Bytes meta) {
     requireMeta(meta);
     local.updateMeta(nowNanos, meta);
   }
 
-  /** Probes a peer ahead of schedule, at a limited rate. */
+  /** Probes a peer ahead of schedule. Calls are rate-limited. */
   public void probe(long nowNanos, String name) {
     probes.onRequest(nowNanos, name);
   }
 
-  /** Handles a sign from the layer above that a member is alive, although it is not listed. */
+  /** Called when the upper layer has evidence that an unlisted member is alive. */
   public void onUnknownMember(long nowNanos, String name) {
     earlyPushPulls.onUnknownMember(nowNanos, name);
   }
 
-  /** Handles a sign from the layer above that a peer may have restarted. */
+  /** Called when the upper layer has evidence that a peer may have restarted. */
   public void onPossibleRestart(long nowNanos, String name) {
     watches.onPossibleRestart(nowNanos, name);
   }
 
-  /** Advertises a new address for the local member from now on. */
+  /** Changes the local member's advertised address. */
   public void moveTo(long nowNanos, PeerAddress address) {
     local.moveTo(nowNanos, address);
     watches.onLocalMoved(nowNanos);
@@ -295,7 +299,7 @@ public final class SwimProtocol implements SwimView {
     return pushPulls.isAnyOpen() || membership.isVerifying();
   }
 
-  /** Returns whether any new member is still waiting for the ack that verifies it. */
+  /** Returns whether any new member has yet to ack its verification ping. */
   public boolean isVerifying() {
     return membership.isVerifying();
   }
@@ -325,8 +329,8 @@ public final class SwimProtocol implements SwimView {
   }
 
   /**
-   * Sends one message from the upper layer over a stream. The callback gets the response and the
-   * time, or an empty body if the stream ends without a response.
+   * Sends an upper-layer message over a stream and reads the response. The callback receives the
+   * response body and the current time; the body is empty if the stream closes without a response.
    */
   public void exchangeUser(PeerAddress to, Bytes body, ObjLongConsumer<Bytes> response) {
     streams.request(
@@ -358,12 +362,12 @@ public final class SwimProtocol implements SwimView {
     return core.table.get(name);
   }
 
-  /** Returns the member that listens at an address, if one is known. */
+  /** Returns the member with the given address, or null if there is none. */
   public @Nullable SwimMember memberAt(PeerAddress address) {
     return core.table.at(address);
   }
 
-  /** Returns the estimated round trip to a peer. */
+  /** Returns the estimated round-trip time to a peer. */
   public long roundTripNanos(String peer) {
     return pings.roundTrips().nanos(peer);
   }
@@ -397,7 +401,7 @@ public final class SwimProtocol implements SwimView {
         .toList();
   }
 
-  /** Returns the suspicion history of a member, oldest first. */
+  /** Returns a member's suspicion history, oldest first. */
   public List<SuspicionRecord> suspicionHistory(String member) {
     return core.suspicionHistory.of(member);
   }

@@ -14,21 +14,22 @@ public interface SwimView {
   void pushPull(long nowNanos, PeerAddress peer, boolean join, PushPullOutcome outcome);
 
   /**
-   * Pings a former member by its name at its last address, over UDP and TCP. The ping names no
-   * other member, and another process that has the address by now does not ack it.
+   * Pings a former member by name at its last known address, over both UDP and TCP. If a different
+   * process now has that address, it will not ack, and the ping tells it nothing about other
+   * members.
    *
    * @return false if no ping was sent because another ping for that name is in progress
    */
   boolean pingFormer(
       long nowNanos, String name, PeerAddress address, ObjLongConsumer<PingResult> outcome);
 
-  /** Returns whether a push/pull awaits its response, or an unverified member has yet to ack. */
+  /** Returns whether a push/pull is in progress or a new member is still being verified. */
   boolean isJoinPending();
 
   /** Broadcasts that the local member is leaving. The member keeps acking probes. Idempotent. */
   void leave(long nowNanos);
 
-  /** Returns whether the leave broadcast has finished, or there is no peer. */
+  /** Returns whether the leave broadcast has finished or there are no peers to receive it. */
   boolean isLeaveSpread();
 
   /**
@@ -37,15 +38,18 @@ public interface SwimView {
    */
   void sendUser(PeerAddress to, Bytes body);
 
-  /** Returns the engine's timer queue, which the layer above shares. */
+  /** Returns the engine's timer queue, which is shared with the upper layer. */
   DeadlineQueue timers();
 
-  /** Receives the outcome of a push/pull, once. */
+  /** A callback that is invoked once, when a push/pull finishes. */
   @FunctionalInterface
   interface PushPullOutcome {
     PushPullOutcome IGNORED = (nowNanos, failure) -> {};
 
-    /** Receives the outcome. The failure is empty if the peer's state was merged. */
+    /**
+     * Called with the outcome. {@code failure} is empty if the peer's state was merged
+     * successfully.
+     */
     void accept(long nowNanos, Optional<StreamFailure> failure);
   }
 }

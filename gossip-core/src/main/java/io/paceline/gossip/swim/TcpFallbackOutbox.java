@@ -14,18 +14,18 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Falls back to TCP for peers that UDP does not reach, as detected by {@link PeerPaths}. Each
- * message is sent in memberlist's stream format, so that any peer understands it:
+ * Falls back to TCP for peers that are unreachable over UDP, as detected by {@link PeerPaths}. Only
+ * memberlist's stream format is used, so the fallback works with any peer:
  *
  * <ul>
- *   <li>a user message (events, queries, the catalog) is sent as a user message;
- *   <li>alive, suspect and dead messages have no stream format, so the peer gets a push/pull
- *       instead;
- *   <li>pings and acks remain datagrams. A probe has its own TCP ping.
+ *   <li>User messages (events, queries and catalog messages) are sent as they are on a stream.
+ *   <li>Alive, suspect and dead messages have no stream format, so they are replaced by a
+ *       push/pull.
+ *   <li>Pings and acks are still sent as datagrams, since probes already have their own TCP ping.
  * </ul>
  */
 final class TcpFallbackOutbox implements SwimOutbox {
-  /** The limit on concurrent user messages to one peer; further ones are dropped. */
+  /** The maximum number of in-flight user messages per peer. Further messages are dropped. */
   static final int STREAMS_PER_PEER_MAX = 32;
 
   private final SwimOutbox out;
@@ -39,7 +39,7 @@ final class TcpFallbackOutbox implements SwimOutbox {
     this.streams = streams;
   }
 
-  /** Records that a protocol does not reach a peer. Only UDP has a fallback. */
+  /** Marks a transport as blocked for a peer. There is a fallback only for UDP. */
   void block(PeerAddress peer, Transport transport) {
     blocked.put(peer, transport);
     diverted.remove(peer);
@@ -61,12 +61,15 @@ final class TcpFallbackOutbox implements SwimOutbox {
     return !blocked.isEmpty() && blocked.get(peer) == transport;
   }
 
-  /** Returns the peers for which this protocol is blocked, in any order. */
+  /** Returns the peers for which the given transport is blocked, in no particular order. */
   Stream<PeerAddress> blockedPeers(Transport transport) {
     return blocked.keySet().stream().filter(peer -> isBlocked(peer, transport));
   }
 
-  /** Returns whether a message to this peer was diverted since the last {@link #block}. */
+  /**
+   * Returns whether any message to this peer has gone through the fallback since the last call to
+   * {@link #block}.
+   */
   boolean hasDiverted(PeerAddress peer) {
     return diverted.contains(peer);
   }
@@ -96,9 +99,8 @@ final class TcpFallbackOutbox implements SwimOutbox {
   }
 
   /**
-   * Sends a user message over a stream, or drops it if the peer's stream limit is reached. A
-   * push/pull makes up for a dropped message, because the exchanged state contains the recent
-   * events.
+   * Sends a user message over a stream. If the peer's stream limit has been reached, drops the
+   * message and schedules a push/pull instead, since push/pull state includes recent events.
    */
   private void userMessage(PeerAddress to, Message message) {
     if (streams.countTo(to) < STREAMS_PER_PEER_MAX) {
@@ -108,12 +110,12 @@ final class TcpFallbackOutbox implements SwimOutbox {
     }
   }
 
-  /** Returns whether a peer should get a push/pull because gossip does not reach it. */
+  /** Returns whether any peer needs a push/pull because it has missed gossip. */
   boolean isAnyBehind() {
     return !behind.isEmpty();
   }
 
-  /** Removes up to {@code max} of the peers that need a push/pull, the longest waiting first. */
+  /** Removes and returns up to {@code max} peers that need a push/pull, in FIFO order. */
   List<PeerAddress> takeBehind(int max) {
     List<PeerAddress> taken = new ArrayList<>();
     for (Iterator<PeerAddress> it = behind.iterator(); it.hasNext() && taken.size() < max; ) {

@@ -9,19 +9,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns if other members cannot reach the local one at the address that it advertises. Their acks
- * still arrive, and report the source address of the local member's packets ({@link Ack#seen}).
+ * Logs a warning if other members cannot reach this node at its advertised address. Their acks
+ * still get through, and report the address that this node's packets actually came from ({@link
+ * Ack#seen}).
  *
- * <p>A member that has just joined gets the same reports until its peers have verified it. So a
- * report counts only once it has persisted for a few seconds.
+ * <p>A newly joined member receives the same reports until its peers have verified it, so the
+ * warning is logged only if the reports continue for a few seconds.
  */
 final class UnreachableAddress {
   private static final long PERSISTS_NANOS = Duration.ofSeconds(5).toNanos();
 
-  /**
-   * How long it takes for the address to count as reachable again after the last report from a
-   * peer.
-   */
+  /** How long after the last mismatch report the address is considered reachable again. */
   private static final long OVER_NANOS = Duration.ofSeconds(30).toNanos();
 
   private static final long REPEAT_NANOS = Duration.ofMinutes(10).toNanos();

@@ -17,19 +17,20 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks newly announced members that have yet to ack a ping. Without a key a non-member can invent
- * thousands of members; each would be probed and gossiped to, and real failures would be noticed
- * late. So an unverified name does not enter the member table or count toward the cluster size, and
- * is neither broadcast nor shown. The candidate becomes a member when it first acks, and is
- * forgotten if it never does. With a key, the ping keeps a replayed message from bringing back a
- * former member (rule M9). A member that was declared dead returns the same way (rule M9).
+ * Tracks newly announced members until they ack a ping. Without a gossip key, an outsider could
+ * invent thousands of members, and probing and gossiping to all of them would delay the detection
+ * of real failures. Unverified candidates are therefore kept out of the member table and the
+ * cluster size, and are neither broadcast nor exposed to users. A candidate becomes a member on its
+ * first ack and is discarded if it never acks. With a key, verification is still needed to stop a
+ * replayed message from resurrecting a former member (rule M9). Members that were declared dead are
+ * verified the same way when they come back (rule M9).
  *
- * <p>A candidate is pinged several times, in the same way as in a probe: directly, then indirectly
- * and over TCP. The second stage is rate-limited, so that a non-member cannot cause more packets
- * than it sends.
+ * <p>A candidate is pinged several times. As in a probe, each attempt starts with a direct ping and
+ * falls back to indirect and TCP pings. The fallback is rate-limited to prevent traffic
+ * amplification by outsiders.
  *
- * <p>A member still acks for a moment after it has left. So a leave that overtakes the ack is held
- * back, and is applied after the ack.
+ * <p>A member keeps acking briefly after it leaves, so a leave message that arrives before the ack
+ * is deferred until after the ack.
  */
 final class UnverifiedMembers {
   private static final int ATTEMPTS_MAX = 3;
@@ -67,8 +68,8 @@ final class UnverifiedMembers {
   private final Map<String, Name> byName = new HashMap<>();
 
   /**
-   * Creates an empty set. The callback {@code onLeave} receives each leave that was held back, and
-   * the time.
+   * Creates an empty tracker. When a deferred leave is released, {@code onLeave} is called with the
+   * message and the current time.
    */
   UnverifiedMembers(SwimCore core, PendingPings pings, ObjLongConsumer<Dead> onLeave) {
     this.core = core;
@@ -77,11 +78,11 @@ final class UnverifiedMembers {
   }
 
   /**
-   * Returns whether a claim needs no ping, because it comes from a peer that has admitted the
-   * member. In a large cluster, a joiner would otherwise receive thousands of pings within a second
-   * (rule M14).
+   * Returns whether verification can be skipped because the claim was forwarded by a peer that has
+   * already admitted the member. Without this shortcut, a node joining a large cluster would
+   * receive thousands of pings within a second (rule M14).
    *
-   * @param sender where the packet came from; null for a push/pull
+   * @param sender the packet's source address, or null for a push/pull
    */
   boolean acceptsForwarded(long nowNanos, @Nullable PeerAddress sender, Alive claim) {
     if (sender == null || sender.equals(claim.address()) || core.isSmallCluster()) {
@@ -108,8 +109,8 @@ final class UnverifiedMembers {
   }
 
   /**
-   * Pings the claimed name at its address, unless that claim is already being verified or too many
-   * verifications are in progress.
+   * Pings the announced member at its claimed address, unless it is already being verified or too
+   * many verifications are in progress.
    */
   void verify(long nowNanos, Alive claim, ObjLongConsumer<Alive> onConfirmed) {
     Key key = new Key(claim.node(), claim.address());
@@ -129,8 +130,9 @@ final class UnverifiedMembers {
   }
 
   /**
-   * Applies the rate limit, unless gossip is encrypted. With encryption, only members can send
-   * names, so all members of a healed partition are pinged at once.
+   * Returns whether the rate limit allows another verification. There is no limit if gossip is
+   * encrypted, since only members can then announce names. This lets all members be verified at
+   * once when a partition heals.
    */
   private boolean isWithinRate(long nowNanos) {
     return core.admission.isAuthenticated() || names.tryTake(nowNanos);
@@ -178,8 +180,8 @@ final class UnverifiedMembers {
   }
 
   /**
-   * Releases the leave that was held back, when a candidate's verification ends. If other
-   * candidates have the same name, the leave may be held back again.
+   * Releases any deferred leave once a candidate's verification ends. The leave may be deferred
+   * again if other candidates have the same name.
    */
   private void releaseLeave(long nowNanos, String node) {
     Name name = requireNonNull(byName.get(node));

@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * The members that take part in watches, ordered by the hash of their name. Each one watches its
- * {@value #WATCHERS} successors. The hash separates members with similar names, which tend to share
- * a host and to restart together. Immutable, so that simulated engines can share it (ADR 51).
+ * A hash ring of the members that participate in crash watches. Each member watches its {@value
+ * #WATCHERS} successors. Ordering by name hash separates members with similar names, which tend to
+ * share a host and restart together. Immutable, so that simulated engines can share it (ADR 51).
  */
 final class WatchRing {
   /**
-   * The number of watchers of each member. Two reports are needed, so one watcher may crash
-   * together with the member.
+   * The number of watchers per member. Only two crash reports are needed, so detection still works
+   * if one watcher crashes along with the member.
    */
   static final int WATCHERS = 3;
 
@@ -48,7 +48,7 @@ final class WatchRing {
     return neighbors(name, position(name) - 1, -1);
   }
 
-  /** Returns up to {@code count} different members, chosen at random. */
+  /** Returns up to {@code count} distinct members, chosen at random. */
   List<String> random(RandomGenerator random, int count) {
     return names.random(random, count, name -> true);
   }

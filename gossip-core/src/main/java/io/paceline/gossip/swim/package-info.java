@@ -1,6 +1,7 @@
 /**
- * The SWIM engine with Lifeguard's extensions, compatible with memberlist. It has no I/O of its
- * own: no clock, no socket, no thread, no randomness. One thread owns an engine.
+ * A memberlist-compatible SWIM engine with the Lifeguard extensions. The engine performs no I/O and
+ * has no clock, sockets, threads or random source of its own. Each engine is confined to one
+ * thread.
  */
 @NullMarked
 package io.paceline.gossip.swim;

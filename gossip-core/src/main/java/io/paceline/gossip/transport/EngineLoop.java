@@ -16,16 +16,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The single entry point for engine inputs. An exception from the engine indicates a bug. It is
- * counted and logged, and the next input is handled. At the end of each batch the loop publishes
- * changed state, notifies the owner, flushes datagrams and sets the timer. A step that fails does
- * not keep the remaining steps from running.
+ * The single entry point for engine inputs. If the engine throws, the exception is counted and
+ * logged as a bug, and processing continues with the next input. At the end of each batch, the loop
+ * publishes any changed state, notifies the owner, flushes datagrams and sets the timer. A failure
+ * in one of these steps does not prevent the others from running.
  *
- * <p>Confined to the engine's event loop, except {@link #submit} and {@link #state}. Before {@link
- * #start} and after {@link #stop} inputs are dropped.
+ * <p>Confined to the engine's event loop, except for {@link #submit} and {@link #state}. Inputs
+ * received before {@link #start} or after {@link #stop} are dropped.
  */
 final class EngineLoop {
-  /** One input to the engine. */
+  /** An operation to apply to the engine. */
   @FunctionalInterface
   interface Input {
     void apply(GossipEngine engine, long nowNanos);
@@ -53,7 +53,7 @@ final class EngineLoop {
   /**
    * Takes ownership of an engine and starts it.
    *
-   * @param flush sends the datagrams of a batch
+   * @param flush sends the queued datagrams at the end of each batch
    */
   void start(GossipEngine started, Runnable flush) {
     this.engine = started;
@@ -77,12 +77,12 @@ final class EngineLoop {
     stop();
   }
 
-  /** Returns the exception with which a command fails after {@link #stop}. Thread-safe. */
+  /** Returns the exception used to fail commands after {@link #stop}. Thread-safe. */
   IllegalStateException stopped() {
     return new IllegalStateException(stopReason);
   }
 
-  /** Submits a single input from any thread. It is dropped if the loop has ended. */
+  /** Submits a single input from any thread. The input is dropped if the loop has shut down. */
   void submit(Input input) {
     if (!loop.isShuttingDown()) {
       loop.execute(
@@ -93,7 +93,7 @@ final class EngineLoop {
     }
   }
 
-  /** Handles one input of a batch. */
+  /** Applies an input as part of the current batch. */
   void input(Input input) {
     GossipEngine owned = engine;
     if (owned == null) {
@@ -149,7 +149,7 @@ final class EngineLoop {
     return published;
   }
 
-  /** Emits the output of all inputs since the last call. */
+  /** Ends the current batch by publishing its state changes and flushing its output. */
   void endBatch() {
     GossipEngine owned = engine;
     if (owned != null) {
@@ -209,17 +209,17 @@ final class EngineLoop {
     }
   }
 
-  /** Handles an event that the engine reports in the middle of an input. */
+  /** Queues an engine event for dispatch at the end of the batch. */
   void onEvent(EngineEvent event) {
     events.add(event);
   }
 
-  /** Defers an output of the current batch until readers see the batch's changes. */
+  /** Defers an action until the current batch's changes are visible to readers. */
   void afterPublish(Runnable output) {
     afterPublish.add(output);
   }
 
-  /** Records that data was read from a socket, and more may be waiting. */
+  /** Records that data was read from a socket and that more may be waiting. */
   void onSocketActivity() {
     timer.onSocketActivity();
   }

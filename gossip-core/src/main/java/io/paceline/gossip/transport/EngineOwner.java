@@ -3,11 +3,11 @@ package io.paceline.gossip.transport;
 import io.paceline.gossip.engine.EngineEvent;
 
 /**
- * Receives a driver's state and events. The owner is called on the engine's thread after an input
- * has been handled. It must hand off slow work, and must not throw.
+ * Receives state updates and events from a driver. Methods are called on the engine thread after an
+ * input has been handled. They must not throw, and must offload any slow work.
  */
 public interface EngineOwner {
-  /** Receives a new state, always before the events that led to it. */
+  /** Called when the state changes, always before the corresponding events are delivered. */
   void onState(NodeState state);
 
   /** Receives the engine's events, in order. */

@@ -10,18 +10,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The engine's only timer, rescheduled after every batch of inputs. Confined to the event loop.
  *
- * <p>A timer that fires late means that this process was paused, for example by garbage collection,
- * a suspended machine or a busy host. Acks may be waiting in the socket. If the engine handled the
- * deadline first, it would suspect members whose ack has already arrived. So before a late deadline
- * is reported, the sockets are drained.
+ * <p>If the timer fires late, the process was paused, for example by garbage collection, a machine
+ * suspend or a busy host. Acks may have piled up in the socket meanwhile, and handling the deadline
+ * first would make the engine suspect members that have already responded. A late timer therefore
+ * drains the sockets before notifying the engine.
  *
- * <p>Netty's loop alternates between one pass over the sockets and the tasks that are due, and a
- * task that is scheduled by a task runs only after the next pass. A round of draining is such a
- * task; it is repeated until a pass reads no datagram. {@link #ROUNDS_MAX} limits the number of
- * rounds, because a flood must not postpone deadlines indefinitely.
+ * <p>Netty's event loop alternates between polling sockets and running due tasks, so a task
+ * scheduled from within another task runs only after the next poll. Draining works by rescheduling
+ * a task until a poll reads no datagrams. {@link #ROUNDS_MAX} caps the number of rounds, so that a
+ * packet flood cannot postpone deadlines indefinitely.
  */
 public final class EngineTimer {
-  /** A longer delay than this indicates a pause. */
+  /** How late the timer must fire for the delay to count as a process pause. */
   private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private static final int ROUNDS_MAX = 256;
@@ -43,8 +43,9 @@ public final class EngineTimer {
   }
 
   /**
-   * Sets the timer to the engine's next deadline. A timer that is set for an earlier deadline is
-   * canceled, because the timeout of each acked ping would otherwise wake an idle member.
+   * Sets the timer to the engine's next deadline. The existing timer is canceled even if it is due
+   * sooner; otherwise an idle member would wake up for the timeouts of pings that were already
+   * acked.
    */
   public void arm() {
     long deadline = nextDeadline.getAsLong();
@@ -59,7 +60,7 @@ public final class EngineTimer {
     armed = loop.schedule(LoggedTask.of(this::onFired), delayNanos, TimeUnit.NANOSECONDS);
   }
 
-  /** Records that data was read from a socket in this pass of the loop. */
+  /** Records that data was read from a socket during the current event loop iteration. */
   public void onSocketActivity() {
     active = true;
   }

@@ -33,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The two threads of a driver. The engine loop owns the engine and both listening sockets. The
+ * A driver's two event loops. The engine loop owns the engine and both listening sockets. The
  * stream loop handles TCP I/O and decoding, so that a multi-megabyte push/pull never delays an ack.
- * It decodes one message at a time, which bounds its work.
+ * To bound its workload, the stream loop decodes one message at a time.
  */
 public final class EventLoops implements AutoCloseable {
   /** The Netty transport type. */
@@ -55,7 +55,7 @@ public final class EventLoops implements AutoCloseable {
       return NIO;
     }
 
-    /** Describes a failure by its innermost cause, which names the missing file. */
+    /** Returns a description of the root cause, since that is what names the missing file. */
     private static String reason(@Nullable Throwable failure) {
       Throwable cause = failure;
       while (cause != null && cause.getCause() != null) {
@@ -86,8 +86,8 @@ public final class EventLoops implements AutoCloseable {
   }
 
   /**
-   * Makes a loop close its channels when it shuts down. Netty 4.2 leaves the sockets open if a
-   * shutdown begins while the loop runs a task.
+   * Adds a shutdown hook that closes the loop's channels. Netty 4.2 leaves them open if shutdown
+   * begins while the loop is running a task.
    */
   private static void closeChannelsAtShutdown(SingleThreadEventLoop loop) {
     loop.addShutdownHook(
@@ -103,10 +103,10 @@ public final class EventLoops implements AutoCloseable {
   }
 
   /**
-   * Creates an event loop group of a type that also exists in Netty 4.1, the version that Spring
-   * Boot 3 pins.
+   * Creates an event loop group using classes that also exist in Netty 4.1, the version pinned by
+   * Spring Boot 3.
    */
-  @SuppressWarnings("deprecation") // 4.2 prefers a group that 4.1 does not have
+  @SuppressWarnings("deprecation") // the Netty 4.2 replacement doesn't exist in 4.1
   private EventLoopGroup group(ThreadFactory threads) {
     return io == Io.EPOLL ? new EpollEventLoopGroup(1, threads) : new NioEventLoopGroup(1, threads);
   }
@@ -132,10 +132,11 @@ public final class EventLoops implements AutoCloseable {
   }
 
   /**
-   * Returns a bootstrap for a TCP server, which accepts nothing until auto-read is turned on.
+   * Returns a bootstrap for a TCP server. The server accepts no connections until auto-read is
+   * enabled.
    *
-   * @param acceptor the loop of the listening socket
-   * @param onStream configures each accepted stream, on the stream loop
+   * @param acceptor the event loop for the listening socket
+   * @param onStream configures each accepted stream; runs on the stream loop
    */
   public ServerBootstrap server(EventLoop acceptor, int backlog, Consumer<Channel> onStream) {
     return new ServerBootstrap()
@@ -169,8 +170,8 @@ public final class EventLoops implements AutoCloseable {
   @Override
   public void close() {
     engineGroup.shutdownGracefully(0, SHUTDOWN_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-    // Shut down from a task, so that streams already queued for registration go first. A loop that
-    // is shutting down would reject each of them with a warning.
+    // Queue the shutdown behind any pending channel registrations. Otherwise the loop would reject
+    // each of them with a warning.
     streams()
         .execute(
             () ->

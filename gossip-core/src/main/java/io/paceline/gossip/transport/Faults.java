@@ -14,17 +14,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Counts peer and client faults by kind, along with any bugs that they trigger. Each kind is logged
- * at once the first time and then at most every ten seconds, so that a remote party cannot fill a
- * disk. Thread-safe.
+ * on its first occurrence and then at most once every ten seconds, so that a remote party cannot
+ * fill the disk. Thread-safe.
  *
- * <p>A kind consists only of constants, never of received text, so the number of kinds is bounded.
+ * <p>Kind names are built only from constants, never from received text, so the number of kinds is
+ * bounded.
  */
 public final class Faults {
   private static final long LOG_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /**
-   * How long a fault counts as recent. It is longer than the pause between a peer's attempts to
-   * join.
+   * How long a fault is considered recent. Longer than the interval between a peer's join attempts.
    */
   private static final long RECENT_NANOS = TimeUnit.MINUTES.toNanos(2);
 
@@ -41,7 +41,7 @@ public final class Faults {
     this.log = LoggerFactory.getLogger(source);
   }
 
-  /** The count and the logging state of one kind of fault. */
+  /** The counter and log throttling state for one kind of fault. */
   static final class Kind {
     private final LongAdder count = new LongAdder();
     private long loggedCount;
@@ -105,7 +105,7 @@ public final class Faults {
     return Optional.ofNullable(kinds.get(kind)).flatMap(counted -> counted.recentPeer(nowNanos));
   }
 
-  /** Counts a fault that the caller logs. */
+  /** Counts a fault without logging it, leaving that to the caller. */
   Kind countOnly(String kind) {
     Kind counted = kinds.computeIfAbsent(kind, k -> new Kind());
     counted.increment();
@@ -118,9 +118,10 @@ public final class Faults {
   }
 
   /**
-   * Counts a bug that an input triggered. The input is dropped, and the next one is handled.
+   * Counts and logs an unexpected exception thrown while handling an input. The caller drops that
+   * input and continues.
    *
-   * @param where a constant string
+   * @param where the name of the failing component; must be a constant
    */
   public void bug(String where, Throwable thrown) {
     long since = countOnly("bug: " + where).toReport(System.nanoTime());
@@ -133,7 +134,7 @@ public final class Faults {
     }
   }
 
-  /** Returns how often each kind happened, ordered by kind. */
+  /** Returns the number of faults of each kind, sorted by kind. */
   public Map<String, Long> counts() {
     Map<String, Long> counts = new TreeMap<>();
     kinds.forEach((kind, counted) -> counts.put(kind, counted.count.sum()));

@@ -61,15 +61,14 @@ public final class NettyDriver implements AutoCloseable {
           Reason.UNEXPECTED_ENCRYPTION);
 
   /**
-   * The settings of a driver.
+   * Driver settings.
    *
-   * @param nodeName the node's name, which is used in thread names
+   * @param nodeName the node's name, used in thread names
    * @param bind the address to listen on; port 0 selects a free port
    * @param wire the label, encryption and compression settings
-   * @param streamTimeout how long connecting may take, and how long a stream may go without
-   *     progress
-   * @param allowed the permitted sources of packets and streams
-   * @param seedProviders the seed providers, which are stopped with the driver
+   * @param streamTimeout the connect timeout, and how long a stream may go without progress
+   * @param allowed tests whether packets and streams from an address are accepted
+   * @param seedProviders the seed providers, which are stopped along with the driver
    */
   public record Settings(
       String nodeName,
@@ -79,7 +78,7 @@ public final class NettyDriver implements AutoCloseable {
       Predicate<InetAddress> allowed,
       SeedProviders seedProviders) {}
 
-  /** The parts of this driver that the links between datacenters share. */
+  /** The resources that this driver shares with the WAN links to other datacenters. */
   public record Shared(
       Settings settings,
       EventLoops loops,
@@ -165,7 +164,7 @@ public final class NettyDriver implements AutoCloseable {
     }
   }
 
-  /** Returns the memory budget that all parts of this node share. */
+  /** Returns the node-wide memory budget. */
   public HeapBudget heap() {
     return heap;
   }
@@ -176,10 +175,10 @@ public final class NettyDriver implements AutoCloseable {
   }
 
   /**
-   * Starts an engine, which gets no input from peers until {@link #receive} is called. The engine's
-   * first state has been published by the time this method returns.
+   * Starts an engine and waits for its initial state to be published. The engine receives no input
+   * from peers until {@link #receive} is called.
    *
-   * @param factory creates the engine, which from then on belongs to this driver
+   * @param factory creates the engine, which this driver then owns
    */
   public void start(EngineFactory factory) {
     Channel packets = sockets.packets();
@@ -191,7 +190,7 @@ public final class NettyDriver implements AutoCloseable {
     loops.engine().submit(() -> engineLoop.start(engine, started::flush)).syncUninterruptibly();
   }
 
-  /** Starts to read from the sockets, after {@link #start}. */
+  /** Starts reading from the sockets. Must be called after {@link #start}. */
   public void receive() {
     sockets.read();
   }
@@ -201,9 +200,10 @@ public final class NettyDriver implements AutoCloseable {
   }
 
   /**
-   * Moves the listening sockets to another IP address, on the same port.
+   * Rebinds the listening sockets to another IP address, keeping the same port.
    *
-   * @throws java.net.BindException if that address cannot be bound; nothing is changed
+   * @throws java.net.BindException if the address cannot be bound, in which case the old sockets
+   *     stay in use
    */
   public synchronized void rebind(InetAddress ip) throws IOException {
     PacketSender started = sender;
@@ -233,25 +233,25 @@ public final class NettyDriver implements AutoCloseable {
   }
 
   /**
-   * Hands several commands to the engine, between two inputs. Readers see all their changes
-   * together. If the engine rejects a command, the remaining commands are not executed, and the
-   * future fails as described for {@link #command}. The future completes on the engine's thread to
-   * save a handoff, so chained code must not block.
+   * Submits several commands to the engine as one batch, so that readers see all their changes at
+   * once. If the engine rejects a command, the rest are skipped and the future fails as described
+   * for {@link #command}. The future completes on the engine thread to avoid a handoff, so its
+   * callbacks must not block.
    */
   public CompletableFuture<Void> commands(List<? extends Command> commands) {
     return call(() -> engineLoop.commands(commands, () -> null), Runnable::run);
   }
 
   /**
-   * Reads from the engine without changing it, between two inputs.
+   * Runs a read-only function against the engine, between inputs.
    *
-   * @param reader runs on the engine's thread; what it returns must be immutable
+   * @param reader runs on the engine thread; must return an immutable value
    */
   public <T> CompletableFuture<T> read(Function<GossipEngine, T> reader) {
     return call(() -> engineLoop.read(reader));
   }
 
-  /** Runs a task on the engine's thread, between two inputs. The task must not block. */
+  /** Runs a task on the engine thread, between engine inputs. The task must not block. */
   public CompletableFuture<Void> execute(Runnable task) {
     return call(
         () -> {
@@ -274,7 +274,10 @@ public final class NettyDriver implements AutoCloseable {
     return result;
   }
 
-  /** Runs the task, and returns the action that completes the future with its outcome. */
+  /**
+   * Runs the task and returns an action that completes the future with the task's result or
+   * exception.
+   */
   private <T> Runnable completion(CompletableFuture<T> result, Supplier<T> task) {
     try {
       T value = task.get();
@@ -287,7 +290,7 @@ public final class NettyDriver implements AutoCloseable {
     }
   }
 
-  /** Sets the routing for later packets and streams. */
+  /** Sets the routing for subsequent packets and streams. */
   public void route(PeerRouting value) {
     routing = value;
   }
@@ -296,7 +299,7 @@ public final class NettyDriver implements AutoCloseable {
     return closed;
   }
 
-  /** Returns whether the caller runs on either event loop. */
+  /** Returns whether the current thread is one of the driver's event loop threads. */
   public boolean isLoopThread() {
     return loops.engine().inEventLoop() || loops.streams().inEventLoop();
   }
@@ -315,7 +318,10 @@ public final class NettyDriver implements AutoCloseable {
     return faults.counts();
   }
 
-  /** Returns an address whose packet or stream was recently rejected for this reason. */
+  /**
+   * Returns the address of a sender whose packet or stream was recently rejected for the given
+   * reason, if any.
+   */
   public Optional<String> rejectedSender(Reason reason) {
     long nowNanos = System.nanoTime();
     return faults
@@ -323,12 +329,12 @@ public final class NettyDriver implements AutoCloseable {
         .or(() -> faults.recentPeer(PeerStream.malformed(reason), nowNanos));
   }
 
-  /** Returns the number of open streams that peers have opened. */
+  /** Returns the number of open incoming streams. */
   public int peerStreams() {
     return limits.streams();
   }
 
-  /** Returns the memory that the messages of all streams take, in both directions. */
+  /** Returns the total memory used by incoming and outgoing stream messages. */
   public long streamBytes() {
     return limits.bytes();
   }
@@ -362,7 +368,7 @@ public final class NettyDriver implements AutoCloseable {
   }
 
   /**
-   * Returns the exception with which commands fail once the driver is stopped. It includes the
+   * Returns the exception used to fail commands after the driver has stopped. Its message gives the
    * reason.
    */
   public IllegalStateException stopped() {
@@ -370,9 +376,10 @@ public final class NettyDriver implements AutoCloseable {
   }
 
   /**
-   * Stops the engine, and must be called on the engine's thread. The driver must still be closed.
+   * Stops the engine without closing the driver, which must still be closed separately. Must be
+   * called on the engine thread.
    *
-   * @param reason the message that later commands fail with
+   * @param reason the error message for subsequent commands
    */
   public void stop(String reason) {
     engineLoop.stopBecause(reason);
@@ -390,7 +397,9 @@ public final class NettyDriver implements AutoCloseable {
     }
   }
 
-  /** Routes the engine's output to the parts of the driver. Confined to the engine's event loop. */
+  /**
+   * Dispatches the engine's output to the driver's components. Confined to the engine's event loop.
+   */
   private final class LoopOutbox implements Outbox {
     private final PacketSender packets;
 
@@ -455,7 +464,10 @@ public final class NettyDriver implements AutoCloseable {
    * @param overheadBytes the number of bytes that the label and encryption add to a datagram
    */
   private record WireSizer(int overheadBytes) implements MessageSizer {
-    /** memberlist's packet budget. As in memberlist, a checksum is added on top of it. */
+    /**
+     * The maximum packet size, matching memberlist's. As in memberlist, the checksum does not count
+     * toward it.
+     */
     private static final int BUDGET_BYTES = 1_400;
 
     @Override

@@ -74,7 +74,7 @@ final class PacketHandler extends ChannelInboundHandlerAdapter {
     faults.count(malformed(problem.reason()), from, text);
   }
 
-  /** Returns the fault kind that is counted when a packet is malformed for the given reason. */
+  /** Returns the fault kind for a packet that is malformed for the given reason. */
   static String malformed(WireFormatException.Reason reason) {
     return "malformed packet: " + reason;
   }

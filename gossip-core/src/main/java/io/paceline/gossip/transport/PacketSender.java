@@ -11,8 +11,8 @@ import io.paceline.gossip.wire.PacketCodec;
 import java.util.List;
 
 /**
- * Writes datagrams to the listening socket, so that they carry the port that peers know. Nothing is
- * sent until {@link #flush}. Confined to the engine's event loop.
+ * Sends datagrams from the listening socket, so that their source port is the port that peers know.
+ * Datagrams are buffered until {@link #flush} is called. Confined to the engine's event loop.
  */
 final class PacketSender {
 

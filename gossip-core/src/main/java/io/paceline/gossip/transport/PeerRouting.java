@@ -3,11 +3,12 @@ package io.paceline.gossip.transport;
 import io.paceline.gossip.message.PeerAddress;
 
 /**
- * Decides where a driver sends its packets and streams. The test kit replaces it to partition nodes
- * that share one IP address. Called on the engine's event loop, so it must not block.
+ * Decides where a driver sends its packets and streams. The test kit overrides the routing to
+ * simulate partitions between nodes that share an IP address. Called on the engine's event loop, so
+ * implementations must not block.
  */
 public interface PeerRouting {
-  /** The routing that sends everything directly to the peer. */
+  /** Sends everything directly to the peer. */
   PeerRouting DIRECT = new PeerRouting() {};
 
   /** Returns true if datagrams for this peer should be sent, or false if they should be dropped. */

@@ -26,13 +26,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One TCP connection with a peer. The opener sends one message, and the other side may send one
- * response before closing. The stream ends when it has made no progress for the profile's stream
- * timeout, unless the engine keeps it open. Confined to the stream loop.
+ * A TCP connection to or from a peer. The initiator sends one message, and the other side may send
+ * one response before closing. Unless the engine keeps it open, the stream is closed if it stalls
+ * for longer than the profile's stream timeout. Confined to the stream loop.
  *
- * <p>Neither side half-closes the connection. A Go peer that has sent its message keeps its side
- * open while it waits, so the end of a message is found by decoding, never by the end of the
- * stream.
+ * <p>Neither side half-closes the connection. A Go peer keeps its side open while it waits for the
+ * response, so the end of a message must be detected by decoding it rather than by waiting for EOF.
  */
 final class PeerStream extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(PeerStream.class);
@@ -89,8 +88,8 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
   private long bytesSinceProgress;
 
   /**
-   * The number of bytes reserved in the shared budget for data that has been received but not yet
-   * handled. Sent bytes are counted separately.
+   * The bytes reserved in the shared budget for data that has been received but not yet handled.
+   * Outgoing data is accounted for separately.
    */
   private long bytesHeld;
 
@@ -124,9 +123,9 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Creates the handler for a stream that a peer has opened.
+   * Creates a handler for an incoming stream.
    *
-   * @param slot the address for which {@link StreamLimits#open} has admitted the stream
+   * @param slot the address that was passed to {@link StreamLimits#open} to admit the stream
    */
   static PeerStream incoming(
       StreamId id, PeerAddress peer, InetAddress slot, Shared shared, Listener listener) {
@@ -140,8 +139,8 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Encodes the first message before connecting, because the peer allows only a second or two for
-   * the first byte. The first encryption in a busy JVM can take longer.
+   * Encodes the first message before connecting. The peer waits only a second or two for the first
+   * byte, and a busy JVM's first encryption can take longer than that.
    */
   @Override
   public void channelRegistered(ChannelHandlerContext ctx) {
@@ -237,14 +236,15 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     return taken;
   }
 
-  /** Releases the memory of a message that has been handled. */
+  /** Releases the memory reserved for a message once it has been handled. */
   void release() {
     hold(0);
   }
 
   /**
-   * Replies to the opener with an error, so that the opener can tell a rejection from a proxy that
-   * closes the connection. A peer of another cluster is not told this cluster's name.
+   * Handles a malformed message. On an incoming stream, replies with an error so that the peer can
+   * distinguish a rejection from a proxy dropping the connection. The error never reveals this
+   * cluster's name to a peer from another cluster.
    */
   private void onMalformed(ChannelHandlerContext ctx, WireFormatException problem) {
     complete = true;
@@ -377,10 +377,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     closeFor(ctx, CloseReason.IO_ERROR);
   }
 
-  /**
-   * Returns the kind under which {@link Faults} counts a stream that is malformed for the given
-   * reason.
-   */
+  /** Returns the {@link Faults} kind for a stream that is malformed for the given reason. */
   static String malformed(WireFormatException.Reason reason) {
     return "malformed stream: " + reason;
   }

@@ -25,7 +25,7 @@ final class PeerStreams implements PeerStream.Listener {
   private final SourceFilter sources;
   private final Map<StreamId, PeerStream> open = new HashMap<>();
   private final Set<StreamId> kept = new HashSet<>();
-  private long nextIncoming = 1; // stream loop
+  private long nextIncoming = 1; // confined to the stream loop
 
   PeerStreams(
       EngineLoop engineLoop, EventLoops loops, PeerStream.Shared shared, SourceFilter sources) {
@@ -63,7 +63,8 @@ final class PeerStreams implements PeerStream.Listener {
     PeerStream stream = kept.contains(id) ? open.get(id) : open.remove(id);
     if (stream != null) {
       shared.traffic().sent().message(message.type());
-      // Reply after publishing, so that the seed lists the new member before its join returns.
+      // Reply only after the new state is published, so that a joining node is already in this
+      // node's member list when its join call returns.
       engineLoop.afterPublish(() -> loops.streams().execute(() -> stream.reply(message)));
     }
   }
@@ -76,10 +77,11 @@ final class PeerStreams implements PeerStream.Listener {
     }
   }
 
-  /** Handles a stream that a peer has opened. Called on the stream loop. */
+  /** Handles a newly accepted connection. Called on the stream loop. */
   void onAccepted(Channel channel) {
     InetSocketAddress remote = (InetSocketAddress) channel.remoteAddress();
-    if (remote == null || !sources.allows("stream", remote)) { // null: already closed
+    // The remote address is null if the channel is already closed.
+    if (remote == null || !sources.allows("stream", remote)) {
       channel.close();
       return;
     }
@@ -110,7 +112,8 @@ final class PeerStreams implements PeerStream.Listener {
             if (!id.outgoing()) {
               open.put(id, stream);
             }
-            if (open.containsKey(id)) { // otherwise the engine has already closed it
+            // Drop the message if the engine has already closed the stream.
+            if (open.containsKey(id)) {
               engine.onStream(nowNanos, id, message);
             }
           } finally {

@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The seed providers of a node, keyed by the names that the engine uses for them.
+ * A node's seed providers, keyed by the seed name used in the engine.
  *
  * @param defaultPort the port to use for entries that do not specify one
  */
 public record SeedProviders(Map<String, SeedProvider> byName, int defaultPort) {
-  /** An empty set of providers. Every seed is then treated as a host. */
+  /** An instance with no providers, which treats every seed as a host. */
   public static final SeedProviders NONE = of(List.of(), PeerAddress.DEFAULT_PORT);
 
-  /** Indexes the providers by name. Providers with equal names are numbered. */
+  /** Indexes the providers by name, adding a numeric suffix to duplicate names. */
   public static SeedProviders of(List<SeedProvider> providers, int defaultPort) {
     Map<String, SeedProvider> byName = new LinkedHashMap<>();
     for (SeedProvider provider : providers) {
@@ -37,8 +37,8 @@ public record SeedProviders(Map<String, SeedProvider> byName, int defaultPort) {
   }
 
   /**
-   * Returns the provider of a seed. A seed that names no provider is a host, and gets a provider
-   * that lists only that host.
+   * Returns the provider with the given name. If there is none, treats the seed as a host and
+   * returns a provider that lists only that host.
    */
   SeedProvider get(String seed) {
     return byName.getOrDefault(seed, self -> List.of(seed));

@@ -33,10 +33,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the provider of a seed for its entries, and looks up their addresses. The resolver has its
- * own threads, because providers block, and so does the JVM's resolver. A seed occupies one thread
- * at most, so a hung lookup does not delay the others. Idle threads exit. The JVM itself caches DNS
- * results for 30 seconds, unless {@code networkaddress.cache.ttl} says otherwise.
+ * Resolves a seed by asking its provider for entries and looking up their addresses. Uses dedicated
+ * threads because both providers and the JVM's DNS resolver block. Each seed occupies at most one
+ * thread, so a hung lookup does not delay the others. Idle threads exit. Note that the JVM caches
+ * DNS results for 30 seconds, unless overridden by {@code networkaddress.cache.ttl}.
  */
 public final class SeedResolver implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SeedResolver.class);
@@ -51,17 +51,17 @@ public final class SeedResolver implements AutoCloseable {
   /**
    * The result of resolving a seed.
    *
-   * @param others addresses that lead to other processes
-   * @param local whether the seed also has an address that leads back to this process. That address
-   *     need not be the advertised one, because a host has several addresses, and a name often
-   *     lists its IPv4 and IPv6 address
+   * @param others the addresses of other processes
+   * @param local whether the seed also resolves to this process. The matching address may not be
+   *     the advertised one, since a host has several addresses and a name often resolves to both
+   *     IPv4 and IPv6
    */
   public record Found(List<PeerAddress> others, boolean local) {
     static final Found NOTHING = new Found(List.of(), false);
 
     /**
-     * Returns all addresses, with the advertised one in place of those that lead back to this
-     * process.
+     * Returns all resolved addresses, replacing this process's own addresses with the advertised
+     * one.
      */
     List<PeerAddress> addresses(PeerAddress advertised) {
       List<PeerAddress> all = new ArrayList<>(others);
@@ -85,8 +85,8 @@ public final class SeedResolver implements AutoCloseable {
   private final Map<String, TokenBucket> logsByProvider = new HashMap<>();
 
   /**
-   * Creates a resolver that treats every seed as a host, and assumes that no seed refers to this
-   * process.
+   * Creates a resolver that treats every seed as a host and assumes that none of them refers to
+   * this process.
    */
   public SeedResolver(String name, Faults faults) {
     this(
@@ -128,8 +128,8 @@ public final class SeedResolver implements AutoCloseable {
   }
 
   /**
-   * Resolves a seed, and passes the addresses to {@code then} on an arbitrary thread. The list of
-   * addresses may be empty.
+   * Resolves a seed asynchronously and passes the possibly empty result to {@code then} on an
+   * arbitrary thread.
    */
   public void resolve(String seed, Consumer<Found> then) {
     lookup(seed)
@@ -143,8 +143,8 @@ public final class SeedResolver implements AutoCloseable {
   }
 
   /**
-   * Returns the running lookup of a seed, or starts one. A lookup that has timed out remains the
-   * seed's current one until its thread returns.
+   * Returns the seed's in-flight lookup, starting one if necessary. Even after a timeout, no new
+   * lookup starts until the old lookup's thread has finished with it.
    */
   private synchronized CompletableFuture<Found> lookup(String seed) {
     Lookup lookup = running.get(seed);
@@ -164,7 +164,7 @@ public final class SeedResolver implements AutoCloseable {
     return lookup.result;
   }
 
-  /** One call of a provider. */
+  /** A single call to a seed provider. */
   private final class Lookup implements Runnable {
     final CompletableFuture<Found> result = new CompletableFuture<>();
     private final String seed;
@@ -181,7 +181,8 @@ public final class SeedResolver implements AutoCloseable {
         Found found = result.isDone() ? Found.NOTHING : find(seed);
         runOn(null);
         result.complete(found);
-      } catch (Exception | Error e) { // a provider is application code, and may throw anything
+        // Catch everything, because providers are application code.
+      } catch (Exception | Error e) {
         runOn(null);
         result.completeExceptionally(e);
       }
@@ -226,7 +227,7 @@ public final class SeedResolver implements AutoCloseable {
     return new Found(limited(seed, others), local);
   }
 
-  /** Returns a random sample of a long list, so that every element is chosen eventually. */
+  /** Caps the list's size, sampling at random so that every element is eventually tried. */
   private <T> List<T> limited(String seed, List<T> all) {
     if (all.size() <= ADDRESSES_MAX) {
       return all;
@@ -238,8 +239,8 @@ public final class SeedResolver implements AutoCloseable {
   }
 
   /**
-   * Resolves one entry of a seed. The entry is never logged, because a command may print anything,
-   * even a secret.
+   * Resolves a single seed entry. The entry is never logged, because it may come from a command's
+   * output and could contain a secret.
    */
   private List<PeerAddress> addresses(String seed, @Nullable String entry) {
     List<PeerAddress> addresses = new ArrayList<>();
@@ -258,8 +259,8 @@ public final class SeedResolver implements AutoCloseable {
   }
 
   /**
-   * Reduces the addresses of a dual-stack name to the family that this process is bound to, because
-   * the process cannot ping addresses of the other family.
+   * Filters a dual-stack host's addresses down to the family that this process is bound to, since
+   * it cannot ping the other family.
    */
   static List<InetAddress> usable(List<InetAddress> resolved, InetAddress bound) {
     List<InetAddress> sameFamily =
@@ -281,9 +282,10 @@ public final class SeedResolver implements AutoCloseable {
   }
 
   /**
-   * Returns whether an address refers to this host and port, although this process is bound to
-   * another interface. Debian maps the host's own name to 127.0.1.1, for example. Such an address
-   * marks this node as a seed. It is still dialed, because a second process may listen there.
+   * Returns whether an address refers to this host and port but not to the interface that this
+   * process is bound to. For example, Debian maps the host's own name to 127.0.1.1. Such an address
+   * identifies this node as a seed, but is still contacted in case another process is listening on
+   * it.
    */
   private boolean isOtherAddressOfHost(PeerAddress address) throws SocketException {
     InetSocketAddress listening = bound.get();
@@ -304,8 +306,8 @@ public final class SeedResolver implements AutoCloseable {
   }
 
   /**
-   * Counts a problem. At most one problem is logged per minute for each provider, and one for all
-   * plain hosts together.
+   * Counts and logs a problem. Logging is limited to once a minute per provider, with all plain
+   * host seeds sharing one limit.
    */
   private synchronized void report(String seed, String kind, String detail) {
     faults.countOnly(kind);
@@ -318,8 +320,8 @@ public final class SeedResolver implements AutoCloseable {
   }
 
   /**
-   * Stops the lookups and the providers. A lookup inside the operating system cannot be
-   * interrupted, so lookups run on daemon threads.
+   * Stops all lookups and providers. Native DNS lookups cannot be interrupted, so they are left to
+   * finish on their daemon threads.
    */
   @Override
   public void close() {
@@ -328,7 +330,8 @@ public final class SeedResolver implements AutoCloseable {
     synchronized (this) {
       abandoned = List.copyOf(running.values());
     }
-    abandoned.forEach(lookup -> lookup.result.complete(Found.NOTHING)); // ends its timer
+    // Complete the abandoned lookups to cancel their timeouts.
+    abandoned.forEach(lookup -> lookup.result.complete(Found.NOTHING));
     providers.byName().forEach((name, each) -> owned.newThread(() -> stop(name, each)).start());
     owned.join(Duration.ofSeconds(1));
   }

@@ -23,9 +23,10 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /**
- * The two listening sockets of a node, UDP and TCP on the same port, bound but not reading yet.
+ * A node's UDP and TCP listening sockets, which share a port number. They start out bound but not
+ * yet reading.
  *
- * @param packets the UDP socket, whose pipeline is still empty
+ * @param packets the UDP socket, whose pipeline is initially empty
  * @param server the TCP socket
  * @param address the address that both sockets are bound to
  */
@@ -35,13 +36,13 @@ record Sockets(Channel packets, Channel server, InetSocketAddress address) {
   private static final int BACKLOG = 256;
 
   /**
-   * A pool with chunks of 128 kB, each enough for two datagrams of any size. Netty's default pool
-   * starts at 4 MB.
+   * A buffer pool with 128 kB chunks, each large enough for two maximum-size datagrams. Netty's
+   * default pool would allocate at least 4 MB.
    */
   private static final ByteBufAllocator BUFFERS =
       new PooledByteBufAllocator(true, 0, 1, 8_192, 4, 0, 0, false);
 
-  /** How many free UDP ports are tried if the TCP port of the same number is taken. */
+  /** The maximum number of attempts to find a port that is free for both UDP and TCP. */
   private static final int ATTEMPTS = 32;
 
   /**
@@ -68,13 +69,14 @@ record Sockets(Channel packets, Channel server, InetSocketAddress address) {
     }
   }
 
-  @SuppressWarnings("deprecation") // RECVBUF_ALLOCATOR is its new name, which Netty 4.1 lacks
+  @SuppressWarnings("deprecation") // the replacement, RECVBUF_ALLOCATOR, doesn't exist in Netty 4.1
   private static ChannelFuture bindPackets(EventLoops loops, InetSocketAddress address) {
     return new Bootstrap()
         .group(loops.engine())
         .channel(loops.datagramChannel())
-        .option(ChannelOption.AUTO_READ, false) // until the engine has started
-        .option(ChannelOption.SO_RCVBUF, RECEIVE_SOCKET_BYTES) // the kernel may cap it
+        // Don't read until the engine has started.
+        .option(ChannelOption.AUTO_READ, false)
+        .option(ChannelOption.SO_RCVBUF, RECEIVE_SOCKET_BYTES) // the kernel may cap this size
         .option(ChannelOption.RCVBUF_ALLOCATOR, ReceiveBuffer.of(loops.io()))
         .option(ChannelOption.ALLOCATOR, BUFFERS)
         .option(
@@ -94,7 +96,9 @@ record Sockets(Channel packets, Channel server, InetSocketAddress address) {
     throw new ListenException(ListenException.Protocol.GOSSIP, transport, address, cause);
   }
 
-  /** Releases the port immediately; shutting down the loops would release it only later. */
+  /**
+   * Closes both sockets, releasing the port immediately instead of when the event loops shut down.
+   */
   void close() {
     packets.close().awaitUninterruptibly();
     server.close().awaitUninterruptibly();
@@ -106,11 +110,11 @@ record Sockets(Channel packets, Channel server, InetSocketAddress address) {
   }
 
   /**
-   * Receives all datagrams of an epoll socket into one buffer, so handlers must not keep a
-   * datagram.
+   * An allocator that reuses a single buffer for every datagram on an epoll socket. Handlers must
+   * therefore not retain datagrams.
    *
-   * <p>A pool frees each chunk that becomes empty. With 60 nodes in a process, allocating those
-   * chunks again took 15 % of the event loops' CPU time.
+   * <p>A pooled allocator frees a chunk whenever it becomes empty. With 60 nodes in one process,
+   * reallocating those chunks took 15% of the event loops' CPU time.
    */
   private static final class ReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
     private static final int PACKETS_PER_READ = 64;

@@ -8,7 +8,10 @@ import java.util.function.Predicate;
 record SourceFilter(Predicate<InetAddress> allowed, Faults faults) {
   private static final String NOT_ALLOWED = "its address is not in this node's allow-list";
 
-  /** Returns whether a source is allowed. If not, it counts a fault for that kind of traffic. */
+  /**
+   * Returns whether a source address is allowed, recording a fault for the given traffic type if it
+   * is not.
+   */
   boolean allows(String traffic, InetSocketAddress source) {
     boolean allows = allowed.test(source.getAddress());
     if (!allows) {

@@ -10,33 +10,41 @@ import java.nio.ByteBuffer;
 import java.util.function.Predicate;
 
 /**
- * Limits concurrent incoming streams and the memory that streams use. Confined to the stream loop;
- * the two totals may be read by any thread.
+ * Limits the number of concurrent incoming streams and the memory used by all streams. Confined to
+ * the stream loop, except that the stream count and memory total may be read from any thread.
  *
- * <p>Members and this host itself are exempt from the limit per address, because many members may
- * share an address and have already joined. The last slots are reserved for them, so that
+ * <p>Members and the local host are exempt from the per-address limit, because they have already
+ * joined and many of them may share an address. Some slots are also reserved for them, so that
  * non-members with many addresses cannot block push/pulls.
  */
 final class StreamLimits {
-  /** The limit on concurrent incoming streams. memberlist drops the 128th push/pull as well. */
+  /**
+   * The maximum number of concurrent incoming streams, modeled on memberlist's limit of 128
+   * push/pulls.
+   */
   static final int STREAMS_MAX = 128;
 
   /** The limit on concurrent streams from a single non-member address. */
   static final int STREAMS_PER_NON_MEMBER_MAX = 8;
 
-  /** The slots reserved for members and this host. */
+  /** The number of slots reserved for members and the local host. */
   static final int STREAMS_RESERVED = 32;
 
-  /** The memory limit of all streams. Half of it is enough to decompress the largest message. */
+  /**
+   * The combined memory limit for all streams. Half of it is enough to decompress the largest
+   * message.
+   */
   static final long BYTES_MAX = HeapShare.GOSSIP_STREAMS.bytesUpTo(128L << 20);
 
   private final Predicate<InetAddress> known;
 
-  private final FairBudget<String> memory; // by host
+  private final FairBudget<String> memory; // keyed by peer host
   private volatile Multiset<ByteBuffer> streams = Multiset.empty();
 
   /**
-   * @param known whether an address is this host's own or a member's
+   * Creates the limiter.
+   *
+   * @param known tests whether an address belongs to a member or to the local host
    * @param heap the memory budget for all stream messages that are being received, handled or sent
    */
   StreamLimits(Predicate<InetAddress> known, HeapAccount heap) {
@@ -71,7 +79,7 @@ final class StreamLimits {
     return memory.room(peer.host());
   }
 
-  /** Returns the bytes of memory in use. */
+  /** Returns the amount of memory in use, in bytes. */
   long bytes() {
     return memory.total();
   }
@@ -80,7 +88,7 @@ final class StreamLimits {
     memory.release(peer.host(), count);
   }
 
-  /** Returns the number of open streams that peers have opened. */
+  /** Returns the number of open incoming streams. */
   int streams() {
     return streams.size();
   }

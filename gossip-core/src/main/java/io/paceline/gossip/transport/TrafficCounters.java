@@ -11,7 +11,7 @@ public final class TrafficCounters {
   private final LongAdder packetBytes = new LongAdder();
   private final LongAdder streamBytes = new LongAdder();
 
-  /** Received and sent traffic. */
+  /** The counters for received and sent traffic. */
   public record Totals(TrafficCounters received, TrafficCounters sent) {}
 
   TrafficCounters() {}
@@ -29,7 +29,7 @@ public final class TrafficCounters {
     messages.incrementAndGet(type.ordinal());
   }
 
-  /** Returns the number of messages of a type, in packets and on streams. */
+  /** Returns the number of messages of the given type, across both packets and streams. */
   public long messages(MessageType type) {
     return messages.get(type.ordinal());
   }

@@ -10,7 +10,7 @@ import java.util.List;
  * <pre>07 | count 1 | count x length 2 | parts</pre>
  */
 final class CompoundCodec {
-  /** The type byte that precedes a compound. */
+  /** The type byte that identifies a compound message. */
   static final int TYPE = 7;
 
   private static final int LENGTH_BYTES = 2;
@@ -23,7 +23,7 @@ final class CompoundCodec {
   }
 
   /**
-   * Writes the parts, each as one message.
+   * Writes a compound message containing the given parts.
    *
    * @throws IllegalArgumentException if there are too many parts, or a part is too large
    */

@@ -9,7 +9,7 @@ import io.paceline.gossip.wire.WireFormatException.Reason;
  * <pre>09 | {Algo: 0, Buf: LZW of a complete message}</pre>
  */
 final class Compression {
-  /** The type byte that precedes an envelope. */
+  /** The type byte that identifies a compressed message. */
   static final int TYPE = 9;
 
   private static final int ALGORITHM_LZW = 0;
@@ -17,7 +17,7 @@ final class Compression {
   private final Lzw.Decoder decoder = new Lzw.Decoder();
   private final Lzw.Encoder encoder = new Lzw.Encoder();
 
-  /** Compresses a message, and writes the type byte followed by the envelope. */
+  /** Compresses a message and writes the type byte followed by the envelope. */
   void compress(byte[] plain, int offset, int length, MsgpackWriter out) {
     byte[] compressed = encoder.encode(plain, offset, length);
     out.rawByte(TYPE).mapHeader(2);
@@ -26,14 +26,17 @@ final class Compression {
   }
 
   /**
-   * Returns the number of bytes that the last decompression produced. Bytes from a failed
-   * decompression count too, because they cost just as much.
+   * Returns the number of bytes produced by the last decompression, even if it failed, since the
+   * work was done either way.
    */
   int produced() {
     return decoder.produced();
   }
 
-  /** Reads an envelope and returns its content, which is non-empty and within the limit. */
+  /**
+   * Reads a compression envelope and returns the decompressed content. Throws if the content is
+   * empty or exceeds {@code limit} bytes.
+   */
   byte[] decompress(MsgpackReader in, int limit) throws WireFormatException {
     decoder.forget();
     long algorithm = ALGORITHM_LZW;

@@ -13,14 +13,13 @@ public final class KeyFingerprint {
 
   private KeyFingerprint() {}
 
-  /** Hashes the key's base64 text with SHA-256, and returns the first 12 digits. */
+  /** Returns the first 12 hex digits of the SHA-256 hash of the base64-encoded key. */
   public static String of(Bytes key) {
     return ofBase64(Base64.getEncoder().encodeToString(key.toByteArray()));
   }
 
   /**
-   * Returns the fingerprint of a key in base64, as a peer has reported it. The text need not be
-   * valid.
+   * Returns the fingerprint of a base64-encoded key reported by a peer. The text is not validated.
    */
   public static String ofBase64(String key) {
     return sha256(key).substring(0, DIGITS);

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
  * and encrypts all messages. Decryption tries each key in order, so keys can be rotated without
  * downtime: install the new key everywhere, make it primary, then remove the old one.
  *
- * <p>Thread-safe: a change replaces the list as a whole.
+ * <p>Thread-safe. The key list is copy-on-write.
  */
 public final class Keyring {
   private volatile List<GossipKey> keys;
@@ -31,7 +31,7 @@ public final class Keyring {
     return new Keyring(ring(keys.stream()));
   }
 
-  /** Returns all keys, the primary first. */
+  /** Returns all keys, with the primary key first. */
   public List<Bytes> keys() {
     return keys.stream().map(GossipKey::bytes).toList();
   }
@@ -41,10 +41,10 @@ public final class Keyring {
   }
 
   /**
-   * Adds a key at the end; nothing happens if it is there already.
+   * Appends a key if it is not already present.
    *
-   * @throws IllegalArgumentException if the key's length is invalid or the keyring is full; nothing
-   *     has changed
+   * @throws IllegalArgumentException if the key length is invalid or the keyring is full; the
+   *     keyring is left unchanged
    */
   public synchronized void add(Bytes key) {
     keys = ring(Stream.concat(keys().stream(), Stream.of(key)));
@@ -53,7 +53,7 @@ public final class Keyring {
   /**
    * Makes an installed key the primary key.
    *
-   * @throws IllegalArgumentException if the key is not in the keyring; nothing has changed
+   * @throws IllegalArgumentException if the key is not installed; the keyring is left unchanged
    */
   public synchronized void use(Bytes key) {
     if (!keys().contains(key)) {
@@ -63,9 +63,9 @@ public final class Keyring {
   }
 
   /**
-   * Removes a key; nothing happens if it is not there.
+   * Removes a key if it is present.
    *
-   * @throws IllegalArgumentException if the key is the primary key; nothing has changed
+   * @throws IllegalArgumentException if the key is the primary key; the keyring is left unchanged
    */
   public synchronized void remove(Bytes key) {
     if (key.equals(primary())) {

@@ -20,16 +20,17 @@ public final class KeyringFile {
   private KeyringFile() {}
 
   /**
-   * Reads a keyring.
+   * Parses the contents of a keyring file.
    *
    * @throws IllegalArgumentException if the text is not a valid keyring
    */
   public static Keyring parse(String text) {
-    boolean array = text.indexOf('[') >= 0; // Base64 has no brackets
+    // Base64 never contains brackets, so a bracket indicates a JSON array.
+    boolean array = text.indexOf('[') >= 0;
     return Keyring.of(array ? array(text.strip()) : List.of(decode(1, text.strip())));
   }
 
-  /** Writes a keyring the way Serf does. */
+  /** Formats a keyring in Serf's file format. */
   public static String format(Keyring keyring) {
     return keyring.keys().stream()
         .map(key -> Base64.getEncoder().encodeToString(key.toByteArray()))
@@ -52,7 +53,7 @@ public final class KeyringFile {
     return keys;
   }
 
-  /** Replaces the escapes that JSON writers use in Base64: escaped slashes and Unicode escapes. */
+  /** Decodes escaped slashes and Unicode escapes, which JSON writers may emit in Base64 text. */
   private static String unescape(String text) {
     return UNICODE_ESCAPE
         .matcher(text.replace("\\/", "/"))
@@ -61,7 +62,7 @@ public final class KeyringFile {
                 Matcher.quoteReplacement(Character.toString(Integer.parseInt(hex.group(1), 16))));
   }
 
-  /** Decodes a key. The number is its position in the file, counted from 1. */
+  /** Decodes a key. {@code number} is its 1-based position in the file, used in error messages. */
   private static Bytes decode(int number, String base64) {
     byte[] key;
     try {

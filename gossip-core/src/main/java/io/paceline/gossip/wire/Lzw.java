@@ -4,11 +4,11 @@ import io.paceline.gossip.wire.WireFormatException.Reason;
 import java.util.Arrays;
 
 /**
- * The variant of LZW that memberlist uses (Go's {@code compress/lzw} with the least significant
- * bits first and literals of 8 bits). Codes 0 to 255 are literals, two are commands, and strings
- * are numbered from 258 on. A counter starts at 257 and rises with every code that stands for data;
- * codes grow from 9 to 12 bits when the counter reaches the next power of two, not one code earlier
- * as in TIFF.
+ * The LZW variant used by memberlist (Go's {@code compress/lzw} with LSB-first bit order and 8-bit
+ * literals). Codes 0 to 255 are literals, 256 and 257 are control codes, and dictionary entries
+ * start at 258. A counter starts at 257 and is incremented for every data code. The code width
+ * starts at 9 bits and grows by one, up to 12, each time the counter reaches a power of two. TIFF's
+ * variant widens one code earlier.
  */
 final class Lzw {
   /** The code that clears the dictionary and resets the code width to 9 bits. */
@@ -37,8 +37,8 @@ final class Lzw {
     private int[] table = {};
 
     /**
-     * The base-2 logarithm of the number of slots that are used and cleared. The whole table is 64
-     * kB, and a ping needs 1 kB.
+     * The base-2 logarithm of the number of slots in use. Only those slots are cleared, since a
+     * ping needs just 1 kB of the 64 kB table.
      */
     private int tableBits;
 
@@ -114,8 +114,8 @@ final class Lzw {
     }
 
     /**
-     * Advances the code counter. Returns false if that cleared the table, in which case the string
-     * gets no code.
+     * Advances the code counter. Returns false if the table was full and had to be cleared, in
+     * which case the current string must not be added.
      */
     private boolean count() {
       counter++;
@@ -129,7 +129,7 @@ final class Lzw {
       return true;
     }
 
-    /** Writes the clear code, still in the old code width, and resets the table. */
+    /** Writes the clear code at the current code width, then resets the width and the table. */
     private void clear() {
       put(CLEAR);
       width = WIDTH_MIN;
@@ -156,11 +156,12 @@ final class Lzw {
   }
 
   /**
-   * Decompresses up to a limit. Reusable; not thread-safe.
+   * An LZW decoder with an output size limit. Reusable; not thread-safe.
    *
-   * <p>The strings are not stored. Each is the previous string plus the next byte of the output. So
-   * it is already in the output, and only its position is recorded. The special case of a code that
-   * refers to the string being built works because bytes are copied from low to high.
+   * <p>Every dictionary entry is the previous string plus the byte that follows it, so it already
+   * appears in the output. The dictionary therefore stores output positions rather than strings. A
+   * code that refers to the entry still being built needs no special handling, because bytes are
+   * copied one at a time in ascending order.
    */
   static final class Decoder {
     /** The position of each code's string in the output. */
@@ -290,7 +291,8 @@ final class Lzw {
       }
       if (width < WIDTH_MAX) {
         width++;
-      } else { // the table is full: no new strings until it is cleared
+        // The table is full, so stop adding entries until it is cleared.
+      } else {
         counter--;
         previousStart = -1;
       }

@@ -8,9 +8,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 
 /**
- * Reads member names and validates them against {@link Names#isValidMember}. The Go peers accept
- * any bytes; control and format characters are rejected here because names end up in logs, pages
- * and DNS.
+ * Reads member names and validates them with {@link Names#isValidMember}. The Go implementations
+ * accept arbitrary bytes, but this class rejects control and format characters because names end up
+ * in logs, web pages and DNS.
  */
 final class MemberNames {
   private MemberNames() {}

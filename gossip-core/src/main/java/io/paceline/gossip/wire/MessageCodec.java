@@ -19,10 +19,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes a single datagram message: its type byte and a msgpack map, or for a user
- * message the bare bytes from the upper layer. Trailing bytes are ignored, as the Go peers do. The
- * Go peers also accept an array of the values in declaration order instead of the map. No peer
- * sends that form, and it is rejected here. Keys are written in order. Stateless.
+ * Encodes and decodes a single datagram message. A message consists of a type byte followed by a
+ * msgpack map or, for user messages, the upper layer's raw bytes. As in the Go implementations,
+ * trailing bytes are ignored. Those implementations also accept an array of field values in
+ * declaration order instead of a map, but no peer sends that form, so this class rejects it. Map
+ * keys are written in sorted order. Stateless.
  */
 public final class MessageCodec {
   private static final List<MessageType> TYPES = List.of(MessageType.values());
@@ -33,7 +34,7 @@ public final class MessageCodec {
    * Returns a message's exact encoded size in a datagram, including the type byte but excluding any
    * wrappers.
    *
-   * @throws IllegalArgumentException for messages that only streams carry
+   * @throws IllegalArgumentException if the message can be sent only on a stream
    */
   public static int encodedBytes(Message message) {
     if (message instanceof UserMessage user) { // its body is already encoded, and may be large
@@ -60,7 +61,7 @@ public final class MessageCodec {
     }
   }
 
-  /** Reads one message that takes all of the reader's bytes. */
+  /** Reads the remaining input as a single message. */
   static Message read(MsgpackReader in) throws WireFormatException {
     int code = in.rawByte();
     MessageType type = type(code);
@@ -188,7 +189,7 @@ public final class MessageCodec {
     }
   }
 
-  // ---- the state of a member ----
+  // ---- member state ----
 
   private static void writeBody(MsgpackWriter out, Alive alive) {
     out.mapHeader(6);

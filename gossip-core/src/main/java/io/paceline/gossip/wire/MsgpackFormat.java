@@ -1,6 +1,9 @@
 package io.paceline.gossip.wire;
 
-/** The first bytes of msgpack values. Those not named here are the "fix" forms. */
+/**
+ * The format bytes that start each msgpack value. The "fix" formats span ranges of bytes, so only
+ * their boundaries are listed.
+ */
 final class MsgpackFormat {
   static final int POSITIVE_FIXINT_MAX = 0x7f;
   static final int FIXMAP = 0x80;

@@ -12,16 +12,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A cursor over received msgpack, supporting both the old and the new specification. It accepts an
- * integer of any width as long as the value fits, and treats nil as the zero value of any type, as
- * the Go peers do. It reads the given array in place and copies what it returns. A length is
- * trusted only if that many bytes remain, so that callers may size collections by the counts they
- * get. Every read passes through {@link #require}. Not thread-safe.
+ * A cursor for reading msgpack data in either the old or the new specification. Like the Go
+ * implementations, it accepts integers of any width as long as the value fits, and treats nil as
+ * the zero value of any type. The input array is read in place, and returned values are copies.
+ * Every length is checked against the remaining input, so callers can safely use the returned
+ * counts to size collections. All reads go through {@link #require}. Not thread-safe.
  */
 public final class MsgpackReader {
   private static final long UINT32_MAX = 0xffff_ffffL;
 
-  /** The maximum length of a field name. No protocol uses longer names, so they are not decoded. */
+  /**
+   * The maximum length of a field name. Longer names are skipped without decoding, since none of
+   * the protocols use them.
+   */
   private static final int FIELD_NAME_BYTES_MAX = 32;
 
   /** Reads one element of an array. */
@@ -128,7 +131,10 @@ public final class MsgpackReader {
     return value;
   }
 
-  /** Reads a bounded count or length whose data does not follow it directly. */
+  /**
+   * Reads a count or length that is encoded as a standalone integer, separate from its data.
+   * Rejects values above {@code max}.
+   */
   int size(int max) throws WireFormatException {
     long size = uint64();
     if (size < 0 || size > max) {
@@ -152,7 +158,7 @@ public final class MsgpackReader {
     return value;
   }
 
-  /** Reads a bool; 0 and 1 are accepted too. */
+  /** Reads a boolean, also accepting the integers 0 and 1. */
   public boolean bool() throws WireFormatException {
     int first = rawByte();
     return switch (first) {
@@ -162,7 +168,7 @@ public final class MsgpackReader {
     };
   }
 
-  /** Reads a float of 64 or 32 bits, or an integer. */
+  /** Reads a 32-bit float, a 64-bit float or an integer as a double. */
   public double float64() throws WireFormatException {
     int first = rawByte();
     return switch (first) {
@@ -224,7 +230,7 @@ public final class MsgpackReader {
     return list;
   }
 
-  /** Reads a map of strings, and keeps its order. */
+  /** Reads a map of strings, preserving the entry order. */
   public Map<String, String> stringMap() throws WireFormatException {
     Map<String, String> map = new LinkedHashMap<>();
     for (int left = mapHeader(); left > 0; left--) {
@@ -246,14 +252,14 @@ public final class MsgpackReader {
     return fields - known;
   }
 
-  /** Skips the fields that a later release has appended to a tuple. */
+  /** Skips extra tuple fields added by a newer release. */
   public void skipFields(int count) throws WireFormatException {
     for (int i = 0; i < count; i++) {
       skip();
     }
   }
 
-  /** Reads a map's entry count, and checks that at least two bytes remain per entry. */
+  /** Reads a map's entry count and checks that at least two bytes remain per entry. */
   public int mapHeader() throws WireFormatException {
     int first = rawByte();
     if (first == NIL) {
@@ -262,12 +268,12 @@ public final class MsgpackReader {
     return count(mapSize(first), 2);
   }
 
-  /** Reads the number of map entries; more than {@code max} are rejected. */
+  /** Reads a map's entry count, rejecting counts above {@code max}. */
   int mapHeader(int max) throws WireFormatException {
     return bounded(mapHeader(), max);
   }
 
-  /** Reads the number of array values; more than {@code max} are rejected. */
+  /** Reads an array's length, rejecting lengths above {@code max}. */
   int arrayHeader(int max) throws WireFormatException {
     return bounded(arrayHeader(), max);
   }
@@ -279,7 +285,7 @@ public final class MsgpackReader {
     return count;
   }
 
-  /** Reads an array's length, and checks that at least one byte remains per element. */
+  /** Reads an array's length and checks that at least one byte remains per element. */
   public int arrayHeader() throws WireFormatException {
     int first = rawByte();
     if (first == NIL) {
@@ -315,8 +321,8 @@ public final class MsgpackReader {
   }
 
   /**
-   * Skips a value, or the head of an array or map, and returns how many values are directly inside
-   * it.
+   * Skips a scalar value or the header of an array or map. Returns the number of direct children
+   * that follow.
    */
   long skipHead() throws WireFormatException {
     int first = rawByte();
@@ -432,11 +438,14 @@ public final class MsgpackReader {
   }
 
   private static double unsignedToDouble(long bits) {
-    // Halved without losing the lowest bit, which decides the rounding.
+    // If the top bit is set, halve the value and double the result. Keep the lowest bit so that it
+    // rounds correctly.
     return bits >= 0 ? bits : ((bits >>> 1) | (bits & 1)) * 2.0;
   }
 
-  /** Moves past the next bytes and returns the index of the first. */
+  /**
+   * Consumes the given number of bytes and returns their starting index. Throws if too few remain.
+   */
   int require(int bytes) throws WireFormatException {
     if (bytes > remaining()) {
       throw truncated(bytes);

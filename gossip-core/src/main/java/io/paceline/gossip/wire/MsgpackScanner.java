@@ -11,18 +11,18 @@ final class MsgpackScanner {
   private long awaited;
   private int at;
 
-  /** The input length needed before the current value is worth scanning again. */
+  /** The minimum input length at which it is worth rescanning the current, incomplete value. */
   private long wantedEnd;
 
-  /**
-   * Starts waiting for the given number of further values, the first of which starts at the index.
-   */
+  /** Tells the scanner to expect the given number of values, starting at {@code index}. */
   void await(long values, int index) {
     awaited = values;
     at = index;
   }
 
-  /** Returns the index at which the values end, once all are complete. */
+  /**
+   * Returns the index just past the last value. Only valid once all expected values are complete.
+   */
   int position() {
     return at;
   }

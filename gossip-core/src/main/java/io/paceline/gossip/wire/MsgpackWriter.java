@@ -9,9 +9,9 @@ import java.util.Collection;
 import java.util.Map;
 
 /**
- * Writes msgpack in the form of the old specification, which is what every Go peer understands:
- * text and bytes share the "raw" family, never str8 or bin, and an integer takes the smallest
- * unsigned form that holds it. The buffer grows as needed. Not thread-safe.
+ * Writes msgpack according to the old specification, which every Go peer understands. Strings and
+ * byte arrays both use the "raw" formats, never str8 or bin, and non-negative integers use the
+ * smallest possible unsigned format. The buffer grows as needed. Not thread-safe.
  */
 public final class MsgpackWriter {
   private static final int FIXRAW_LENGTH_MAX = 31;
@@ -40,9 +40,7 @@ public final class MsgpackWriter {
     return Bytes.wrap(toByteArray());
   }
 
-  /**
-   * Returns the array that holds the bytes written so far; it is replaced when the writer grows.
-   */
+  /** Returns the backing array, which is replaced whenever the buffer grows. */
   byte[] array() {
     return out;
   }
@@ -80,7 +78,7 @@ public final class MsgpackWriter {
     return rawByte(value ? TRUE : FALSE);
   }
 
-  /** Writes all 64 bits as an unsigned number. */
+  /** Writes the value as an unsigned 64-bit integer. */
   public MsgpackWriter uint64(long value) {
     if (value >= 0 && value <= POSITIVE_FIXINT_MAX) {
       return rawByte((int) value);
@@ -99,7 +97,7 @@ public final class MsgpackWriter {
     if (value >= -32) {
       return rawByte((int) value & 0xff);
     }
-    // A negative number needs as many bits as its complement, and one for the sign.
+    // A negative number needs as many bits as its bitwise complement, plus a sign bit.
     int widthLog2 = widthLog2(~value << 1);
     return rawByte(INT8 + widthLog2).bigEndian(value, 1 << widthLog2);
   }
@@ -108,7 +106,7 @@ public final class MsgpackWriter {
     return rawByte(FLOAT64).bigEndian(Double.doubleToRawLongBits(value), 8);
   }
 
-  /** Writes text as a raw value in UTF-8. */
+  /** Writes a string as a UTF-8-encoded msgpack raw value. */
   public MsgpackWriter string(String value) {
     return bytes(value.getBytes(StandardCharsets.UTF_8));
   }
@@ -127,17 +125,17 @@ public final class MsgpackWriter {
     return this;
   }
 
-  /** Writes a raw value. */
+  /** Writes the bytes as a msgpack raw value. */
   public MsgpackWriter bytes(Bytes value) {
     return rawHeader(value.size()).rawBytes(value);
   }
 
-  /** Writes a raw value, or nil if the value is empty. */
+  /** Writes the bytes as a msgpack raw value, or writes nil if they are empty. */
   MsgpackWriter bytesOrNil(Bytes value) {
     return value.isEmpty() ? nil() : bytes(value);
   }
 
-  /** Writes a raw value. */
+  /** Writes the bytes as a msgpack raw value. */
   public MsgpackWriter bytes(byte[] value) {
     return rawHeader(value.length).rawBytes(value, 0, value.length);
   }
@@ -157,8 +155,8 @@ public final class MsgpackWriter {
   }
 
   /**
-   * Writes a header with a 16-bit length, or with the next format byte and a 32-bit length if
-   * necessary.
+   * Writes a header in the given 16-bit format, or in the corresponding 32-bit format if the length
+   * does not fit.
    */
   private MsgpackWriter wideHeader(int form16, int length) {
     return length <= 0xffff
@@ -177,7 +175,7 @@ public final class MsgpackWriter {
     return (value & ~0xffff_ffffL) == 0 ? 2 : 3;
   }
 
-  /** Writes the low bytes of the value in big-endian order, not as a msgpack value. */
+  /** Writes the value's low-order bytes in big-endian order, without a msgpack format byte. */
   MsgpackWriter bigEndian(long value, int bytes) {
     int start = reserve(bytes);
     put(start, value, bytes);

@@ -11,8 +11,8 @@ public interface NonceSource {
   void fill(byte[] nonce);
 
   /**
-   * Returns a source of random nonces, which are safe for up to 2^32 blocks under one key (NIST SP
-   * 800-38D, 8.3).
+   * Returns a source of random nonces. Random nonces are safe for up to 2^32 encryptions with the
+   * same key (NIST SP 800-38D, 8.3).
    */
   static NonceSource secure() {
     return new SecureRandom()::nextBytes;

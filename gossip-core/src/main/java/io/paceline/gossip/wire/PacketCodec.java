@@ -37,8 +37,8 @@ public final class PacketCodec {
   }
 
   /**
-   * Returns the number of bytes that label and encryption add to every datagram. A checksum adds
-   * five more.
+   * Returns the per-datagram overhead of the label and encryption, in bytes. This excludes the
+   * optional five-byte checksum.
    */
   public int overheadBytes() {
     int sealing = options.sealingKeys() == null ? 0 : SealedBlock.OVERHEAD_BYTES;
@@ -49,9 +49,9 @@ public final class PacketCodec {
    * Encodes the messages into one datagram, in order.
    *
    * @param parts one or more messages; multiple messages are sent as a compound message
-   * @param checksum whether to add a CRC, which only some receivers understand
-   * @throws IllegalArgumentException if there are no parts or more than a compound holds, if a part
-   *     is too long for a compound, or if a part can only be sent on a stream
+   * @param checksum whether to add a CRC, which not all receivers support
+   * @throws IllegalArgumentException if there are no parts, if the number or size of the parts
+   *     exceeds the compound message limits, or if a part can only be sent on a stream
    */
   public byte[] encode(List<Message> parts, boolean checksum) {
     plain.reset();
@@ -64,8 +64,8 @@ public final class PacketCodec {
   }
 
   /**
-   * Returns the compressed message if compression is enabled and makes it smaller, and otherwise
-   * the original.
+   * Compresses the message. Returns the original if compression is disabled or does not reduce its
+   * size.
    */
   private MsgpackWriter compress(MsgpackWriter message) {
     if (!options.compress()) {
@@ -110,10 +110,10 @@ public final class PacketCodec {
   }
 
   /**
-   * Decodes the readable messages in a datagram, in order. The array is neither modified nor
-   * retained.
+   * Decodes the messages in a datagram in order, skipping unreadable parts. The array is neither
+   * modified nor retained.
    *
-   * @param problems receives the error of each skipped part
+   * @param problems receives an exception for each skipped part
    * @throws WireFormatException if no part of the datagram can be read
    */
   public List<Message> decode(
@@ -169,9 +169,9 @@ public final class PacketCodec {
   }
 
   /**
-   * Unpacks the nested compounds and compressed envelopes of a datagram, after label, encryption
-   * and checksum are removed. An unreadable part is reported and skipped; the others are kept. The
-   * total cost of all parts is bounded.
+   * Unpacks a datagram's nested compound and compressed messages, once the label, encryption and
+   * checksum have been removed. Unreadable parts are reported and skipped. Both the part count and
+   * the total decompressed size are limited.
    */
   private final class Unpacker {
     private final Consumer<WireFormatException> problems;
@@ -186,8 +186,8 @@ public final class PacketCodec {
     }
 
     /**
-     * Returns all messages of the datagram. Throws only if no message could be read and the error
-     * is not confined to one part of a compound.
+     * Returns all messages in the datagram. An error inside one part of a compound message is
+     * reported rather than thrown. Other errors are thrown only if no message could be read.
      */
     List<Message> read(byte[] in, int offset, int length) throws WireFormatException {
       try {

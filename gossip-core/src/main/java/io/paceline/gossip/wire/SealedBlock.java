@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>version 1 | nonce 12 | cipher text | tag 16</pre>
  */
 final class SealedBlock {
-  /** The version number of the format without padding. */
+  /** The encryption format version that uses no padding. */
   static final int VERSION = 1;
 
   static final int VERSION_PADDED = 0;
@@ -58,7 +58,7 @@ final class SealedBlock {
     return made;
   }
 
-  /** Returns the size of the block that {@link #seal} produces from plain text of this size. */
+  /** Returns the size of the block that {@link #seal} produces for the given plaintext size. */
   int sealedBytes(int plainBytes) {
     return OVERHEAD_BYTES + plainBytes + paddingBytes(plainBytes);
   }
@@ -67,7 +67,10 @@ final class SealedBlock {
     return version == VERSION_PADDED ? PADDING_BLOCK - plainBytes % PADDING_BLOCK : 0;
   }
 
-  /** Writes a block at {@code out[at…]}, where there must be room for {@link #sealedBytes}. */
+  /**
+   * Encrypts the plaintext into {@code out}, starting at index {@code at}. The array must have room
+   * for {@link #sealedBytes} bytes.
+   */
   void seal(byte[] plain, int length, GossipKey key, byte[] associated, byte[] out, int at) {
     byte[] nonce = new byte[NONCE_BYTES];
     nonces.fill(nonce);
@@ -82,7 +85,8 @@ final class SealedBlock {
       int written = aes.update(plain, 0, length, out, at + HEADER_BYTES);
       aes.doFinal(padding, 0, padding.length, out, at + HEADER_BYTES + written);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("sealing failed", e); // a broken JVM or a repeated nonce
+      // This only happens if the JVM is broken or a nonce was reused.
+      throw new IllegalStateException("sealing failed", e);
     }
   }
 

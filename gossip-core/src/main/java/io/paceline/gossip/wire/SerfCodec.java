@@ -30,11 +30,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes the messages of the Serf layer and their payloads, including the leading type
- * byte. Maps keep the order that they have on the wire. Keys are written in order. Stateless.
+ * Encodes and decodes Serf messages and their payloads, including the leading type byte. Decoded
+ * maps preserve wire order, and message fields are written in sorted order. Stateless.
  */
 public final class SerfCodec {
-  /** The byte that precedes the tags in a member's meta. */
+  /** The marker byte that precedes the tags in a member's metadata. */
   private static final int TAGS = 0xff;
 
   /** The byte that precedes the coordinate in an ack's payload. */
@@ -46,7 +46,7 @@ public final class SerfCodec {
   static final int KEY_REQUEST = 7;
   static final int KEY_RESPONSE = 8;
 
-  /** The type bytes of the filters of a query. */
+  /** The query filter type bytes. */
   private static final int FILTER_NODES = 0;
 
   private static final int FILTER_TAG = 1;
@@ -145,7 +145,7 @@ public final class SerfCodec {
     return new LeaveIntent(lTime, MemberNames.required(node), prune);
   }
 
-  /** Reads a join intent, which has the form of a leave intent without pruning. */
+  /** Reads a join intent, which has the same format as a leave intent without the prune flag. */
   private static JoinIntent readJoin(MsgpackReader in) throws WireFormatException {
     LeaveIntent intent = readLeave(in);
     return new JoinIntent(intent.lTime(), intent.node());
@@ -246,8 +246,8 @@ public final class SerfCodec {
   }
 
   /**
-   * Reads the filters of a query. An empty filter is rejected, because it would crash the Go peers
-   * that the query is forwarded to.
+   * Reads a query's filters. Empty filters are rejected, because forwarding them would crash Go
+   * peers.
    */
   private static List<Bytes> readFilters(MsgpackReader in) throws WireFormatException {
     List<Bytes> filters = in.list(WireLimits.QUERY_FILTERS, MsgpackReader::bytes);
@@ -329,13 +329,14 @@ public final class SerfCodec {
       switch (in.fieldName()) {
         case "IP" -> ip = SharedFields.ip(in);
         case "Port" -> port = in.uint16();
-        default -> in.skip(); // the zone of a link-local address means nothing to others
+        // This also skips the zone of a link-local address, which is meaningless on other hosts.
+        default -> in.skip();
       }
     }
     return SharedFields.address(ip, port);
   }
 
-  // ---- the state in a push/pull ----
+  // ---- push/pull state ----
 
   /*
    * Serf's part of a push/pull. Serf's agents send their whole ring of recent events, 512 slots
@@ -414,8 +415,8 @@ public final class SerfCodec {
   }
 
   /**
-   * Reads a name, or returns null if the name is invalid. A Go peer may know such a member, and the
-   * rest of that peer's state is still useful.
+   * Reads a member name, or returns null if it is invalid. This is not an error, because a Go peer
+   * may have accepted such a name and the rest of its state is still useful.
    */
   private static @Nullable String readName(MsgpackReader in) throws WireFormatException {
     try {
@@ -434,7 +435,8 @@ public final class SerfCodec {
     for (int slots = in.arrayHeader(); slots > 0; slots--) {
       if (!in.tryNil()) {
         EventsAt events = readEventsAt(in, left);
-        left -= Math.max(1, events.events().size()); // an empty slot takes memory as well
+        // Count an empty slot as one event, because it also uses memory.
+        left -= Math.max(1, events.events().size());
         ring.add(events);
         requireEventsLeft(left);
       }
@@ -526,7 +528,7 @@ public final class SerfCodec {
    * 07 | {Key}      08 | {Keys, Message, PrimaryKey, Result}
    */
 
-  /** Encodes the key to operate on, which is empty if keys are only listed. */
+  /** Encodes a key request. The key is empty for a request to list the keys. */
   public static Bytes encodeKeyRequest(Bytes key) {
     MsgpackWriter out = new MsgpackWriter();
     out.rawByte(KEY_REQUEST).mapHeader(1);

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads, validates and writes the fields that several messages share. */
 final class SharedFields {
-  /** The version vector of nearly every peer, shared to avoid an allocation per message. */
+  /**
+   * The version vector that nearly every peer sends. It is decoded to a shared instance to avoid an
+   * allocation per message.
+   */
   private static final byte[] SERF_VERSIONS = {1, 5, 2, 2, 5, 5};
 
   private SharedFields() {}
@@ -58,8 +61,8 @@ final class SharedFields {
   }
 
   /**
-   * Reads a version vector of six bytes. A peer without a delegate sends an empty one, which is
-   * read as unknown.
+   * Reads a six-byte version vector. A peer without a delegate sends an empty vector, in which case
+   * its versions are unknown.
    */
   static Versions versions(MsgpackReader in) throws WireFormatException {
     int length = in.skipBytes();
@@ -100,7 +103,7 @@ final class SharedFields {
         + (source == null || source.port() == 0 ? 0 : 1);
   }
 
-  /** Writes SourceAddr, SourceNode and SourcePort, each omitted when empty. */
+  /** Writes the SourceAddr, SourceNode and SourcePort fields, omitting any that are empty. */
   static void writeSource(MsgpackWriter out, String node, @Nullable PeerAddress source) {
     if (source != null) {
       writeIp(out, "SourceAddr", source);

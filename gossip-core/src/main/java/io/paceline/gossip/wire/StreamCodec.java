@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>[label] [0a length 4, sealed block of] [09 compressed] message</pre>
  */
 public final class StreamCodec {
-  /** The type byte that precedes a sealed block. */
+  /** The type byte that precedes an encrypted block. */
   static final int SEALED_TYPE = 10;
 
   static final int SEALED_HEADER_BYTES = 5;
@@ -41,11 +41,11 @@ public final class StreamCodec {
   }
 
   /**
-   * Encodes all bytes that one side sends.
+   * Encodes a message, with its framing, for sending on a stream.
    *
    * @param opener whether this side opened the stream
-   * @throws IllegalArgumentException if the message can only be sent in a packet, or is larger than
-   *     any receiver accepts
+   * @throws IllegalArgumentException if the message can only be sent in a packet, or exceeds the
+   *     size limit that receivers enforce
    */
   public byte[] encode(Message message, boolean opener) {
     MsgpackWriter body = new MsgpackWriter();
@@ -108,14 +108,17 @@ public final class StreamCodec {
   /**
    * Creates a decoder for one stream.
    *
-   * @param fromOpener whether the peer opened the stream, and therefore sends its label first
-   * @param problems receives the error of each skipped push/pull entry
+   * @param fromOpener whether the peer opened the stream and therefore sends its label first
+   * @param problems receives an exception for each skipped push/pull entry
    */
   public StreamDecoder decoder(boolean fromOpener, Consumer<WireFormatException> problems) {
     return new StreamDecoder(this, fromOpener ? label : Label.of(""), problems);
   }
 
-  /** Checks the first byte after the label, and returns whether a sealed block follows. */
+  /**
+   * Returns whether the stream is encrypted, based on the first byte after the label. Throws if
+   * this conflicts with the node's encryption settings.
+   */
   boolean isSealed(int first) throws WireFormatException {
     boolean sealed = first == SEALED_TYPE;
     if (sealed && options.keyring() == null) {
@@ -129,9 +132,9 @@ public final class StreamCodec {
     return sealed;
   }
 
-  /** Decrypts the complete sealed block whose header is at the given index. */
+  /** Decrypts a fully received block whose header starts at the given index. */
   byte[] open(byte[] in, int header, int length) throws WireFormatException {
-    Keyring keyring = requireNonNull(options.keyring()); // isSealed has checked it
+    Keyring keyring = requireNonNull(options.keyring()); // already checked by isSealed()
 
     return sealedBlock.open(
         in, header + SEALED_HEADER_BYTES, length, keyring.snapshot(), associated(in, header));

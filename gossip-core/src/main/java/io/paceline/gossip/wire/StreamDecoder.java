@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Buffers incoming stream bytes until they form a complete message. The buffer grows with the bytes
- * received, not with the lengths they declare. Each byte is scanned once, and the message is
- * decrypted, decompressed and parsed only when it is complete. Not thread-safe.
+ * Buffers incoming stream bytes until they form a complete message. The buffer only grows as data
+ * arrives, regardless of the length that the sender declares. Each byte is scanned once, and the
+ * message is decrypted, decompressed and parsed only when it is complete. Not thread-safe.
  */
 public final class StreamDecoder {
   /**
@@ -21,7 +21,7 @@ public final class StreamDecoder {
   private static final int FRAMING_BYTES =
       2 + WireLimits.LABEL_BYTES + StreamCodec.SEALED_HEADER_BYTES;
 
-  /** The heap size of one member of a push/pull. */
+  /** The approximate heap size of one decoded member in a push/pull. */
   private static final int NODE_HEAP_BYTES = 150;
 
   private final StreamCodec codec;
@@ -85,7 +85,10 @@ public final class StreamDecoder {
     return buffer.length;
   }
 
-  /** Returns how much memory the decoder will hold after receiving this many more bytes. */
+  /**
+   * Returns how much memory the decoder will use after receiving the given number of additional
+   * bytes.
+   */
   public long memoryFor(int more) {
     long needed = (long) size + more;
     return needed <= buffer.length ? buffer.length : Math.max(needed, 2L * buffer.length);
@@ -183,10 +186,11 @@ public final class StreamDecoder {
   }
 
   /**
-   * Finds the end of a message on a stream that is not encrypted. Such a message has no length
-   * prefix, and the opener keeps its side open while it waits for the answer, so only the structure
-   * marks the end. The message starts with one map. In a push/pull, the announced number of maps
-   * follows. A push/pull or user message then has the announced number of bytes.
+   * Finds the end of a message on an unencrypted stream. The end must be derived from the message's
+   * structure, because there is no length prefix and the sender keeps the stream open while it
+   * waits for a response. Every message starts with a map. In a push/pull, this header declares how
+   * many member maps follow. Push/pull and user messages end with raw bytes, whose length is also
+   * declared in the header.
    */
   private static final class BodyScanner {
     private final int type;

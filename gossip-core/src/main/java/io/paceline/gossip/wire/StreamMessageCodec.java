@@ -127,8 +127,8 @@ final class StreamMessageCodec {
   }
 
   /**
-   * Reads a whole push/pull. An invalid member is reported and skipped, so that one entry that a Go
-   * peer admitted does not block all others.
+   * Reads a complete push/pull message. Invalid members are reported and skipped, so that one bad
+   * entry from a Go peer does not cause the whole message to be rejected.
    */
   private static PushPull readPushPull(MsgpackReader in, Consumer<WireFormatException> problems)
       throws WireFormatException {

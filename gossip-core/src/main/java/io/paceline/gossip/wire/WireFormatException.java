@@ -1,9 +1,9 @@
 package io.paceline.gossip.wire;
 
 /**
- * Thrown when received bytes violate the protocol. It always indicates a sender error, and no state
- * has changed. It has no stack trace, because remote parties control how often it is thrown, and
- * its message never quotes received bytes.
+ * Thrown when received bytes violate the protocol. It always indicates a sender error and leaves
+ * the receiver's state unchanged. The exception has no stack trace, because remote peers control
+ * how often it is thrown. Its message never includes received bytes.
  */
 public final class WireFormatException extends Exception {
   private static final long serialVersionUID = 1;
@@ -15,7 +15,7 @@ public final class WireFormatException extends Exception {
     this.reason = reason;
   }
 
-  /** Returns the category under which this fault is counted. */
+  /** Returns the error category, which is used to count errors by type. */
   public Reason reason() {
     return reason;
   }

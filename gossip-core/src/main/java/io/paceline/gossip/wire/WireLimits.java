@@ -6,7 +6,7 @@ package io.paceline.gossip.wire;
  * streams.
  */
 public final class WireLimits {
-  /** The largest datagram that is read. */
+  /** The maximum size of an incoming datagram. */
   public static final int DATAGRAM_BYTES = 65_536;
 
   /** The maximum total decompressed size of a datagram. */
@@ -28,7 +28,8 @@ public final class WireLimits {
   public static final int DATAGRAM_PARTS = 1_024;
 
   /**
-   * The maximum size of a stream message as received, and of the user message or user state in it.
+   * The maximum size of a stream message on the wire. It also applies to the enclosed user message
+   * or user state.
    */
   public static final int STREAM_BYTES = 20 << 20;
 
@@ -70,7 +71,10 @@ public final class WireLimits {
   /** The size of a member's version vector. */
   public static final int VERSION_BYTES = 6;
 
-  /** The maximum number of keys in a keyring. Every key is tried on an undecryptable packet. */
+  /**
+   * The maximum number of keys in a keyring. This bounds the cost of an undecryptable packet, which
+   * is tried against every key.
+   */
   public static final int KEYRING_KEYS = 64;
 
   private WireLimits() {}

@@ -3,14 +3,15 @@ package io.paceline.gossip.wire;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's label, encryption and compression settings. To encrypt an unencrypted cluster, complete
- * each of these steps on all nodes before the next: add a keyring with both checks off, then turn
- * {@code verifyOutgoing} on, then turn {@code verifyIncoming} on.
+ * A node's label, encryption and compression settings. To enable encryption in an existing cluster,
+ * first add a keyring with both verify flags off, then enable {@code verifyOutgoing}, and finally
+ * enable {@code verifyIncoming}. Complete each step on all nodes before starting the next.
  *
  * @param label the cluster's label, or empty if it has none; messages with other labels are
  *     rejected
- * @param keyring the keys, or null to send and accept plain bytes only
- * @param compress whether to compress what is sent; compressed bytes are always accepted
+ * @param keyring the keys, or null to send and accept only unencrypted messages
+ * @param compress whether to compress outgoing messages; compressed incoming messages are always
+ *     accepted
  * @param verifyIncoming whether to reject unencrypted messages; ignored without a keyring
  * @param verifyOutgoing whether to encrypt outgoing messages; ignored without a keyring
  */
@@ -24,7 +25,9 @@ public record WireOptions(
     Label unused = Label.of(label); // rejects a label that is too long
   }
 
-  /** Returns the defaults of the Go peers: no label, no encryption, and compression on. */
+  /**
+   * Returns the same defaults that Go peers use: no label, no encryption, and compression enabled.
+   */
   public static WireOptions plain() {
     return new WireOptions("", null, true, true, true);
   }
@@ -45,7 +48,7 @@ public record WireOptions(
     return new WireOptions(label, keyring, compress, incoming, outgoing);
   }
 
-  /** Returns the keys to encrypt with, or null if nothing is to be encrypted. */
+  /** Returns the keyring for outgoing messages, or null if they are sent unencrypted. */
   @Nullable Keyring sealingKeys() {
     return verifyOutgoing ? keyring : null;
   }

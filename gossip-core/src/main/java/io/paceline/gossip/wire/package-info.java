@@ -1,7 +1,7 @@
 /**
- * Encodes and decodes messages: msgpack, compound, compression, checksum, encryption, label. It is
- * independent of sockets and the engine. Invalid input causes a {@link
- * io.paceline.gossip.wire.WireFormatException}; every size that a sender controls is bounded by
+ * Implements the wire format: msgpack, compound messages, compression, checksums, encryption and
+ * labels. This package does not depend on sockets or the engine. Invalid input causes a {@link
+ * io.paceline.gossip.wire.WireFormatException}, and all sender-controlled sizes are bounded by
  * {@link io.paceline.gossip.wire.WireLimits}.
  */
 @NullMarked

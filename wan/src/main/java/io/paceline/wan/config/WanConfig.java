@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A node's WAN settings. Immutable. A member that only imports needs none of these settings. The
- * name of the datacenter is the member's {@code dc} tag, by default {@code dc1}.
+ * A node's WAN settings. Immutable. A member that only imports services needs none of these
+ * settings. The datacenter name comes from the member's {@code dc} tag and defaults to {@code dc1}.
  *
- * <p>The listed datacenters, join addresses and exports apply to the whole datacenter. They are
- * announced in the member's tags, and count toward the 512-byte limit on tags.
+ * <p>The datacenter list, join addresses and exports apply to the whole datacenter. They are
+ * announced in the member's tags and count toward the 512-byte tag limit.
  */
 @AutoValue
 public abstract class WanConfig {
@@ -46,7 +46,10 @@ public abstract class WanConfig {
         .externalSource(false);
   }
 
-  /** Returns the DNS name that {@link #verifyNames} requires of a datacenter's certificates. */
+  /**
+   * Returns the DNS name that a datacenter's certificates must contain when {@link #verifyNames} is
+   * enabled.
+   */
   public static String certificateName(String datacenter) {
     return "gateway." + Names.lowerCase(datacenter) + ".paceline";
   }
@@ -54,7 +57,7 @@ public abstract class WanConfig {
   /** Returns a builder that is initialized with these settings. */
   public abstract Builder toBuilder();
 
-  /** Returns whether the node listens on the WAN port, and can be elected as a gateway. */
+  /** Returns whether the node listens on the WAN port and can be elected as a gateway. */
   public final boolean isCandidate() {
     return candidate() || bind().isPresent() || !join().isEmpty() || caFile().isPresent();
   }
@@ -62,9 +65,9 @@ public abstract class WanConfig {
   abstract boolean candidate();
 
   /**
-   * Returns the gateway candidates of other datacenters, each as {@code HOST} or {@code HOST:PORT}
-   * (Consul: {@code retry_join_wan}). It is enough to configure one side of a link. Names are
-   * resolved for each attempt.
+   * Returns the addresses of gateway candidates in other datacenters, each as {@code HOST} or
+   * {@code HOST:PORT} (Consul: {@code retry_join_wan}). Only one side of a link needs to be
+   * configured. Hostnames are resolved on every connection attempt.
    */
   public abstract List<String> join();
 
@@ -75,10 +78,10 @@ public abstract class WanConfig {
   public abstract List<String> datacenters();
 
   /**
-   * Returns the address of the WAN port. Members dial this port at the node's gossip IP address, so
-   * the port must be bound to that IP address or a wildcard. Default: port 8302 of the gossip
-   * address, or of all addresses if {@code GossipConfig.Builder.network} is set. On loopback, a
-   * free port is used if 8302 is taken.
+   * Returns the WAN bind address. Members connect to the WAN port at the node's gossip IP address,
+   * so it must be bound to that address or a wildcard. Default: port 8302 on the gossip address, or
+   * on all addresses if {@code GossipConfig.Builder.network} is set. On loopback, a free port is
+   * used if 8302 is taken.
    */
   public abstract Optional<InetSocketAddress> bind();
 
@@ -96,9 +99,9 @@ public abstract class WanConfig {
   public abstract boolean verifyNames();
 
   /**
-   * Returns whether to dial only the join addresses, which must then lead to gateways. Use it with
-   * proxies, or for a hub-and-spoke topology. Default: false, so a gateway also dials every gateway
-   * that it learns of.
+   * Returns whether to dial only the join addresses, in which case they must point to gateways. Use
+   * this with proxies or for a hub-and-spoke topology. Default: false, meaning that a gateway also
+   * dials every gateway it discovers.
    */
   public abstract boolean joinOnly();
 
@@ -116,28 +119,28 @@ public abstract class WanConfig {
    */
   public abstract List<String> imports();
 
-  /** Returns whether this member imports every exported service before any query. */
+  /** Returns whether this member eagerly imports all exported services. */
   public final boolean importsAll() {
     return imports().contains("*");
   }
 
   /**
-   * Returns how long the instances of an unreachable datacenter are still returned, from 5 seconds
-   * to 30 days. Default: the setting of the member's gateway, or 15 minutes if the gateway has
-   * none.
+   * Returns how long an unreachable datacenter's instances continue to be served, from 5 seconds to
+   * 30 days. Default: inherited from the member's gateway, or 15 minutes if not set there either.
    */
   public abstract Optional<Duration> staleTime();
 
   /**
-   * Returns the only datacenters to fail over to, in order. Other datacenters can still be queried
-   * by name. Default: the setting of the member's gateway, or else all datacenters, ordered by
-   * round-trip time.
+   * Returns the datacenters to fail over to, in order of preference. Other datacenters are excluded
+   * from failover but can still be queried by name. Default: inherited from the member's gateway
+   * or, if not set there either, all datacenters ordered by round-trip time.
    */
   public abstract List<String> failoverOrder();
 
   /**
-   * Returns whether the exported services come from {@code Wan.exportFrom}, for example from
-   * Consul. If a datacenter has such candidates, only they are elected. Default: false.
+   * Returns whether exported services come from an external catalog, such as Consul's, passed to
+   * {@code Wan.exportFrom}. If any candidates in a datacenter enable this, gateways are elected
+   * only from among them. Default: false.
    */
   public abstract boolean externalSource();
 
@@ -150,9 +153,9 @@ public abstract class WanConfig {
   public abstract Optional<Path> caFile();
 
   /**
-   * Returns this node's certificate, which the node presents both as a client and as a server. The
-   * node does not start unless a CA in {@link #caFile} has issued the certificate. Links are closed
-   * when the certificate expires.
+   * Returns the certificate file that this node presents as both client and server. The certificate
+   * must be issued by a CA in {@link #caFile}, or the node will not start. Links are closed when
+   * the certificate expires.
    */
   public abstract Optional<Path> certificateFile();
 

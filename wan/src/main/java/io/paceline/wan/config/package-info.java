@@ -1,4 +1,4 @@
-/** The settings of the links, and the limits that both the settings and the engine enforce. */
+/** WAN link configuration, and the limits enforced by both the configuration and the engine. */
 @NullMarked
 package io.paceline.wan.config;
 

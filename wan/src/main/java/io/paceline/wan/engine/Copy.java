@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The content of a topic at one moment. Immutable; versions share their unchanged entries.
+ * An immutable snapshot of a topic's content. Successive versions share unchanged entries.
  *
- * @param digest the sum of the entries' hashes
- * @param complete false while the origin may lack entries (rule X6)
- * @param staleSinceNanos when the copy became stale, or empty while it receives the origin's
- *     changes
+ * @param digest the sum of the entry hashes
+ * @param complete false if the origin may be missing entries (rule X6)
+ * @param staleSinceNanos when the copy became stale, or empty if it is still receiving updates from
+ *     the origin
  */
 record Copy(
     SortedTree<String, TopicEntry> entries,
@@ -53,7 +53,7 @@ record Copy(
     return marked(complete, OptionalLong.of(nanos));
   }
 
-  /** Returns the entries that differ from an earlier version. Each takes O(log n) to find. */
+  /** Returns the entries that differ from an earlier version, in O(log n) time per difference. */
   List<Difference<TopicEntry>> changesSince(Copy earlier) {
     return Difference.between(
         earlier.entries.values(), entries.values(), Comparator.comparing(TopicEntry::key));

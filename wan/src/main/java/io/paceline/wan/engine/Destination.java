@@ -15,9 +15,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A listed datacenter, reachable or not, and the gossip pool that owns its name (rule X7). */
+/**
+ * A configured remote datacenter, which may or may not be reachable. Also tracks which gossip pool
+ * owns the datacenter's name (rule X7).
+ */
 final class Destination {
-  /** The minimum interval between log messages, because a peer can make a route flap at will. */
+  /**
+   * The minimum interval between log messages. Logging is throttled because a peer can make a route
+   * flap at will.
+   */
   private static final long LOG_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final EngineClock clock;
@@ -31,7 +37,7 @@ final class Destination {
   /** The last chosen route, with the local member as its first hop. */
   private @Nullable Route route;
 
-  /** The link of the chosen route, or null while the datacenter is unreachable. */
+  /** The link used by the chosen route, or null while the datacenter is unreachable. */
   private @Nullable Link link;
 
   /** The time of the last contact with an unreachable datacenter. It is not persisted. */
@@ -88,7 +94,8 @@ final class Destination {
   }
 
   /**
-   * Returns when the datacenter became unreachable, or when it was listed if that time is unknown.
+   * Returns the time at which the datacenter became unreachable or, if unknown, the time it was
+   * added to the datacenter list.
    */
   long missedSinceNanos() {
     return lostNanos.orElse(listedNanos);
@@ -115,7 +122,10 @@ final class Destination {
         : Cause.UNAVAILABLE.stale(lostNanos.getAsLong(), reason);
   }
 
-  /** Returns what to tell a peer that cannot reach the datacenter through the local member. */
+  /**
+   * Returns the route withdrawal to send to a peer that cannot reach this datacenter through the
+   * local member.
+   */
   Optional<Withdrawal> withdrawal() {
     OptionalLong ageNanos =
         route()
@@ -160,9 +170,9 @@ final class Destination {
   }
 
   /**
-   * Returns whether a gateway must reject another pool that claims this name. The owner keeps the
-   * name until the owner has been unreachable for the stale time. Other members follow their
-   * gateway.
+   * Returns whether to reject a different pool's claim to this datacenter name. The current owner
+   * keeps the name until it has been unreachable for the stale time. Only gateways reject claims;
+   * other members defer to their gateway.
    */
   boolean rejects(PoolInfo claimant) {
     return local.isGateway()
@@ -172,8 +182,8 @@ final class Destination {
   }
 
   /**
-   * Returns whether the claimant seems to be only a part of the known pool. A gateway that was
-   * restarted without seeds would otherwise remove the services of all its peers.
+   * Returns whether the claimant appears to be only a fragment of the known pool. Without this
+   * check, a gateway restarted without seeds would cause all of its peers' services to be removed.
    */
   boolean isOnlyPart(PoolInfo claimant) {
     return claimant.alone() && pool != null && !pool.alone() && pool.members() > 1;

@@ -4,10 +4,10 @@ import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.wan.config.WanLimits;
 
 /**
- * Holds an engine's timers and the time of its current input. The parts of the engine set no timers
- * of their own. They call {@link #hasPassed}, and the engine runs a <em>review</em> of all parts as
- * soon as one of those calls would return a different result. An engine with no pending timeout
- * therefore never wakes up.
+ * Holds an engine's timers and the timestamp of the input being processed. Instead of setting their
+ * own timers, engine components call {@link #hasPassed}. As soon as any such call would return a
+ * different result, the engine runs a <em>review</em>, in which every component rechecks its state.
+ * An engine with no pending timeout therefore never wakes up.
  */
 final class EngineClock {
   private final DeadlineQueue timers = new DeadlineQueue();
@@ -39,7 +39,7 @@ final class EngineClock {
     return nowNanos - thenNanos;
   }
 
-  /** Returns whether a period has passed. If not, a review is scheduled for its end. */
+  /** Returns whether the period has elapsed. If it has not, schedules a review for when it does. */
   boolean hasPassed(long startNanos, long periodNanos) {
     long leftNanos = periodNanos - since(startNanos);
     if (leftNanos > 0) {

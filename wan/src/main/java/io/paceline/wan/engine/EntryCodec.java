@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Encodes the entries of topics as keys and values (docs/reference/wire.md). */
+/** Encodes topic entries as key-value pairs (docs/reference/wire.md). */
 final class EntryCodec {
   /** Separates the parts of a key. Names cannot contain control characters. */
   private static final char SEPARATOR = '\n';
@@ -25,7 +25,7 @@ final class EntryCodec {
   private static final List<Suspicion> SUSPICION_CODES =
       List.of(Suspicion.NONE, Suspicion.SUSPECTED, Suspicion.CONFIRMED);
 
-  /** The size of the msgpack headers of a key and its value. */
+  /** The combined msgpack header size for a key and its value. */
   private static final int HEADER_BYTES = 6;
 
   private EntryCodec() {}
@@ -46,7 +46,7 @@ final class EntryCodec {
     return StableHash.with(StableHash.of(key), StableHash.of(value.toByteArray()));
   }
 
-  /** Returns an upper bound for the size of an entry in a message. */
+  /** Returns an upper bound on an entry's encoded size. */
   static int size(String key, Bytes value) {
     return Bytes.utf8(key).size() + value.size() + HEADER_BYTES;
   }
@@ -84,8 +84,8 @@ final class EntryCodec {
   }
 
   /**
-   * Decodes an entry. It is placed in the topic's datacenter and service, whatever the sender
-   * claims.
+   * Decodes an entry. The result always belongs to the topic's datacenter and service, regardless
+   * of what the sender claims.
    */
   static ServiceEntry decode(TopicName topic, String key, Bytes value) throws WireFormatException {
     MsgpackReader in = new MsgpackReader(value.toByteArray());

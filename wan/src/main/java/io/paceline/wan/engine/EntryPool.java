@@ -10,11 +10,11 @@ import io.paceline.gossip.wire.WireFormatException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes the entries that arrive from one datacenter, and charges their memory to that datacenter.
- * As in the local catalog, the instances share their equal parts.
+ * Decodes the entries received from one datacenter and charges them to that datacenter's memory
+ * budget. As in the local catalog, values common to several instances are deduplicated.
  */
 final class EntryPool {
-  /** The heap overhead of an entry, including its node in a copy's tree. */
+  /** The per-entry heap overhead, including the tree node that holds the entry. */
   private static final int ENTRY_HEAP_BYTES = 48;
 
   private final FairBudget<String> budget;
@@ -70,7 +70,8 @@ final class EntryPool {
     if (entry instanceof TopicEntry.Service service) {
       bytes += HeapSize.of(service.name()) + HeapSize.of(service.encoded());
       bytes +=
-          HeapSize.ofTags(service.tags()) + HeapSize.PAIR; // the pair is for the index of names
+          // PAIR accounts for the service's entry in the name index.
+          HeapSize.ofTags(service.tags()) + HeapSize.PAIR;
     }
     return bytes;
   }
@@ -80,7 +81,8 @@ final class EntryPool {
     if (entry instanceof TopicEntry.Instance one) {
       ServiceInstance instance = one.entry().instance();
       bytes += HeapSize.of(instance) + HeapSize.of(one.entry().node());
-      bytes += (long) HeapSize.PAIR * instance.taggedAddresses().size(); // WanAddresses copies them
+      // Account for the copy of the tagged addresses that WanAddresses makes.
+      bytes += (long) HeapSize.PAIR * instance.taggedAddresses().size();
       bytes += one.received() == null ? 0 : HeapSize.of(one.received());
     }
     return bytes;

@@ -5,11 +5,10 @@ import io.paceline.catalog.ServiceFilter;
 import io.paceline.common.validation.Names;
 
 /**
- * One export of a pool, such as {@code api-*@berlin}.
+ * One of a pool's export rules, such as {@code api-*@berlin}.
  *
  * @param pattern {@code NAME}, {@code PREFIX*} or {@code tag:TAG}
- * @param reader the datacenter that may see the matching instances; empty if all datacenters may
- *     see them
+ * @param reader the datacenter that may see the matching instances, or empty for all datacenters
  */
 record ExportRule(String pattern, String reader) {
   private static final String BY_TAG = "tag:";

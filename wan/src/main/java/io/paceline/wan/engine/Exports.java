@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Fills the subscribed topics of the local datacenter with the exported part of its catalog. A
- * topic shows what local readers see, and is marked if that view is not current (rule X6).
+ * Publishes the exported part of the local catalog to the topics that have subscribers. Each topic
+ * mirrors what local clients see, and is flagged when that view is not current (rule X6).
  */
 final class Exports {
   /*
@@ -38,8 +38,8 @@ final class Exports {
    */
 
   /**
-   * How long a topic is held. By then, subscribers have moved to a gateway with a current catalog,
-   * if there is one.
+   * How long removals from a topic are held back while the catalog is partial. This gives
+   * subscribers time to switch to a gateway with a current catalog, if there is one.
    */
   private static final long HOLD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -48,14 +48,16 @@ final class Exports {
   private final ProblemLog problems;
 
   /**
-   * The view that each topic was last filled from. A catalog reuses the views that did not change.
+   * The service view from which each topic was last populated. Catalog snapshots reuse unchanged
+   * views, so changes can be detected by identity.
    */
   private final Map<Topic, ServiceView> services = new LinkedHashMap<>();
 
   private final Set<Topic> directories = new LinkedHashSet<>();
   private CatalogSnapshot catalog = new SnapshotBuilder().snapshot();
 
-  // When the catalog was last current, and when this gateway noticed that it no longer was.
+  // The last time the catalog was current, and the time this gateway noticed that it had stopped
+  // being current.
   private long currentUntilNanos;
   private long noticedNanos;
 
@@ -65,7 +67,10 @@ final class Exports {
     this.problems = problems;
   }
 
-  /** Responds to the requests for a topic, and keeps the topic filled until {@link #remove}. */
+  /**
+   * Responds to a topic's pending requests and keeps the topic up to date until {@link #remove} is
+   * called.
+   */
   void serve(Topic topic) {
     if (topic.name.isDirectory()) {
       directories.add(topic);
@@ -108,8 +113,8 @@ final class Exports {
   }
 
   /**
-   * Updates the topics. This is needed even if the catalog is unchanged, because holds end and
-   * instances expire over time.
+   * Refreshes the topics. This is needed even if the catalog is unchanged, because both hold
+   * periods and stale instances expire over time.
    */
   void review() {
     services.replaceAll(
@@ -168,13 +173,14 @@ final class Exports {
     return catalog.service(topic.name.service().orElseThrow());
   }
 
-  /** Fills the topic of a service, and returns the view that the topic was filled from. */
+  /** Populates a service's topic from the catalog and returns the view that was used. */
   private ServiceView fill(Topic topic) {
     ServiceView view = view(topic);
     List<ServiceEntry> exported = exported(view, topic.name.reader());
     boolean held = holds(exported);
     Copy next = copyOf(exported, view.freshness(), topic.copy(), held);
-    // Never replace one stale copy with another, or a subscriber that expired it would ask again.
+    // Defer requests for fresh data unless this copy is current. Otherwise a subscriber whose copy
+    // has expired would get another stale one and ask again.
     publish(
         topic,
         next,
@@ -267,13 +273,15 @@ final class Exports {
     for (String name : names) {
       listed = list(listed, name, directory.name.reader());
     }
-    // An unlisted reader can still ask through a third datacenter, and must not appear linked.
+    // Mark the directory stale if the reader is not in our datacenter list. Such a reader can still
+    // subscribe through a third datacenter, but must not appear to be linked.
     OptionalLong staleSinceNanos =
         local.pool().lists(directory.name.reader())
             ? OptionalLong.empty()
             : OptionalLong.of(listed.staleSinceNanos().orElse(clock.now()));
     Copy next = listed.marked(catalog.freshness().isCurrent(), staleSinceNanos);
-    // An extra name is harmless, unlike an extra instance.
+    // If the directory is incomplete, merge it into the subscriber's copy. A leftover service name
+    // is harmless, unlike a leftover instance.
     publish(
         directory, next, next.complete() ? each -> each.respond(next) : each -> each.merge(next));
   }
@@ -287,7 +295,8 @@ final class Exports {
     if (view.freshness().isCurrent() || !local.pool().lists(reader)) {
       return directory.without(name);
     }
-    // The tags of missing instances are unknown, and a name that is not exported must stay private.
+    // Instances may be missing and we don't know their tags, so add the service only if it is
+    // exported by name. Otherwise we could leak a private service's name.
     boolean exportedByName =
         local.pool().exports().stream().anyMatch(rule -> rule.exportsAll(name, reader));
     return exportedByName && directory.entries().get(name) == null

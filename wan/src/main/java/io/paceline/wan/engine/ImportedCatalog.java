@@ -25,13 +25,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the local member imports from one datacenter (rule X4). The member always subscribes to the
- * directory, so a name that the datacenter does not export costs nothing, and is known to be
- * absent. A scan has subscriptions of its own, so that it takes no memory from lookups, here or at
- * any gateway.
+ * The local member's imports from one datacenter (rule X4). The member always subscribes to the
+ * datacenter's service directory, so it can report an unexported service as absent at no extra
+ * cost. Scans use separate subscriptions so that they never take memory away from lookups, either
+ * locally or on a gateway.
  */
 final class ImportedCatalog {
-  /** The age assigned to a restored directory, which is old enough to count as stale. */
+  /**
+   * The age assigned to a directory restored from disk, chosen so that the directory counts as
+   * stale.
+   */
   private static final long STORED_AGE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final EngineClock clock;
@@ -82,7 +85,10 @@ final class ImportedCatalog {
     Optional.ofNullable(scan).ifPresent(ImportedServices::review);
   }
 
-  /** Subscribes and unsubscribes as required, and returns the same object if nothing changed. */
+  /**
+   * Updates the subscriptions and returns a snapshot of the imports. Returns the previous snapshot
+   * if nothing has changed.
+   */
   Snapshot refresh(boolean scanning) {
     Copy listed = refreshDirectory() ? directory : null;
     if (scanning != (scan != null)) {
@@ -119,9 +125,9 @@ final class ImportedCatalog {
       contact = ImportedServices.AT_LIMIT;
       return false;
     }
-    // Without a directory, every name would stay unknown for as long as the datacenter is down. The
-    // stored directory is only a fallback, because it lacks anything exported while this member was
-    // down.
+    // Fall back to the stored directory, or every service would remain unknown for as long as the
+    // datacenter is down. This is a last resort because the stored directory lacks anything
+    // exported while this member was down.
     Topic topic = subscription.topic;
     if (!topic.hasCopy() && !destination.isReachable() && !local.isStarting()) {
       subscription.assume(directory.staleSince(clock.now() - STORED_AGE_NANOS));
@@ -156,7 +162,7 @@ final class ImportedCatalog {
     return Duration.ofNanos(Math.max(destination.lagNanos(), lookups.ageNanos()));
   }
 
-  /** Ends all subscriptions. */
+  /** Cancels all subscriptions. */
   void close() {
     lookups.close();
     Optional.ofNullable(scan).ifPresent(ImportedServices::close);
@@ -165,19 +171,21 @@ final class ImportedCatalog {
 
   // Freshness.
 
-  /** Returns the freshness of the directory, and thus of the services that it does not list. */
+  /** Returns the directory's freshness, which also applies to any service not listed in it. */
   Freshness ofDirectory() {
     return contact.and(directoryAtOrigin);
   }
 
-  /** Returns the freshness of a service that may be exported, but has no subscription. */
+  /**
+   * Returns the freshness to report for a service that may be exported but is not subscribed to.
+   */
   Freshness ofNotImported() {
     return contact.isUnknown() ? contact : WanEngine.PENDING;
   }
 
   /**
-   * Returns the freshness of the lists of services and nodes, which can only be built from all
-   * instances.
+   * Returns the freshness of the service and node lists. These lists are complete only if all
+   * instances are imported.
    */
   private Freshness ofLists() {
     if (scan != null) {
@@ -191,8 +199,8 @@ final class ImportedCatalog {
   }
 
   /**
-   * Returns the freshness that follows from a copy's age. A recent copy counts as current, so that
-   * the brief gap during a change of route does not make clients fail over.
+   * Returns a copy's freshness based on its age. A copy that only recently went stale still counts
+   * as current, so that the brief gap during a route change does not make clients fail over.
    */
   private Freshness byAge(Copy copy) {
     return copy.staleSinceNanos().stream().allMatch(this::isRecent)
@@ -200,14 +208,14 @@ final class ImportedCatalog {
         : Cause.UNAVAILABLE.stale(copy.staleSinceNanos().getAsLong(), unresponsiveReason());
   }
 
-  /** Returns whether a message that the origin sent at this time may still be on its way. */
+  /** Returns whether a message sent by the origin at the given time could still be in flight. */
   boolean isRecent(long nanos) {
     return !clock.hasPassed(nanos, WanLimits.timeoutNanos(destination.roundTripNanos()));
   }
 
   /**
-   * Returns the freshness of a copy at its origin. If the copy is still incomplete, the timestamp
-   * of the previous result is kept.
+   * Returns a copy's freshness as reported by its origin. If the copy is still incomplete, the
+   * timestamp from {@code previous} is kept.
    */
   Freshness atOrigin(Copy copy, Freshness previous) {
     return copy.complete()
@@ -222,13 +230,13 @@ final class ImportedCatalog {
   }
 
   /**
-   * The imports at one moment.
+   * A point-in-time view of the imports.
    *
-   * @param lists the services of the scan, or the imported ones if there is no scan
+   * @param lists the scanned services, or the imported services if no scan is active
    * @param directory the datacenter's directory, or null while it is unknown
    * @param offered see {@link ImportedServices#offered}
-   * @param contact the freshness of the connection, which is current while the datacenter's changes
-   *     arrive
+   * @param contact the connection's freshness, which is current as long as the datacenter's updates
+   *     are getting through
    */
   record Snapshot(
       long version,

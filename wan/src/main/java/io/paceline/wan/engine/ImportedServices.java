@@ -19,16 +19,15 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * A catalog of the services that the local member imports from one datacenter for one purpose. This
- * class subscribes to the wanted services that the directory lists.
+ * A catalog of the services imported from one datacenter, for either lookups or a scan. Subscribes
+ * to each requested service that appears in the datacenter's directory.
  */
 final class ImportedServices {
   static final Freshness AT_LIMIT = Cause.LIMIT.unknown("imports are over the memory limit");
 
   /**
-   * The limit on services that stay subscribed after the directory has dropped them. They stay
-   * subscribed because a new subscription could receive an older copy than the previous
-   * subscription did.
+   * The maximum number of subscriptions kept for services that are no longer in the directory. They
+   * are kept because resubscribing later could return older data than was already received.
    */
   private static final int UNLISTED_MAX = 1_024;
 
@@ -37,8 +36,8 @@ final class ImportedServices {
     final Upstream upstream;
 
     /**
-     * When the service appeared in the directory, if it was wanted before. Until its first copy
-     * arrives, the service is treated as unlisted, because the change is still in transit.
+     * The time the service appeared in the directory, if it had already been requested by then. The
+     * service is treated as unlisted while its first copy is still in transit.
      */
     final OptionalLong appearedNanos;
 
@@ -65,7 +64,7 @@ final class ImportedServices {
   /** The services whose subscription, instances or freshness may have to change. */
   private final Set<String> dirty = new LinkedHashSet<>();
 
-  /** The number of imports with each freshness. */
+  /** The import count for each freshness value. */
   private final Map<Freshness, Integer> counts = new LinkedHashMap<>();
 
   private final Map<String, Integer> instancesByNode = new TreeMap<>(Names.ORDER);
@@ -105,7 +104,7 @@ final class ImportedServices {
     }
   }
 
-  /** Subscribes and unsubscribes as required, and returns the result. */
+  /** Updates the subscriptions to match the given directory and returns the resulting catalog. */
   CatalogSnapshot refresh(Copy latestDirectory) {
     boolean wasCurrent = ofUnlisted.isCurrent();
     latestDirectory.changesSince(directory).forEach(change -> dirty.add(change.latest().key()));
@@ -124,7 +123,7 @@ final class ImportedServices {
     return builder.snapshot();
   }
 
-  /** Returns the services that are listed, or still have instances. */
+  /** Returns the services that are in the directory or still have instances. */
   AsciiTrie<Boolean> offered() {
     return offered;
   }
@@ -144,7 +143,7 @@ final class ImportedServices {
         .orElse(0);
   }
 
-  /** Ends all subscriptions. */
+  /** Cancels all subscriptions. */
   void close() {
     imported.values().forEach(each -> topics.endImport(each.upstream));
   }
@@ -210,7 +209,8 @@ final class ImportedServices {
     count(counts, before, -1);
     count(counts, one.freshness, 1);
     if (isOld(before) != isOld(one.freshness)) {
-      show(one, Copy.EMPTY); // every instance's stale flag changes
+      // Remove all instances so that they are re-added below with the new stale flag.
+      show(one, Copy.EMPTY);
     }
     show(one, one.upstream.topic.copy());
     one.atOrigin = datacenter.atOrigin(one.shown, one.atOrigin);

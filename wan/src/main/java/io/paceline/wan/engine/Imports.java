@@ -61,7 +61,10 @@ final class Imports {
   private final Routes routes;
   private final Topics topics;
 
-  /** Directories restored from disk, held until their datacenters are listed. */
+  /**
+   * Directories restored from disk. Each is kept here until its datacenter appears in the
+   * datacenter list.
+   */
   private final Map<String, Copy> restored;
 
   private final Map<String, ImportedCatalog> catalogs = new TreeMap<>();
@@ -89,7 +92,7 @@ final class Imports {
     invalidate();
   }
 
-  /** Ends all subscriptions, so that they restart with the local datacenter's new name. */
+  /** Cancels all subscriptions so that they are recreated under the local datacenter's new name. */
   void reset() {
     catalogs.values().forEach(ImportedCatalog::close);
     catalogs.clear();

@@ -22,10 +22,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gossip pool of the local datacenter (Consul: LAN pool), as the tags of its members describe
- * it: gateways, linked datacenters, join addresses and exports. The election needs no messages,
- * because equal member lists give equal results. While lists differ there may be more gateways,
- * which is harmless. Immutable.
+ * The local datacenter's gossip pool (Consul: LAN pool). Its gateways, linked datacenters, join
+ * addresses and exports are all derived from member tags. Gateway election needs no messages,
+ * because members with the same member list elect the same gateways. While member lists disagree
+ * there may be extra gateways, which is harmless. Immutable.
  */
 public final class LanPool {
   private static final String PREFIX = "pl_wan";
@@ -39,7 +39,7 @@ public final class LanPool {
   /** A member that listens on the WAN port. Members of its own pool reach it at {@code inPool}. */
   record Candidate(Gateway gateway, HostAndPort inPool, boolean external) {}
 
-  /** Totals computed over the members of the datacenter. Only alive candidates can be elected. */
+  /** Totals across the datacenter's members. Only alive candidates can be elected. */
   private record Totals(
       int up,
       Multiset<Long> candidateIds,
@@ -100,8 +100,8 @@ public final class LanPool {
     }
 
     /**
-     * Returns the electable candidates. All gateways must export the same services, so candidates
-     * with an external source exclude the others.
+     * Returns the candidates eligible for election. If any candidates have an external source, only
+     * they are eligible, because all gateways must export the same services.
      */
     SortedTree<Long, Candidate> eligible() {
       return electableExternal.size() > 0 ? electableExternal : electable;
@@ -114,10 +114,7 @@ public final class LanPool {
   private final List<Member> all;
   private final Totals totals;
 
-  /**
-   * The datacenter of each candidate that has not left, including datacenters other than the local
-   * one.
-   */
+  /** The datacenter names, local or otherwise, announced by candidates that have not left. */
   private final Multiset<String> candidateDatacenters;
 
   private final List<Candidate> elected;
@@ -127,9 +124,9 @@ public final class LanPool {
   private final List<ExportRule> exports;
 
   /**
-   * Reads the members that have the local member's {@code dc} tag.
+   * Creates a pool from the members that share the local member's {@code dc} tag.
    *
-   * @param all all members; immutable, and ordered by name
+   * @param all an immutable list of all members, sorted by name
    */
   public LanPool(Member local, List<Member> all) {
     this(local, all, List.of(), Totals.ZERO, Multiset.empty());
@@ -179,9 +176,7 @@ public final class LanPool {
         : datacenters;
   }
 
-  /**
-   * Returns the pool for a later member list. It takes O(log n) for each member that has changed.
-   */
+  /** Returns the pool for an updated member list, in O(log n) time per changed member. */
   LanPool next(Member local, List<Member> latest) {
     return datacenter(local).equals(datacenter)
         ? new LanPool(local, latest, all, totals, candidateDatacenters)
@@ -189,7 +184,8 @@ public final class LanPool {
   }
 
   /**
-   * Returns the tags that announce a configuration; {@code port} is the bound port of a candidate.
+   * Returns the member tags that announce the given configuration. For a gateway candidate, {@code
+   * port} is the bound WAN port.
    */
   public static Map<String, String> tags(WanConfig config, int port) {
     Map<String, String> tags = new LinkedHashMap<>();
@@ -229,7 +225,8 @@ public final class LanPool {
     Map<String, String> tags = member.tags();
     Optional<HostAndPort> advertised =
         Optional.ofNullable(tags.get(ADVERTISE)).flatMap(LanPool::address);
-    return address("host:" + tags.get(PORT)) // validates the port
+    // Parse with a dummy host to validate the port.
+    return address("host:" + tags.get(PORT))
         .map(parsed -> HostAndPort.of(host(member), parsed.port()))
         .filter(inPool -> Names.isValid(member.name()))
         .map(
@@ -291,7 +288,8 @@ public final class LanPool {
   }
 
   /**
-   * Returns the reason why the local member cannot use the gateways of its pool, if there is one.
+   * Describes the misconfiguration, if any, that prevents the local member from using its pool's
+   * gateways.
    */
   Optional<String> misconfiguration() {
     return hasCandidate()
@@ -322,7 +320,10 @@ public final class LanPool {
     return totals.eligible().get(localId) != null && !isElected(localId);
   }
 
-  /** Returns whether the given ID belongs to a candidate of the pool, in any status. */
+  /**
+   * Returns whether the given ID belongs to one of this pool's candidates, regardless of member
+   * status.
+   */
   boolean contains(long id) {
     return totals.candidateIds().contains(id);
   }
@@ -332,9 +333,9 @@ public final class LanPool {
   }
 
   /**
-   * Returns the other datacenters that any candidate lists (rule X8). Candidates that have left
-   * count only if there are no others, so that restarting the last candidate does not unlink any
-   * datacenter.
+   * Returns the remote datacenters listed by any candidate (rule X8). Candidates that have left are
+   * ignored unless no others remain. That exception lets the last candidate restart without
+   * unlinking any datacenter.
    */
   List<String> remoteDatacenters() {
     return remoteDatacenters;
@@ -344,7 +345,7 @@ public final class LanPool {
     return remoteDatacenters.contains(remote);
   }
 
-  /** Returns whether the local member is leaving, or has left. */
+  /** Returns whether the local member is leaving or has left. */
   boolean isLeaving() {
     return leaving;
   }
@@ -353,7 +354,7 @@ public final class LanPool {
     return exports;
   }
 
-  /** Returns the status of a member that runs no engine. */
+  /** Returns the status to report when the member is not running a WAN engine. */
   public WanStatus idleStatus() {
     return new WanStatus(
         datacenter, members(), List.of(), List.of(), false, List.of(), 0, Map.of(), 0, List.of());

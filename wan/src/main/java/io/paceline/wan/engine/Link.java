@@ -19,10 +19,10 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A stream between two gateways, or between a member and its gateway, with its heartbeat. */
+/** A heartbeat-monitored connection between two gateways, or between a member and its gateway. */
 final class Link {
   /**
-   * The round-trip time is the minimum of this many samples, which filters out queuing delays and
+   * The number of round-trip samples kept. Taking their minimum filters out queuing delays and
    * pauses.
    */
   private static final int SAMPLES = 5;
@@ -48,7 +48,7 @@ final class Link {
   /** The dialer's {@link Hello#nonce}. */
   long nonce;
 
-  /** The subscribers with pending updates, served round robin within each purpose. */
+  /** The subscribers with pending updates, grouped by purpose. Each group is served round robin. */
   private final Map<Purpose, Set<Subscriber>> due = new EnumMap<>(Purpose.class);
 
   private final EngineClock clock;
@@ -151,9 +151,9 @@ final class Link {
   }
 
   /**
-   * Sends a heartbeat if one is due. The dialer starts each exchange; the other side does so only
-   * if a large transfer delays the dialer's heartbeat. The first samples are taken more often,
-   * because a cold JVM inflates them.
+   * Sends a heartbeat if one is due. Normally the dialer initiates each exchange; the other side
+   * does so only if a large transfer delays the dialer's heartbeat. Heartbeats are more frequent at
+   * first, because a cold JVM inflates the early round-trip samples.
    */
   void beatIfDue() {
     long usual = dialed ? WanLimits.HEARTBEAT_NANOS : WanLimits.HEARTBEAT_NANOS * 3 / 2;
@@ -208,8 +208,8 @@ final class Link {
   }
 
   /**
-   * Returns the distance that this link adds to a route. The distance is 0 within the pool, so that
-   * all members of the pool agree on the order of datacenters.
+   * Returns the distance that this link adds to a route. Links within the pool count as 0, so that
+   * all members rank the datacenters in the same order.
    */
   long distanceNanos() {
     return inPool ? 0 : roundTripNanos;

@@ -17,16 +17,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which addresses to dial, and when. A member keeps one link, to a gateway of its pool. A
- * gateway keeps a link to each join address and to each gateway that it has learned of. A {@link
- * Standby} probes the gateways of missing datacenters.
+ * Decides which addresses to dial and when. An ordinary member maintains a single link to one of
+ * its pool's gateways. A gateway maintains a link to every join address and every gateway it has
+ * discovered. A {@link Standby} probes the gateways of unreachable datacenters.
  */
 final class LinkDialer {
   private static final long BACKOFF_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
 
   /**
-   * The interval of a standby's probes. It is long, because all candidates of a pool may be
-   * probing.
+   * The standby probe interval. It is long because every candidate in the pool may be probing at
+   * once.
    */
   private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -72,7 +72,7 @@ final class LinkDialer {
     this.connect = connect;
   }
 
-  /** Dials the missing links whose backoff has ended. */
+  /** Dials each missing link whose backoff has expired. */
   void dial() {
     List<Target> missing = local.isGateway() ? missingAtGateway() : missingAtMember();
     attempts
@@ -110,8 +110,8 @@ final class LinkDialer {
   }
 
   /**
-   * Returns the gateways that a member may dial, the least recently tried first. Initially, a hash
-   * spreads the members over the gateways.
+   * Returns the gateways that a member may dial, least recently tried first. The initial order is
+   * hash-based to spread members across the gateways.
    */
   private List<Target> missingAtMember() {
     Stream<Target> gateways =
@@ -140,8 +140,8 @@ final class LinkDialer {
   }
 
   /**
-   * Returns the join addresses and known gateways that have no link, and the gateways that those
-   * peers have referred this member to.
+   * Returns the remote targets to dial: join addresses and known gateways that are not yet linked,
+   * plus any gateways they have redirected us to.
    */
   private Stream<Target> remote(Predicate<HostAndPort> joinWanted, Predicate<Destination> wanted) {
     Stream<Target> joins =
@@ -209,8 +209,8 @@ final class LinkDialer {
   }
 
   /**
-   * Handles the hello of a dialed peer. If the peer is not a gateway, the gateways of its pool are
-   * dialed instead.
+   * Handles a hello from a peer that we dialed. If the peer is not a gateway, its pool's gateways
+   * are dialed instead.
    */
   void onHello(Link link, Hello hello) {
     boolean own = isOwn(hello);
@@ -223,9 +223,9 @@ final class LinkDialer {
   }
 
   /**
-   * Handles the end of a dialed link.
+   * Called when an outbound link closes.
    *
-   * @param failure the error, or null if the link was closed on purpose
+   * @param failure the error, or null if the link was closed intentionally
    */
   void onClosed(Link link, @Nullable String failure) {
     attempts.forEach(
@@ -245,12 +245,13 @@ final class LinkDialer {
   }
 
   /**
-   * Returns whether a failed dial matters. A learned address may be behind a firewall, which is a
-   * problem only if there is no other route.
+   * Returns whether a failed dial is worth reporting. A discovered address may be behind a
+   * firewall, which is a problem only if there is no other route.
    */
   private boolean isNeeded(Target target, Attempt attempt) {
     if (!local.isGateway() && !target.inPool()) {
-      return false; // the gateways report it
+      // Leave it to the gateways to report remote failures.
+      return false;
     }
     if (isJoin(target)) {
       return attempt.response == null || !reaches(attempt.response.datacenter());

@@ -79,7 +79,7 @@ final class Links {
 
   // Opening.
 
-  /** Ends all backoffs, because the member's role has changed. */
+  /** Resets all dial backoffs. Called when the member's role changes. */
   void dialAgain() {
     dialer.resetBackoff();
   }
@@ -150,7 +150,7 @@ final class Links {
     }
   }
 
-  /** Returns whether to keep this link. Both sides reach the same result. */
+  /** Returns whether to keep this link. Both ends reach the same decision. */
   private boolean isWanted(Link link, Hello hello) {
     boolean sameDatacenter = hello.datacenter().equals(local.datacenter());
     if (link.inPool) {
@@ -173,7 +173,8 @@ final class Links {
       link.open(hello);
       gatewayLinks.add(link);
       if (duplicate != null) {
-        link.received.putAll(duplicate.received); // keeps its datacenters reachable
+        // Carry over the old link's routes so that their datacenters stay reachable.
+        link.received.putAll(duplicate.received);
         close(duplicate, null);
       }
       if (!local.isGateway()) {
@@ -212,7 +213,10 @@ final class Links {
             .formatted(local.datacenter(), peer.datacenter());
     if (link.dialed && !link.isOpen()) {
       refuse(link, peer, reason);
-    } else { // not reported here: a datacenter that was removed on purpose may keep dialing
+      // Refuse without reporting a problem, because a datacenter that was removed on purpose may
+      // keep
+      // dialing.
+    } else {
       link.send(new Refusal(reason));
       close(link, null);
     }

@@ -5,11 +5,11 @@ import io.paceline.wan.engine.WanMessage.PoolInfo;
 import java.util.Set;
 
 /**
- * A live, read-only view of the local member for the engine's components. Each value is changed by
- * exactly one owner.
+ * A live, read-only view of the local member, shared by the engine's components. Each value has a
+ * single writer.
  */
 interface LocalMember {
-  /** What a member does for its pool. */
+  /** A member's role in its pool. */
   enum Role {
     /**
      * The member cannot serve as a gateway: it is not a candidate, or is still fetching the
@@ -28,7 +28,7 @@ interface LocalMember {
 
   Role role();
 
-  /** Returns what the member tells other datacenters about its pool. */
+  /** Returns the pool description that this member advertises to other datacenters. */
   PoolInfo poolInfo();
 
   FailoverPolicy policy();
@@ -36,7 +36,9 @@ interface LocalMember {
   /** Returns the open links to local and remote gateways. */
   Set<Link> gatewayLinks();
 
-  /** Returns whether the member has just started, and its links may still come up (rule X4). */
+  /**
+   * Returns whether the member started so recently that its links may still be coming up (rule X4).
+   */
   boolean isStarting();
 
   default boolean isGateway() {

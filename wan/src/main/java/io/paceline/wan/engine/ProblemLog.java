@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Logs each problem at most once a minute, and lists it until a minute after it last occurred. */
+/**
+ * Tracks recent problems. Each problem is logged at most once a minute and stays on the list for a
+ * minute after its last occurrence.
+ */
 final class ProblemLog {
   private static final int PROBLEMS_MAX = 32;
   private static final long PROBLEM_NANOS = TimeUnit.MINUTES.toNanos(1);

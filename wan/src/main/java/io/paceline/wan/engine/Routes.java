@@ -23,9 +23,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the link over which each remote datacenter is reached. It is a path-vector protocol like
- * BGP (RFC 4271): each gateway announces its best routes, and ignores those that already pass
- * through it.
+ * The routing table, which selects the link to use for each remote datacenter. Routing uses a
+ * path-vector protocol like BGP (RFC 4271): each gateway announces its best routes and ignores any
+ * route that already passes through it.
  */
 final class Routes {
   private final EngineClock clock;
@@ -36,10 +36,15 @@ final class Routes {
   private final Runnable onChanged;
   private final Map<String, Destination> destinations = new TreeMap<>();
 
-  /** Pools restored from disk, held until their datacenters are listed. */
+  /**
+   * Pool descriptions restored from disk. Each is kept here until its datacenter appears in the
+   * datacenter list.
+   */
   private final Map<String, PoolInfo> restored;
 
-  /** Creates the table. {@code onChanged} runs when a datacenter gets another route. */
+  /**
+   * Creates the routing table. {@code onChanged} runs whenever the route to a datacenter changes.
+   */
   Routes(
       EngineClock clock,
       LocalMember local,
@@ -67,7 +72,10 @@ final class Routes {
     review();
   }
 
-  /** Looks for routes that were not acceptable when they arrived. */
+  /**
+   * Retries route selection for unreachable datacenters, since a previously rejected route may now
+   * be usable.
+   */
   void review() {
     destinations.values().stream()
         .filter(each -> !each.isReachable())
@@ -78,7 +86,7 @@ final class Routes {
     return Collections.unmodifiableCollection(destinations.values());
   }
 
-  /** Returns a datacenter, or empty if it is not listed. */
+  /** Returns the named datacenter, or empty if it is not in the datacenter list. */
   Optional<Destination> destination(String name) {
     return Optional.ofNullable(destinations.get(name));
   }
@@ -96,8 +104,8 @@ final class Routes {
   }
 
   /**
-   * Returns the link on which to subscribe to a datacenter. A member always uses its gateway, which
-   * may have a stale copy.
+   * Returns the link to use for subscriptions to a datacenter. An ordinary member uses its gateway
+   * even when there is no route, because the gateway may still have a stale copy.
    */
   @Nullable Link upstream(String datacenter) {
     return local.isGateway()
@@ -105,7 +113,7 @@ final class Routes {
         : local.gatewayLinks().stream().findFirst().orElse(null);
   }
 
-  /** Returns the known pools to store for the next run, without the values that change often. */
+  /** Returns the known pools to persist across restarts, omitting frequently changing values. */
   Map<String, PoolInfo> remembered() {
     Map<String, PoolInfo> pools = new TreeMap<>();
     destinations.forEach(
@@ -117,16 +125,19 @@ final class Routes {
     return pools;
   }
 
-  /** Tells a member's new gateway what the member knows, because the gateway may have restarted. */
+  /**
+   * Sends the last known state of each datacenter to this member's new gateway, in case the gateway
+   * lost that state in a restart.
+   */
   void remind(Link gateway) {
     destinations.values().forEach(each -> each.withdrawal().ifPresent(gateway::send));
   }
 
-  // Choosing.
+  // Route selection.
 
   /**
-   * Handles a route. The route is kept even if its datacenter is not listed, because the datacenter
-   * may be listed later.
+   * Handles a route announcement. The route is kept even if its datacenter is not in the datacenter
+   * list, in case it is added later.
    */
   void onRoute(Link link, Route route) {
     String name = route.datacenter();
@@ -145,8 +156,8 @@ final class Routes {
   }
 
   /**
-   * Handles a route to a second pool with a known name. If the two local gateways have accepted
-   * different pools at the same moment, they agree on the older pool.
+   * Handles a route to a pool whose datacenter name is already taken. If the two local gateways
+   * accepted different pools concurrently, both settle on the older pool.
    */
   private void onConflict(Link link, Route route, Destination destination) {
     problems.report(
@@ -185,7 +196,7 @@ final class Routes {
         && !destination.isOnlyPart(route.pool());
   }
 
-  /** Chooses the routes again after a link has closed, or its round trip has changed. */
+  /** Reruns route selection after a link closes or its round-trip time changes. */
   void reconsider(Link link) {
     link.received.forEach(
         (name, route) ->
@@ -212,10 +223,9 @@ final class Routes {
   }
 
   /**
-   * Returns the link of the best route: the one with the fewest datacenters, and then the fewest
-   * hops. In a tie, the current route stays. A gateway that sees only a small part of its pool
-   * comes last, because it exports only that part. A gateway whose catalog is not current also
-   * comes last.
+   * Returns the link with the best route, preferring fewer transit datacenters, then fewer hops.
+   * Ties go to the current route. A route ranks last if its origin gateway's catalog is not
+   * current, or if that gateway sees, and therefore exports, only a small part of its pool.
    */
   private @Nullable Link best(String name, @Nullable Link current) {
     List<Link> links =
@@ -230,7 +240,8 @@ final class Routes {
                 .thenComparing(link -> received(link, name).pool().members() <= members / 2)
                 .thenComparingInt(link -> via(received(link, name)).size())
                 .thenComparingInt(link -> received(link, name).path().size())
-                // All gateways use the same standby, so that the others can resign.
+                // Break ties by ID so that all gateways pick the same standby and the other
+                // standbys can step down.
                 .thenComparingLong(link -> link.inPool ? link.peer().id() : Long.MIN_VALUE)
                 .thenComparing(link -> !link.equals(current))
                 .thenComparingLong(
@@ -238,7 +249,7 @@ final class Routes {
         .orElse(null);
   }
 
-  /** Returns the datacenters between the local one and the end of a route. */
+  /** Returns a route's transit datacenters, excluding the local datacenter and the destination. */
   List<String> via(Route route) {
     List<String> via = new ArrayList<>();
     for (Hop hop : route.path()) {
@@ -270,13 +281,13 @@ final class Routes {
     return new Hop(local.pool().localId(), local.datacenter());
   }
 
-  // Announcing.
+  // Route announcements.
 
   /**
-   * Sends the routes that a peer needs immediately.
+   * Sends urgent route changes to a peer.
    *
-   * @param heartbeat whether to also send one route with a minor change. Sending only one means
-   *     that the traffic of a link does not grow with the joins and leaves in all other datacenters
+   * @param heartbeat whether to also send one non-urgent change. The limit of one keeps link
+   *     traffic from growing with membership churn in the other datacenters
    */
   void announce(Link link, boolean heartbeat) {
     if (!local.isGateway() || !link.takesRoutes()) {

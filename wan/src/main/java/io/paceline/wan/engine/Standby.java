@@ -9,20 +9,20 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when an unelected candidate serves as an extra gateway (rule X2). The candidate serves
- * while it can reach a datacenter that the elected gateways cannot reach. It detects this by
- * exchanging hellos.
+ * Decides when an unelected candidate should act as an extra gateway (rule X2). The candidate does
+ * so as long as it can reach a datacenter that the elected gateways cannot. It tests reachability
+ * by exchanging hellos.
  */
 final class Standby {
   /**
-   * How long a datacenter must be missing before candidates probe it. A failed gateway is replaced
-   * within this time.
+   * How long a datacenter must be unreachable before candidates probe it. This allows time for a
+   * failed gateway to be replaced.
    */
   private static final long MISSED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /**
-   * How long after its first contact a standby waits before it serves. After a partition heals, the
-   * elected gateways link again within this time.
+   * How long a standby waits between first reaching a datacenter and becoming a gateway. This gives
+   * the elected gateways time to reconnect after a partition heals.
    */
   private static final long CONFIRM_NANOS = TimeUnit.SECONDS.toNanos(8);
 
@@ -33,7 +33,7 @@ final class Standby {
   private final LocalMember local;
   private final Routes routes;
 
-  /** The time of the first recent contact with each missing datacenter. */
+  /** When a probe first reached each missing datacenter. Old entries expire. */
   private final Map<String, Long> contactNanos = new TreeMap<>();
 
   private OptionalLong eligibleSinceNanos = OptionalLong.empty();
@@ -46,19 +46,19 @@ final class Standby {
     this.routes = routes;
   }
 
-  /** Returns whether the local member should serve. */
+  /** Returns whether the local member should act as an extra gateway. */
   boolean isActive() {
     return active;
   }
 
-  /** Returns whether the local member tries to reach the missing datacenters. */
+  /** Returns whether the local member should probe unreachable datacenters. */
   boolean isProbing() {
     return !active
         && isEligible()
         && eligibleSinceNanos.stream().anyMatch(since -> clock.hasPassed(since, MISSED_NANOS));
   }
 
-  /** Returns whether the pool should have a route to a datacenter, and has had none for a while. */
+  /** Returns whether the datacenter is configured but has been unreachable for some time. */
   boolean isMissing(String datacenter) {
     return routes
         .destination(datacenter)
@@ -68,8 +68,7 @@ final class Standby {
   }
 
   /**
-   * Records a hello from a remote datacenter's candidate, provided that the candidate was not
-   * refused.
+   * Records a hello from a gateway candidate in a remote datacenter. Not called for refused peers.
    */
   void onHello(Hello hello) {
     boolean warmingUp = !hello.serving() && hello.isElected();
@@ -114,8 +113,8 @@ final class Standby {
   }
 
   /**
-   * Returns whether the route's gateway takes precedence over the local one. An elected gateway
-   * does, and so does a standby with a lower ID.
+   * Returns whether the route's gateway takes precedence over this member, either because it is
+   * elected or because it is a standby with a lower ID.
    */
   private boolean outranksThisGateway(Route route) {
     return route.path().stream()

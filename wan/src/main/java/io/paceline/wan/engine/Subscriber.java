@@ -17,18 +17,20 @@ final class Subscriber {
   enum Request {
     /** The request arrived after the local member sent its last upstream request. */
     WAITING,
-    /** The response to the local member's pending upstream request will answer this request. */
+    /**
+     * The request will be answered by the response to the local member's pending upstream request.
+     */
     FORWARDED,
     ANSWERED
   }
 
   /** How the peer's copy relates to the local one. */
   private enum Feed {
-    /** The peer gets no changes. */
+    /** No changes are sent to the peer. */
     STOPPED,
-    /** The peer has the local copy, and gets its changes. */
+    /** The peer's copy mirrors the local one and is kept up to date. */
     EXACT,
-    /** The peer gets the changes, but may have extra entries from an earlier copy. */
+    /** The peer receives changes but may have extra entries left over from an earlier copy. */
     MERGED
   }
 
@@ -42,7 +44,7 @@ final class Subscriber {
   private long answeredSerial;
   private Unavailable.@Nullable Reason lastReason;
 
-  /** The peer's copy once the running transfer has ended, or null if that is not known. */
+  /** The copy that the peer will have once the current transfer completes, or null if unknown. */
   private @Nullable Copy sent;
 
   private @Nullable Copy unsent;
@@ -63,8 +65,8 @@ final class Subscriber {
   }
 
   /**
-   * Returns whether the peer is waiting for a response that was read at the origin after the peer's
-   * request.
+   * Returns whether the peer is waiting for a fresh response, meaning data read at the origin after
+   * the request was made.
    */
   boolean needsFreshResponse() {
     return fresh && request != Request.ANSWERED;
@@ -84,7 +86,7 @@ final class Subscriber {
     }
   }
 
-  /** Gives the peer exactly this copy, and all changes from now on. */
+  /** Replaces the peer's copy with the given one and starts streaming subsequent changes. */
   void respond(Copy copy) {
     if (feed == Feed.MERGED) {
       sent = null;
@@ -111,7 +113,10 @@ final class Subscriber {
     onChanged(copy);
   }
 
-  /** Tells a waiting peer why its response is delayed, unless the reason is unchanged. */
+  /**
+   * Tells a waiting peer why its response is delayed, unless it has already been given the same
+   * reason.
+   */
   void defer(Unavailable.Reason reason) {
     if (request != Request.ANSWERED && reason != lastReason) {
       lastReason = reason;

@@ -11,7 +11,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The local copy of a topic, with its subscribers. {@link Exports} or an {@link Upstream} fills it.
+ * The local copy of a topic and its subscribers. Populated by {@link Exports} or an {@link
+ * Upstream}.
  */
 final class Topic {
   final TopicName name;
@@ -23,7 +24,10 @@ final class Topic {
   private @Nullable Copy copy;
   private long chargedBytes;
 
-  /** Creates a topic without a copy. Its memory is charged to the peer for which it was opened. */
+  /**
+   * Creates a topic with no content yet. Its memory is charged to {@code opener}, the peer that
+   * first requested it.
+   */
   Topic(TopicName name, FairBudget<String> budget, String opener) {
     this.name = name;
     this.budget = budget;
@@ -77,7 +81,10 @@ final class Topic {
     return importer == null && subscribers.isEmpty();
   }
 
-  /** Charges memory to the opener until {@link #close}. Returns false if over the limit. */
+  /**
+   * Charges memory to the peer that opened this topic; {@link #close} releases it. Returns false if
+   * the charge would exceed the limit.
+   */
   boolean charge(long bytes) {
     boolean fits = budget.take(opener, bytes);
     chargedBytes += fits ? bytes : 0;

@@ -5,7 +5,7 @@ import io.paceline.catalog.ServiceEntry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An immutable entry of a topic. {@link EntryCodec} creates and encodes the entries. */
+/** An immutable topic entry, created and encoded by {@link EntryCodec}. */
 sealed interface TopicEntry {
   String key();
 
@@ -13,16 +13,19 @@ sealed interface TopicEntry {
   long hash();
 
   /**
-   * An entry of a service. It is the same object that the catalog shows, and is encoded again
-   * whenever it is sent.
+   * An entry in a service topic. It shares its {@code ServiceEntry} with the catalog and is
+   * re-encoded each time it is sent.
    *
    * @param received the encoded value as received, kept only if re-encoding cannot reproduce it,
-   *     for example because it has fields of a later release
+   *     for example because it contains fields from a newer release
    */
   record Instance(String key, long hash, ServiceEntry entry, @Nullable Bytes received)
       implements TopicEntry {}
 
-  /** An entry of a directory: an exported service, with the tags of its exported instances. */
+  /**
+   * A directory entry, which holds an exported service's name and the tags of its exported
+   * instances.
+   */
   record Service(String key, long hash, String name, List<String> tags, Bytes encoded)
       implements TopicEntry {}
 }

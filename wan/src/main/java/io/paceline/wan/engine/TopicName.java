@@ -3,19 +3,20 @@ package io.paceline.wan.engine;
 import java.util.Optional;
 
 /**
- * One service of one datacenter, as another datacenter may see it. All names are in lower case.
+ * Identifies a topic: one datacenter's service, as exported to another datacenter. All names are
+ * lowercase.
  *
  * @param service the service name, or empty for the <em>directory</em>, the topic that lists the
  *     exported services
- * @param reader the datacenter that imports the topic; a transit gateway keeps a copy for each
- *     reader
+ * @param reader the datacenter that imports the topic; a transit gateway keeps a separate copy for
+ *     each reader
  */
 record TopicName(String datacenter, Optional<String> service, String reader, Purpose purpose) {
   /** Why a topic is needed, in priority order. Each purpose has its own memory budget. */
   enum Purpose {
-    /** Lookups of a service by its name, which failover depends on. */
+    /** Service lookups by name. Failover depends on these. */
     LOOKUP,
-    /** Reads that span all instances of a datacenter, such as the list of its nodes. */
+    /** Queries that span all instances in a datacenter, such as listing its nodes. */
     SCAN
   }
 
@@ -27,7 +28,7 @@ record TopicName(String datacenter, Optional<String> service, String reader, Pur
     return service.isEmpty();
   }
 
-  /** Describes the topic for the log. All topics of a scan have the same description. */
+  /** Returns a description for log messages. All topics in a scan share the same description. */
   String describe() {
     return (purpose == Purpose.SCAN ? "all instances" : service.orElse("the directory"))
         + " of "

@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** All topics that the local member or one of its subscribers uses. An unused one is dropped. */
+/**
+ * Manages the topics in use by the local member or its subscribers. A topic is dropped when it is
+ * no longer used.
+ */
 final class Topics {
   private static final int TOPIC_HEAP_BYTES = 500;
   private static final int SUBSCRIBER_HEAP_BYTES = 190;
@@ -31,7 +34,7 @@ final class Topics {
   private final Map<PoolKey, EntryPool> pools = new LinkedHashMap<>();
   private final Map<TopicName, Topic> topics = new LinkedHashMap<>();
 
-  /** The subscriptions that fill the topics of other datacenters. */
+  /** The upstream subscriptions that populate remote datacenters' topics. */
   private final Map<TopicName, Upstream> upstreams = new LinkedHashMap<>();
 
   Topics(
@@ -52,7 +55,10 @@ final class Topics {
 
   // The local member's imports.
 
-  /** Subscribes to a topic until {@link #endImport}. Returns null at the memory limit. */
+  /**
+   * Subscribes to a topic until {@link #endImport} is called. Returns null if the memory limit has
+   * been reached.
+   */
   @Nullable Upstream startImport(TopicName name, Runnable onChanged) {
     Topic topic = open(name, local.pool().localName());
     if (topic == null) {
@@ -69,8 +75,8 @@ final class Topics {
   }
 
   /**
-   * Returns whether the local member has enough memory to open another topic with a name of any
-   * length.
+   * Returns whether the local member's memory budget allows another topic, assuming the longest
+   * possible name.
    */
   boolean hasRoom(Purpose purpose) {
     return budget(purpose).room(local.pool().localName()) >= TOPIC_HEAP_BYTES + 8 * Names.BYTES_MAX;
@@ -126,7 +132,7 @@ final class Topics {
     return Optional.ofNullable(upstreams.get(name)).filter(each -> each.expects(link, serial));
   }
 
-  /** Makes each subscription follow the current route to its datacenter. */
+  /** Moves each subscription onto the current route to its datacenter. */
   void followRoutes() {
     upstreams.forEach((name, upstream) -> upstream.follow(routes.upstream(name.datacenter())));
   }
@@ -180,8 +186,8 @@ final class Topics {
   }
 
   /**
-   * Returns the name under which a link's peer is charged for memory. The gateways of another
-   * datacenter count as one peer.
+   * Returns the memory budget key for a link's peer. All gateways in a remote datacenter share one
+   * key.
    */
   private static String peer(Link link) {
     return link.inPool ? link.peer().name() : link.peer().datacenter();

@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The local member's subscription to a topic of another datacenter. A request has no timeout,
- * because it is answered unless its link fails, however long the transfer takes.
+ * The local member's subscription to a remote datacenter's topic. Requests have no timeout, because
+ * a response always arrives eventually unless the link fails.
  */
 final class Upstream {
   /*
@@ -32,13 +32,16 @@ final class Upstream {
   private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   enum Phase {
-    /** There is no link, or the peer has said that it cannot respond yet. */
+    /** There is no link, or the peer has reported that it cannot respond yet. */
     DEFERRED,
-    /** The response to the last request is on its way. */
+    /** A request has been sent and its response is pending. */
     REQUESTED,
-    /** The last request is answered, and the peer sends its changes. */
+    /** The last request has been answered and the peer is streaming changes. */
     FOLLOWING,
-    /** The topic is over a memory limit, here or on the route. It is requested again later. */
+    /**
+     * The topic exceeded a memory limit, either locally or at a gateway along the route. The
+     * request will be retried later.
+     */
     REJECTED
   }
 
@@ -249,7 +252,7 @@ final class Upstream {
     }
   }
 
-  /** Uses a stale copy from the data directory until another copy arrives. */
+  /** Serves a stale copy restored from disk until a new copy arrives. */
   void assume(Copy stored) {
     unsubscribe();
     Copy next = Copy.EMPTY.marked(true, stored.staleSinceNanos());
@@ -269,8 +272,9 @@ final class Upstream {
   }
 
   /**
-   * Drops a copy that is too old. Subscribers keep their copies until their own stale time has
-   * passed. A directory is kept, because it says which names an unreachable datacenter may have.
+   * Drops the copy if it has expired. Subscribers keep theirs until their own stale time has
+   * passed. Directories are never dropped, because they record which services an unreachable
+   * datacenter may have.
    */
   private void dropIfExpired() {
     if (!topic.name.isDirectory() && !topic.copy().isEmpty() && hasExpired()) {

@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Gives an imported instance and its node the addresses that are meant for other datacenters
- * (Consul: {@code translate_wan_addrs}). Addresses are translated once, at import time, so that
- * Java, DNS and HTTP agree and queries do no extra work. A replaced address is kept under the tag
- * {@code lan}.
+ * Rewrites an imported instance and its node to use their WAN addresses (Consul: {@code
+ * translate_wan_addrs}). Addresses are translated once, at import time, so that the Java, DNS and
+ * HTTP APIs agree and queries do no extra work. The original address is kept under the {@code lan}
+ * tag.
  */
 final class WanAddresses {
   private static final List<String> TAGS = List.of("wan", "wan_ipv4", "wan_ipv6");

@@ -31,9 +31,9 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes the messages of links. A message is a type, followed by the fields as msgpack
- * values (docs/reference/wire.md). Unknown types and trailing fields are ignored, so that later
- * releases can add both.
+ * Encodes and decodes WAN link messages. A message is a type byte followed by its fields as msgpack
+ * values (docs/reference/wire.md). Unknown types and trailing fields are ignored for forward
+ * compatibility.
  */
 final class WanCodec {
   private static final int HELLO = 1;

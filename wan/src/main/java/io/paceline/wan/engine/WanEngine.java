@@ -62,14 +62,17 @@ import org.jspecify.annotations.Nullable;
  * each member keeps its copies, marked as stale, until the stale time has passed.
  */
 public final class WanEngine {
-  /** The freshness of data that is still loading, which a query may wait for. */
+  /** The freshness reported while data is still loading. Queries may wait for loading to finish. */
   public static final Freshness PENDING = Cause.LOADING.unknown("waiting for linked datacenters");
 
-  /** How long a new gateway waits for routes. It covers two attempts to link, by either side. */
+  /**
+   * How long a new gateway waits for routes. This is long enough for two connection attempts from
+   * either side.
+   */
   private static final long LINKING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /**
-   * How long any member waits for routes after it has joined. A working gateway provides them
+   * The maximum time a member waits for routes after joining. With a working gateway, they arrive
    * sooner.
    */
   private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(20);
@@ -81,20 +84,20 @@ public final class WanEngine {
   private static final long STORE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /**
-   * How long a new member waits before it serves. During this time the member is still fetching the
-   * catalog, and would export only part of it.
+   * How long a new member waits before it can serve as a gateway. Until then it is still fetching
+   * the catalog and would export only part of it.
    */
   private static final long WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /**
-   * How long a gateway that has just started may still be looking for its pool. A pool retries its
-   * seeds every 15 s, and each failed member about every 30 s.
+   * How long a newly started gateway is given to find the rest of its pool. Seeds are retried every
+   * 15 s, and each failed member about every 30 s.
    */
   private static final long ALONE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /**
-   * The length of a round. Routes change in rounds, so that a mesh does not try every path to a
-   * lost datacenter.
+   * The interval over which route changes are batched. Without batching, a mesh would try every
+   * possible path to a lost datacenter.
    */
   private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -156,16 +159,16 @@ public final class WanEngine {
 
   // Inputs from the local member.
 
-  /** Handles a change of the member list. */
+  /** Called when the member list changes. */
   public void onMembers(long nowNanos, Member local, List<Member> all) {
     input(nowNanos, () -> changePool(pool.next(local, all)));
   }
 
   /**
-   * Signals that the member has joined its pool. Call it once.
+   * Signals that the member has joined its pool. Call this only once.
    *
-   * @param awaitsLinks false if the pool had no candidate when the member joined, and so had no
-   *     links to restore
+   * @param awaitsLinks whether to wait for links to come up; false if the pool had no gateway
+   *     candidate when the member joined, and therefore no links to restore
    */
   public void onJoined(long nowNanos, boolean awaitsLinks) {
     input(
@@ -179,21 +182,21 @@ public final class WanEngine {
   }
 
   /**
-   * Starts (true) or ends (false) the import of services. The names must be valid and in lower
-   * case.
+   * Starts importing the services mapped to true and stops importing those mapped to false. Service
+   * names must be valid and lowercase.
    */
   public void onImports(long nowNanos, Map<String, Boolean> changes) {
     input(nowNanos, () -> changes.forEach(imports::select));
   }
 
-  /** Starts or ends a scan, which makes the lists of remote services and nodes known (rule X4). */
+  /** Starts or stops a scan, which loads the full lists of remote services and nodes (rule X4). */
   public void onScan(long nowNanos, boolean wanted) {
     input(nowNanos, () -> imports.scan(wanted));
   }
 
   /**
-   * Reports a problem that the driver has found, such as an expired certificate. The driver repeats
-   * the call while the problem lasts.
+   * Reports a problem detected by the driver, such as an expired certificate. The driver calls this
+   * repeatedly for as long as the problem persists.
    */
   public void onProblem(long nowNanos, String text) {
     input(nowNanos, () -> problems.report(text));
@@ -207,8 +210,7 @@ public final class WanEngine {
   // Inputs from streams.
 
   /**
-   * Handles a stream that a peer has opened. The stream has been authenticated, either by the
-   * pool's key or by TLS.
+   * Handles an inbound stream that has already been authenticated with either the pool key or TLS.
    */
   public void onAccepted(long nowNanos, WanStream stream, boolean inPool) {
     input(nowNanos, () -> links.accept(stream, inPool));
@@ -231,7 +233,7 @@ public final class WanEngine {
     links.of(stream).ifPresent(link -> run(nowNanos, link::sendParts));
   }
 
-  /** Handles a stream that has ended, or could not be opened. */
+  /** Called when a stream closes or fails to open. */
   public void onClosed(long nowNanos, WanStream stream, String reason) {
     links.of(stream).ifPresent(link -> input(nowNanos, () -> links.close(link, reason)));
   }
@@ -312,8 +314,8 @@ public final class WanEngine {
   }
 
   /**
-   * Passes a message to the part that handles it. A message that is unknown, or does not fit the
-   * roles of the two sides, is ignored.
+   * Dispatches a message to the appropriate component. Unknown messages are ignored, as are
+   * messages that are invalid for the sender's or receiver's role.
    */
   private void dispatch(Link link, @Nullable WanMessage message) {
     if (message instanceof Refusal refusal) {
@@ -345,14 +347,18 @@ public final class WanEngine {
     links.onHello(link, hello);
     if (link.isOpen() && link.inPool) {
       onPoolId(hello.self().pool().id());
-      link.send(new PoolId(poolId)); // it may have changed since the local hello
+      // Send the pool ID again in case it has changed since our hello.
+      link.send(new PoolId(poolId));
       if (role != Role.GATEWAY) {
         policy = hello.policy().overriddenBy(config);
       }
     }
   }
 
-  /** Makes the members of a pool converge on the lowest ID. */
+  /**
+   * Adopts and propagates the proposed pool ID if it is lower than ours, so that all members
+   * converge on the lowest ID.
+   */
   private void onPoolId(long proposed) {
     if (proposed < poolId) {
       poolId = proposed;
@@ -430,8 +436,8 @@ public final class WanEngine {
 
   private void updateRole() {
     boolean serves = pool.isElected(pool.localId()) || standby.isActive();
-    // A gateway serves while it leaves, because it may be the last one that can export the
-    // removals.
+    // A leaving gateway keeps its role, because it may be the last one able to tell other
+    // datacenters about removed instances.
     if (role == Role.MEMBER || pool.isLeaving() || serves == (role == Role.GATEWAY)) {
       return;
     }
@@ -474,10 +480,14 @@ public final class WanEngine {
     }
   }
 
-  /** Stores any changes, once the pause since the last write has passed. */
+  /**
+   * Persists the state if it has changed and at least {@code pauseNanos} has elapsed since the last
+   * write.
+   */
   private void store(long pauseNanos) {
     if (!pool.hasCandidate()) {
-      return; // The datacenters may not be listed yet.
+      // Don't overwrite the stored state, because the datacenter list may not be known yet.
+      return;
     }
     WanMemory memory =
         new WanMemory(

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * The state that an engine restores at startup: the ID of its pool, and the pools and directories
- * of the other datacenters. It is stored as one Base64-encoded message per line. Immutable.
+ * The state that an engine restores at startup: its own pool ID, plus each remote datacenter's pool
+ * description and service directory. Stored as one Base64-encoded message per line. Immutable.
  */
 public final class WanMemory {
   private static final int RANDOM_BITS = 20;

@@ -42,20 +42,20 @@ sealed interface WanMessage {
    */
   record PoolId(long id) implements WanMessage {}
 
-  /** The reason why the sender closes the link. */
+  /** Explains why the sender is closing the link. */
   record Refusal(String reason) implements WanMessage {}
 
   /**
-   * Keeps a link open and measures its round trip.
+   * Keeps a link alive and measures its round-trip time.
    *
-   * @param stampNanos the clock of the side that started the exchange
-   * @param roundTripNanos the sender's last measurement, or 0 if it has none
+   * @param stampNanos a timestamp from the side that initiated the exchange
+   * @param roundTripNanos the sender's latest measurement, or 0 if it has none
    */
   record Heartbeat(boolean ack, long stampNanos, long roundTripNanos) implements WanMessage {}
 
   /**
-   * What the sender knows about one datacenter. It replaces the sender's previous announcement for
-   * that datacenter.
+   * The sender's routing information for one datacenter. Supersedes the sender's previous
+   * announcement for that datacenter.
    */
   sealed interface Announcement extends WanMessage {
     String datacenter();
@@ -64,16 +64,16 @@ sealed interface WanMessage {
   /** The state of the catalog that a gateway exports (rule X6). */
   enum OriginState {
     CURRENT,
-    /** The catalog receives changes from only some of the members. */
+    /** The catalog is receiving updates from only some members. */
     PARTIAL,
-    /** The catalog receives no changes. */
+    /** The catalog is not receiving updates. */
     STALE
   }
 
   /**
-   * How the sender reaches a datacenter.
+   * The sender's route to a datacenter.
    *
-   * @param path the hops from the sender to a gateway of that datacenter; never empty
+   * @param path the hops from the sender to one of that datacenter's gateways; never empty
    * @param ageNanos how long the origin has been {@link OriginState#STALE}
    */
   record Route(List<Hop> path, long roundTripNanos, OriginState state, long ageNanos, PoolInfo pool)
@@ -97,20 +97,21 @@ sealed interface WanMessage {
   }
 
   /**
-   * Withdraws the sender's route to a datacenter, and carries the datacenter's last known state.
+   * Withdraws the sender's route to a datacenter and carries the datacenter's last known state.
    *
-   * @param ageNanos the time since the last contact, or empty if that was before a restart
+   * @param ageNanos the time since the last contact, or empty if there has been no contact since a
+   *     restart
    */
   record Withdrawal(String datacenter, OptionalLong ageNanos, PoolInfo pool)
       implements Announcement {}
 
   /**
-   * Asks for a topic and its changes. If the subscription is already running, this message asks for
-   * another response, and does not interrupt the updates.
+   * Subscribes to a topic's content and subsequent changes. If the subscription already exists,
+   * this requests a new response without interrupting the updates.
    *
    * @param serial a number that increases with each request on a link
-   * @param fresh whether the response must have been read at the origin after this request
-   * @param digest the digest of the subscriber's copy; an equal copy is not sent again
+   * @param fresh whether the response must be read at the origin after this request was sent
+   * @param digest the digest of the subscriber's copy, used to avoid resending identical content
    */
   record Subscribe(TopicName topic, long serial, boolean fresh, long digest)
       implements WanMessage {}
@@ -118,10 +119,13 @@ sealed interface WanMessage {
   /** Ends a subscription. */
   record Unsubscribe(TopicName topic) implements WanMessage {}
 
-  /** Tells a subscriber that no update is on its way. */
+  /** Tells a subscriber that the topic cannot be served right now. */
   record Unavailable(TopicName topic, long serial, Reason reason) implements WanMessage {
     enum Reason {
-      /** The origin is unreachable or not current. The response follows when that changes. */
+      /**
+       * The origin is unreachable or its catalog is not current. The response will be sent once it
+       * recovers.
+       */
       NOT_YET,
       /** The topic is over a memory limit. The subscriber must subscribe again later. */
       LIMIT
@@ -129,14 +133,14 @@ sealed interface WanMessage {
   }
 
   /**
-   * The response to a request, or a later change.
+   * Carries either the response to a subscription request or a subsequent change.
    *
-   * @param serial the serial number of the last request that is answered once this update has taken
-   *     effect
-   * @param whole whether the entries replace the copy
-   * @param more whether further parts follow; all parts take effect together
+   * @param serial the serial number of the latest request answered as of this update
+   * @param whole whether the entries replace the receiver's entire copy
+   * @param more whether further parts follow; all parts are applied atomically
    * @param complete see {@link Copy#complete}
-   * @param ageNanos the age of the sender's copy, or empty while it receives the origin's changes
+   * @param ageNanos the age of the sender's copy, or empty if the copy is still receiving updates
+   *     from the origin
    */
   record Update(
       TopicName topic,
@@ -150,16 +154,15 @@ sealed interface WanMessage {
       implements WanMessage {}
 
   /**
-   * What a gateway says about its pool.
+   * A pool's description, as advertised by one of its gateways.
    *
-   * @param id the lowest id that a member of the pool has proposed; see {@link WanMemory}
-   * @param alone whether the gateway has just started, and may not have found its pool yet
+   * @param id the lowest ID proposed by any pool member; see {@link WanMemory}
+   * @param alone whether the gateway has just started and may not have found its pool yet
    */
   record PoolInfo(long id, int members, List<Gateway> gateways, boolean alone) {
     /**
-     * Returns whether this object and the other describe the same pool. A pool that has lost its
-     * ID, together with all its members' state, is recognized by a gateway that appears in both
-     * gateway lists.
+     * Returns whether both objects describe the same pool. A pool's ID changes if all of its
+     * members lose their state, so having a gateway in common also counts as a match.
      */
     boolean isSamePool(PoolInfo other) {
       return id == other.id

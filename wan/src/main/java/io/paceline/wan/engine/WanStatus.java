@@ -6,22 +6,22 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An immutable snapshot of the state of a node's links.
+ * An immutable snapshot of a node's WAN link state.
  *
- * @param datacenter the name of the local datacenter, in lower case
+ * @param datacenter the local datacenter's name, in lowercase
  * @param members the number of alive members in the local datacenter
  * @param gateways the names of the local datacenter's gateways
- * @param allGateways the gateways of all datacenters, starting with the local datacenter (Consul:
- *     the members of the WAN pool)
+ * @param allGateways the gateways in all datacenters, local ones first (Consul: the WAN pool
+ *     members)
  * @param isGateway whether this node serves as a gateway
- * @param links this node's links to gateways, local and remote
+ * @param links this node's links to local and remote gateways
  * @param subscribers the number of other members that import through this node
- * @param lag how far the imports lag behind each remote datacenter: half the round trip, or the age
- *     of the imports while they are stale
+ * @param lag how far the imports lag behind each remote datacenter: half the round-trip time, or
+ *     their age if they are stale
  * @param limitsReached how many times a limit has kept a datacenter, service or instance from being
  *     forwarded
- * @param problems the problems of the last minute, such as a failed join or a name conflict, as
- *     logged
+ * @param problems the log messages for problems seen in the last minute, such as a failed join or a
+ *     name conflict
  */
 public record WanStatus(
     String datacenter,
@@ -36,10 +36,10 @@ public record WanStatus(
     List<String> problems) {
 
   /**
-   * A gateway, as its datacenter last listed it.
+   * A gateway, as last advertised by its datacenter.
    *
    * @param address the address that other datacenters dial
-   * @param isReachable whether its datacenter is the local one, or can be reached over a route
+   * @param isReachable whether the gateway's datacenter is local or there is a route to it
    */
   public record KnownGateway(
       String datacenter, String name, HostAndPort address, boolean isReachable) {}

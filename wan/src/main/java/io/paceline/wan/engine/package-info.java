@@ -1,7 +1,7 @@
 /**
- * Links between datacenters (rule X1): gateways, routes and subscriptions to services. {@code
- * WanEngine} has the overview. Like the gossip engine, the WAN engine has no clock, socket, thread
- * or randomness of its own, and one thread owns it.
+ * Implements the links between datacenters (rule X1): gateways, routing and service subscriptions.
+ * See {@code WanEngine} for an overview. Like the gossip engine, the WAN engine is confined to a
+ * single thread and has no clock, sockets, threads or random source of its own.
  */
 @NullMarked
 package io.paceline.wan.engine;

@@ -28,11 +28,13 @@ final class LinkFailure {
 
   static String describe(Throwable failure) {
     if (failure instanceof NotSslRecordException) {
-      return WRONG_PORT; // its message is a hex dump
+      // The exception's own message is just a hex dump.
+      return WRONG_PORT;
     } else if (failure instanceof ConnectTimeoutException) {
       return "timed out";
     } else if (failure instanceof NoRouteToHostException) {
-      return "no route to host"; // Netty's message begins with "null"
+      // Avoid Netty's message, which begins with "null".
+      return "no route to host";
     } else if (failure instanceof ClosedChannelException) {
       return CLOSED;
     }
@@ -45,7 +47,10 @@ final class LinkFailure {
     return failure instanceof SSLException ? tls(root, message) : withoutSystemCall(message);
   }
 
-  /** Describes a TLS failure by its message, because the JDK has no types for alerts. */
+  /**
+   * Describes a TLS failure. Alerts are recognized by their message text, because the JDK has no
+   * dedicated exception types for them.
+   */
   private static String tls(Throwable root, String message) {
     if (root instanceof CertificateExpiredException) {
       return "the peer's certificate has expired; renew it there";
@@ -58,7 +63,8 @@ final class LinkFailure {
     } else if (message.matches(".*Received fatal alert: (.*certificate.*|unknown_ca)")) {
       return "the peer rejected this node's certificate; its log has the reason";
     } else if (message.contains("AEAD cipher fragment (2)")) {
-      return CLOSED; // The peer gave up during the handshake, and sent an unencrypted alert.
+      // The peer aborted the handshake and sent an unencrypted alert.
+      return CLOSED;
     }
     return "TLS: " + DisplayText.excerpt(message);
   }

@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Seals the messages of one stream within a pool, like datagrams. Each side first sends a random
- * challenge. Every sealed frame then carries both challenges and a sequence number, so it is valid
- * only for one stream, one direction and one position. A recorded packet therefore cannot
- * authenticate a connection. Updates cannot be replayed or dropped either, which matters because
- * the protocol would not repair that (rule X3). Not thread-safe.
+ * Seals the messages on a stream between pool members in the same way as gossip datagrams. Each
+ * side first sends a random challenge. Every sealed frame then carries both challenges and a
+ * sequence number, which bind it to one stream, direction and position. An attacker therefore
+ * cannot authenticate with a captured packet, or replay or drop updates. This matters because the
+ * protocol cannot recover from a replayed or missing update (rule X3). Not thread-safe.
  */
 final class PoolFrames {
   private static final int TRAILER_BYTES = 3 * Long.BYTES;
@@ -33,7 +33,7 @@ final class PoolFrames {
     this.codec = codec;
   }
 
-  /** The first frame to send. */
+  /** Returns this side's challenge, which must be sent as the first frame. */
   byte[] challenge() {
     return ByteBuffer.allocate(Long.BYTES).putLong(challenge).array();
   }
@@ -48,7 +48,8 @@ final class PoolFrames {
   }
 
   /**
-   * Returns whether the peer's challenge has arrived, so that frames can be sealed and unsealed.
+   * Returns whether the peer's challenge has arrived. Frames cannot be sealed or unsealed until
+   * then.
    */
   boolean isReady() {
     return peerChallenge.isPresent();

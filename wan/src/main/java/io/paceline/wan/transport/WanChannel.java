@@ -79,7 +79,9 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
     dialed.inPool = inPool;
     dialed.admitted = true;
     if (!inPool && transport.isUsualGossipPort(address.port())) {
-      dialed.closedReason = LinkFailure.WRONG_PORT; // a pool with a label does not respond
+      // If the peer closes without responding, assume that we dialed its gossip port, which behaves
+      // that way when the pool uses a label.
+      dialed.closedReason = LinkFailure.WRONG_PORT;
     }
     return dialed;
   }
@@ -109,7 +111,8 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
     tlsEngine = engine;
     SslHandler handler = new SslHandler(engine);
     handler.setHandshakeTimeout(WanLimits.OPENING_NANOS, TimeUnit.NANOSECONDS);
-    // A resumed session skips the verification, and its certificate may have expired since.
+    // Verify the peer explicitly, because session resumption skips verification and the certificate
+    // may have expired in the meantime.
     handler.handshakeFuture().addListener(done -> verifyPeer(Instant.now()));
     plain.pipeline().addFirst(handler);
     transport.onSecured(this);
@@ -297,7 +300,8 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
     if (admitted) {
       fail(closedReason);
     } else {
-      close(); // such as the health check of a load balancer
+      // Close quietly, since this may just be a load balancer's health check.
+      close();
     }
   }
 

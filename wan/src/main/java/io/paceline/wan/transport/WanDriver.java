@@ -41,8 +41,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link WanEngine} on real sockets and real time. It uses the node's stream loop, so that
- * TLS and large services never delay an ack. Methods are confined to that loop unless noted.
+ * Runs a {@link WanEngine} with real sockets and the system clock. It uses the node's stream event
+ * loop, so that TLS and large service transfers never delay a gossip ack. Methods must be called on
+ * that loop unless noted otherwise.
  */
 public final class WanDriver implements Executor, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WanDriver.class);
@@ -80,7 +81,10 @@ public final class WanDriver implements Executor, AutoCloseable {
             loop, () -> requireNonNull(engine).nextDeadline(), () -> input(WanEngine::onDeadline));
   }
 
-  /** Binds the WAN port and returns its address. Call it off the loop, before {@link #start}. */
+  /**
+   * Binds the WAN port and returns its address. Must be called from outside the event loop, before
+   * {@link #start}.
+   */
   public InetSocketAddress bind(InetSocketAddress address) throws ListenException {
     Channel bound = transport.bind(address);
     server = bound;
@@ -91,7 +95,10 @@ public final class WanDriver implements Executor, AutoCloseable {
     return actual;
   }
 
-  /** Moves the WAN port to another address. Call it off the loop, while the driver is running. */
+  /**
+   * Rebinds the WAN port to another address while the driver is running. Must be called from
+   * outside the event loop.
+   */
   public void rebind(InetSocketAddress address) throws ListenException {
     Channel old = requireNonNull(server);
     bind(address);
@@ -99,7 +106,7 @@ public final class WanDriver implements Executor, AutoCloseable {
     old.close().awaitUninterruptibly();
   }
 
-  /** Starts the engine from its persisted state, and begins accepting connections. */
+  /** Starts the engine from its persisted state and begins accepting connections. */
   public void start(WanConfig config, LanPool pool, List<String> stored, NodeStore store) {
     RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
     WanMemory memory = WanMemory.restore(stored, System.currentTimeMillis(), random);
@@ -176,12 +183,14 @@ public final class WanDriver implements Executor, AutoCloseable {
   }
 
   /**
-   * Stops the engine and releases the port. Call it off the loop, before closing the node's driver.
+   * Stops the engine and releases the port. Must be called from outside the event loop, before the
+   * node's driver is closed.
    */
   @Override
   public void close() {
     try {
-      // The final removals may still need to be sent.
+      // Wait for queued tasks to run, since they may still need to send the final instance
+      // removals.
       loop.submit(() -> {}).awaitUninterruptibly(DRAIN_MILLIS);
     } catch (RejectedExecutionException e) {
       LOG.debug("the node is already closed");

@@ -7,18 +7,18 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A gateway candidate's TLS files, with a check for whether peers would accept the certificate.
+ * Holds a gateway candidate's TLS files and checks whether peers would accept its certificate.
  * Thread-safe.
  *
- * @param name the DNS name that the certificate needs, if names are verified
+ * @param name the DNS name that the certificate must contain, if name verification is enabled
  */
 public record WanTls(PemTls files, Optional<String> name) {
   /**
-   * Reads the files, if the configuration has them. An expired or not yet valid certificate does
-   * not prevent startup, because the node is still needed in its pool, and a renewal needs no
-   * restart.
+   * Reads the TLS files, if any are configured. An expired or not-yet-valid certificate does not
+   * prevent startup, because the node is still needed in its pool and the certificate can be
+   * renewed without a restart.
    *
-   * @throws IOException if the files are unusable, or the certificate is unfit for links
+   * @throws IOException if the files are unusable or the certificate is unsuitable for WAN links
    */
   public static Optional<WanTls> read(WanConfig config, String datacenter) throws IOException {
     if (config.caFile().isEmpty()) {

@@ -35,9 +35,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The connections of the WAN port, and their common limits. Confined to the stream loop. */
+/** Manages WAN connections and enforces their shared limits. Confined to the stream event loop. */
 final class WanTransport {
-  /** The connection limit, which lets one gateway serve every member of the largest pool. */
+  /**
+   * The maximum number of connections, high enough for one gateway to serve every member of the
+   * largest pool.
+   */
   private static final int CONNECTIONS_MAX = 16_384;
 
   /** The limit on unauthenticated connections. At the limit, a new connection evicts the oldest. */
@@ -49,7 +52,10 @@ final class WanTransport {
    */
   private static final long QUEUED_BYTES_MAX = HeapShare.WAN_QUEUES.bytesUpTo(64 << 20);
 
-  /** The accept backlog is large, because all members of a failed gateway reconnect at once. */
+  /**
+   * The accept backlog. It is large because when a gateway fails, all the members it served
+   * reconnect at once.
+   */
   private static final int BACKLOG = 4_096;
 
   private final NettyDriver.Shared node;
@@ -69,7 +75,8 @@ final class WanTransport {
     this.queued = node.heap().open(HeapShare.WAN_QUEUES, QUEUED_BYTES_MAX);
     queued.utilization(() -> queued.partOfLimit(queued.bytes()));
     this.codec = new PacketCodec(node.settings().wire().withCompress(false));
-    // Use a separate resolver, or lookups for an unreachable datacenter could starve the pool's.
+    // Use a separate resolver so that DNS lookups for an unreachable datacenter cannot starve the
+    // gossip pool's lookups.
     this.resolver = new SeedResolver(node.settings().nodeName() + "-wan", node.faults());
   }
 
@@ -139,7 +146,7 @@ final class WanTransport {
     }
   }
 
-  /** Tries the addresses in order, until the engine closes the stream. */
+  /** Tries each address in order until one connects or the engine closes the stream. */
   private void dial(WanChannel dialed, boolean inPool, List<InetSocketAddress> addresses) {
     InetSocketAddress to = addresses.get(0);
     if (!inPool && tls.isEmpty() && (to.isUnresolved() || !allowsPlaintext(to.getAddress()))) {
@@ -164,8 +171,8 @@ final class WanTransport {
   }
 
   /**
-   * Returns the gossip address as the source address, so that the gateway's {@link #mayBeMember}
-   * check passes. Null lets the OS choose.
+   * Returns the source address to connect from, or null to let the OS choose. The gossip address is
+   * used where possible so that the gateway's {@link #mayBeMember} check passes.
    */
   private @Nullable InetSocketAddress sourceFor(InetSocketAddress gateway) {
     InetAddress ip = node.bound().get().getAddress();
@@ -173,7 +180,10 @@ final class WanTransport {
     return sameFamily && !ip.isAnyLocalAddress() ? new InetSocketAddress(ip, 0) : null;
   }
 
-  /** Guesses whether this is a remote gossip port, since pools tend to use the same port. */
+  /**
+   * Returns whether a remote port is probably a gossip port, on the assumption that other pools use
+   * the same gossip port as this one.
+   */
   boolean isUsualGossipPort(int port) {
     return port == node.bound().get().getPort();
   }
@@ -184,7 +194,10 @@ final class WanTransport {
     return tls;
   }
 
-  /** Closes the connections whose certificates have expired, or whose CA was removed. */
+  /**
+   * Closes any connection whose peer certificate has expired or was issued by a CA that is no
+   * longer trusted.
+   */
   void verifyPeers(Instant now) {
     List.copyOf(secured).forEach(connection -> connection.verifyPeer(now));
   }
