@@ -2,7 +2,8 @@
  * Answers DNS and mDNS queries from a service catalog. Start with {@link
  * io.paceline.dns.DnsServer}.
  */
-// io.paceline is compiled later. JmDNS and JNA have no module descriptor.
+// The warnings are suppressed because io.paceline is compiled after this module, and JmDNS and JNA
+// have no module descriptors.
 @SuppressWarnings({"module", "requires-automatic"})
 module io.paceline.dns {
   requires static java.compiler; // for @Generated

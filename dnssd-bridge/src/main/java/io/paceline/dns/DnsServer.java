@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A DNS server that answers queries from a {@link ServiceCatalog}. It serves Consul-style names,
- * DNS service discovery and reverse names, and holds no records of its own. It listens for UDP and
- * TCP on one port.
+ * A DNS server that answers queries from a {@link ServiceCatalog}. It supports Consul-style names,
+ * DNS service discovery and reverse lookups, and stores no records of its own. It listens on the
+ * same port for UDP and TCP.
  *
  * <p>If a service is registered with a host name, the server resolves that name. Servers for the
  * same catalog share a cache memory budget, but no other state.
@@ -92,18 +92,15 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /**
-     * Sets the name of the local node in the catalog. That node's address is published as the name
-     * server's address. By default, the bound address is published.
+     * Sets the local node's name in the catalog. The node's address is advertised as the name
+     * server address. By default, the bound address is advertised.
      */
     public Builder node(String name) {
       config.node(name);
       return this;
     }
 
-    /**
-     * Sets the datacenter that is assumed for names that do not specify a datacenter. Default:
-     * {@code dc1}.
-     */
+    /** Sets the datacenter to use for names that do not specify one. Default: {@code dc1}. */
     public Builder dc(String name) {
       config.dc(name);
       return this;
@@ -136,7 +133,9 @@ public final class DnsServer implements AutoCloseable {
       return this;
     }
 
-    /** Sets whether instances with a warning are omitted, like critical ones. Default: false. */
+    /**
+     * Sets whether to omit instances in the warning state as well as critical ones. Default: false.
+     */
     public Builder onlyPassing(boolean on) {
       config.onlyPassing(on);
       return this;
@@ -149,8 +148,8 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /**
-     * Sets the TTL of a service, or of all services with a prefix if the name ends in {@code *}. An
-     * exact match takes precedence, followed by the longest matching prefix.
+     * Sets the TTL for a service. A name that ends in {@code *} matches all services with that
+     * prefix. An exact match takes precedence, followed by the longest matching prefix.
      */
     public Builder serviceTtl(String service, Duration ttl) {
       serviceTtls.put(requireNonNull(service, "service"), requireNonNull(ttl, "ttl"));
@@ -164,8 +163,8 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /**
-     * Sets whether stale data is served, with the extended error "Stale Answer" (RFC 8914). If
-     * false, such queries get SERVFAIL. Default: true.
+     * Sets whether to serve stale data. Stale responses carry the "Stale Answer" extended error
+     * (RFC 8914). If false, the server returns SERVFAIL instead. Default: true.
      */
     public Builder allowStale(boolean allowed) {
       config.allowStale(allowed);
@@ -192,8 +191,8 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /**
-     * Limits the number of records of one type in a response; 0 means no limit. Beyond the limit,
-     * each client gets a stable subset. Default: 100, the most that BIND accepts by default.
+     * Limits the number of records per type in a response; 0 means no limit. If there are more
+     * records, each client gets a stable subset. Default: 100, which matches BIND's default limit.
      */
     public Builder recordLimit(int count) {
       config.recordLimit(count);
@@ -201,8 +200,8 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /**
-     * Sets whether the TXT records at a service's name include the tags and meta of its instances.
-     * Any client that can reach the server can then read them. Default: false.
+     * Sets whether a service's TXT records include instance tags and metadata. Enabling this
+     * exposes them to any client that can reach the server. Default: false.
      */
     public Builder txtTagsAndMeta(boolean on) {
       config.txtTagsAndMeta(on);
@@ -210,9 +209,9 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /**
-     * Limits the UDP responses per second that each event loop sends to one IPv4 /24 or IPv6 /56; 0
-     * means no limit. Further responses tell the client to use TCP. Clients with a private address
-     * or a valid cookie are exempt. Default: 1,000.
+     * Limits how many UDP responses per second each event loop sends to a single IPv4 /24 or IPv6
+     * /56; 0 means no limit. Clients over the limit are told to use TCP. Clients with a private
+     * address or a valid cookie are exempt. Default: 1,000.
      */
     public Builder rateLimit(int count) {
       config.rateLimit(count);

@@ -13,11 +13,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Publishes selected services of the local node over multicast DNS (RFC 6762), and imports selected
- * service types from the link into the catalog. Instances that a member of the cluster has
- * published are not imported.
+ * Publishes selected local services over multicast DNS (RFC 6762) and imports selected service
+ * types from the link into the catalog. Instances published by cluster members are not imported.
  *
- * <p>It runs on one daemon thread. Thread-safe.
+ * <p>Thread-safe. The bridge runs on a single daemon thread.
  */
 public final class MdnsBridge implements AutoCloseable {
   private final MdnsDriver driver;
@@ -27,11 +26,11 @@ public final class MdnsBridge implements AutoCloseable {
   }
 
   /**
-   * Returns a builder for the bridge of one node.
+   * Returns a builder for a bridge on the given node.
    *
-   * @param node the name of the local node in the catalog
-   * @param catalog the catalog with the instances to publish. The catalog must include the
-   *     registry's services
+   * @param node the local node's name in the catalog
+   * @param catalog the source of the instances to publish, which must include the registry's
+   *     services
    * @param registry the local node's registry, which receives the imported instances
    * @throws IllegalArgumentException if the registry was not created by Paceline. Other registries
    *     cannot distinguish imports from the application's own instances
@@ -78,7 +77,7 @@ public final class MdnsBridge implements AutoCloseable {
       this.registry = managed;
     }
 
-    /** Sets the services whose instances on this node are published. Default: none. */
+    /** Sets the services to publish. Only instances on this node are published. Default: none. */
     public Builder publish(String... services) {
       publish = List.of(services);
       return this;

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.xbill.DNS.Name;
 
 /**
- * The settings of the unicast server, as documented in {@code DnsServer.Builder}. Zone names are
+ * Settings for the unicast server; see {@code DnsServer.Builder} for details. Zone names are
  * returned with a trailing dot. Immutable.
  */
 @AutoValue
@@ -106,14 +106,14 @@ public abstract class DnsConfig {
   public abstract boolean txtTagsAndMeta();
 
   /**
-   * Returns the limit on the records of one type in a response, or 0 if there is no limit; see
-   * {@link #recordsMax}.
+   * Returns the maximum number of records per type in a response, or 0 for no limit. See {@link
+   * #recordsMax}.
    */
   public abstract int recordLimit();
 
   /**
-   * Returns the UDP response limit per second for each network and event loop, or 0 if there is no
-   * limit.
+   * Returns the maximum number of UDP responses per second for each client network and event loop,
+   * or 0 for no limit.
    */
   public abstract int rateLimit();
 
@@ -122,7 +122,10 @@ public abstract class DnsConfig {
   /** Returns whether to prefer the instances with the shortest round trip from the client. */
   public abstract boolean near();
 
-  /** Returns the round-trip times from the named member. The function must not block. */
+  /**
+   * Returns a function that looks up round-trip times from a given member. The function must not
+   * block.
+   */
   public abstract Function<String, RoundTrips> roundTrips();
 
   /** Returns the thread count. UDP is multithreaded only with epoll and a port below 32768. */
@@ -134,7 +137,8 @@ public abstract class DnsConfig {
   public abstract Duration idleTimeout();
 
   /**
-   * Returns the limit on TCP connections. One client address may use up to a quarter of the limit.
+   * Returns the maximum number of TCP connections. A single client address may use up to a quarter
+   * of them.
    */
   public abstract int connectionsMax();
 
@@ -145,7 +149,7 @@ public abstract class DnsConfig {
     return configuredBrowsingDomains().orElseGet(() -> List.of(zone("dnssd." + domain())));
   }
 
-  /** Returns how many records of one type a response may have. */
+  /** Returns the effective limit on records per type in a response. */
   public int recordsMax() {
     return recordLimit() == 0 ? Integer.MAX_VALUE : recordLimit();
   }
@@ -163,7 +167,7 @@ public abstract class DnsConfig {
   }
 
   /**
-   * Returns the TTL of one service. An exact name match takes precedence, followed by the longest
+   * Returns the TTL for a service. An exact name match takes precedence, followed by the longest
    * matching prefix.
    */
   public Duration serviceTtl(String service) {
@@ -218,7 +222,7 @@ public abstract class DnsConfig {
     return texts.stream().map(DnsConfig::zone).toList();
   }
 
-  /** Validates a zone's name, and returns it with a trailing dot. */
+  /** Validates a zone name and returns it with a trailing dot. */
   private static String zone(String text) {
     Name zone = Labels.absolute(text);
     if (zone.labels() < 2 || zone.length() > ZONE_BYTES_MAX) {
@@ -249,7 +253,7 @@ public abstract class DnsConfig {
   public abstract static class Builder {
     Builder() {}
 
-    /** Sets the domain, followed by the alternative domains. */
+    /** Sets all domains. The first is the primary domain, and the rest are alternatives. */
     public Builder domains(List<String> all) {
       Arguments.require(!all.isEmpty(), "domains", all, "not be empty");
       return domain(all.get(0)).alternativeDomains(all.subList(1, all.size()));
@@ -301,7 +305,7 @@ public abstract class DnsConfig {
 
     public abstract Builder eventLoops(int value);
 
-    // Only tests change the following three.
+    // Only tests change the next three settings.
 
     public abstract Builder recursorTimeout(Duration value);
 

@@ -10,22 +10,24 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The services to publish over multicast DNS and the types to import from it. Immutable.
+ * The services to publish and the service types to import over multicast DNS. Immutable.
  *
- * @param links one address of each interface to publish on. All addresses of those interfaces are
+ * @param links one address for each interface to publish on. All addresses on these interfaces are
  *     announced, but only the first link is browsed
- * @param publish the services whose instances on this node are published
+ * @param publish the services whose local instances are published
  * @param browse the service types to import, such as {@code _ipp._tcp}
  */
 public record MdnsConfig(List<InetAddress> links, List<String> publish, List<String> browse) {
 
   /**
-   * The syntax of a service type. It is more lenient than RFC 6335 section 5.1, because devices use
-   * longer names and underscores.
+   * Matches a service type. More lenient than RFC 6335 section 5.1, because real devices use longer
+   * names and underscores.
    */
   private static final Pattern TYPE = Pattern.compile("_[a-z0-9][a-z0-9_-]{0,61}\\._(tcp|udp)");
 
-  /** Lowercases the types, and throws {@link IllegalArgumentException} if a value is invalid. */
+  /**
+   * Lowercases the service types. Throws {@link IllegalArgumentException} if a value is invalid.
+   */
   public MdnsConfig {
     links = List.copyOf(links);
     publish = List.copyOf(publish);
@@ -35,7 +37,7 @@ public record MdnsConfig(List<InetAddress> links, List<String> publish, List<Str
   }
 
   /**
-   * Returns the names that the browsed types have in the catalog: {@code ipp} for {@code
+   * Returns the catalog service names for the browsed types, such as {@code ipp} for {@code
    * _ipp._tcp}.
    */
   public Set<String> browsedServices() {

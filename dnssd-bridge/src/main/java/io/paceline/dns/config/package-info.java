@@ -1,5 +1,5 @@
 /**
- * The settings of the DNS server and of the mDNS bridge. Start with {@link
+ * Settings for the DNS server and the mDNS bridge. Start with {@link
  * io.paceline.dns.config.DnsConfig} or {@link io.paceline.dns.config.MdnsConfig}.
  */
 @NullMarked

@@ -38,40 +38,38 @@ import org.slf4j.LoggerFactory;
 import org.xbill.DNS.Name;
 
 /**
- * Browses service types on one link, with JmDNS as the codec. Each {@link #scan} derives the
- * instances from the cached records, and queries the records that are missing or expire soon (RFC
- * 6762 section 5.2). Times are in milliseconds. Not thread-safe.
+ * Browses for service types on a single link, using JmDNS as the codec. Each {@link #scan} builds
+ * the instance list from cached records and sends queries for records that are missing or about to
+ * expire (RFC 6762 section 5.2). Times are in milliseconds. Not thread-safe.
  */
 final class Browser {
   private static final Logger log = LoggerFactory.getLogger(Browser.class);
 
-  /**
-   * The limit on instances. A limit is needed because any host on a link can announce any number of
-   * them.
-   */
+  /** Caps the number of instances, since any host on the link can announce arbitrarily many. */
   static final int INSTANCES_MAX = 1_000;
 
   /** How long after a query a unicast response is accepted (RFC 6762 section 6). */
   private static final long UNICAST_MILLIS = 2_000;
 
   /**
-   * The initial discovery time, which allows for two browse queries and resolving the instances.
+   * The time allowed for initial discovery, long enough to send two browse queries and resolve the
+   * instances.
    */
   static final long FIRST_RESPONSES_MILLIS = 3_000;
 
   /**
-   * How long a node may be without its link before it stops counting as a source, as if it had
-   * failed. Otherwise one unplugged member would leave the service types that it browses unknown in
-   * the whole cluster.
+   * How long the link can be down before this node is treated as failed and no longer counts as a
+   * source. Without this limit, one unplugged member would keep its browsed service types in the
+   * unknown state across the whole cluster.
    */
   static final long DOWN_MILLIS_MAX = 120_000;
 
   /**
    * The result of a scan.
    *
-   * @param complete whether the link has had time to respond or has been down for a long time,
-   *     provided that the instance limit has not been reached
-   * @param beyondLimit the instances that exceed {@link #INSTANCES_MAX}
+   * @param complete true if hosts have had time to respond or the link has been down for a long
+   *     time; always false at the instance limit
+   * @param beyondLimit the instances in excess of {@link #INSTANCES_MAX}
    */
   record Scan(
       List<DiscoveredInstance> instances, boolean complete, List<DiscoveredInstance> beyondLimit) {}
@@ -86,7 +84,7 @@ final class Browser {
   private final BrowserCache cache;
   private final QuerySchedule<RecordKey> schedule = new QuerySchedule<>();
 
-  /** The interface's latest addresses. They are kept while the interface is down. */
+  /** The interface's last known addresses, retained while it is down. */
   private List<LinkAddress> subnets = List.of();
 
   private Map<String, Resolved> resolved = Map.of();
@@ -109,9 +107,10 @@ final class Browser {
     cache = new BrowserCache(types);
   }
 
-  /** Handles a packet from the link, and returns whether it may change the result of a scan. */
+  /** Handles a received packet and returns whether it may affect the next scan. */
   boolean onMessage(long now, PacketSource from, MdnsMessage message, byte[] packet) {
-    // Section 11: routers don't forward mDNS multicast, but any host can send to our address.
+    // Multicast packets are always on-link because routers don't forward them. Unicast packets can
+    // come from anywhere, so check their source (section 11).
     boolean onLink = !from.direct() || (from.isInSubnet() && now <= unicastUntil);
     boolean response = message.isStandard() && message.has(MdnsMessage.RESPONSE);
     if (!onLink || !response || from.isLegacy() || !isRelevant(message)) {
@@ -120,7 +119,7 @@ final class Browser {
     var datagram = new DatagramPacket(packet, packet.length, from.address());
     try {
       cache.apply(new DNSIncoming(datagram).getAllAnswers());
-    } catch (IOException | RuntimeException e) { // JmDNS throws either exception for unusual names
+    } catch (IOException | RuntimeException e) { // JmDNS can throw either on unusual names
       log.debug("could not decode an mDNS response from {}", from.address(), e);
     }
     return true;
@@ -170,7 +169,9 @@ final class Browser {
     }
     lastUp = now;
     if (completeAt == MdnsResponder.NEVER || !link.equals(subnets)) {
-      complete &= completeAt != MdnsResponder.NEVER; // an address change keeps the cache valid
+      // Clear the complete flag only if the link has just come up. The cache remains valid across
+      // an address change.
+      complete &= completeAt != MdnsResponder.NEVER;
       completeAt = now + FIRST_RESPONSES_MILLIS;
       subnets = link;
       schedule.restart();
@@ -178,8 +179,8 @@ final class Browser {
   }
 
   /**
-   * Returns the instances keyed by lowercase ID, and adds the questions for missing records to
-   * {@code open}.
+   * Resolves the cached instances and returns them keyed by lowercase ID. Adds a question to {@code
+   * open} for each missing record.
    */
   private Map<String, Resolved> resolveAll(Set<RecordKey> open) {
     Map<String, Resolved> all = new LinkedHashMap<>();
@@ -240,7 +241,10 @@ final class Browser {
         new DiscoveredInstance(label, type, host, address, srv.getPort(), attributes), used);
   }
 
-  /** Returns the instance's label, or null if the name is not a valid instance name of the type. */
+  /**
+   * Extracts the instance label from a name, or returns null if the name is not valid for the given
+   * service type.
+   */
   private static @Nullable String label(String type, String name) {
     int end = name.length() - type.length() - 1;
     if (!name.regionMatches(true, end, "." + type, 0, type.length() + 1)) {
@@ -252,16 +256,16 @@ final class Browser {
   }
 
   /**
-   * Returns the full name for a query. JmDNS decodes a dot in a label unchanged, but needs an
-   * escape to encode it.
+   * Returns the full name to use in a query. Escapes dots in the label, because JmDNS leaves them
+   * unescaped when decoding but requires escapes when encoding.
    */
   private static String fullName(String label, String type) {
     return label.replace(".", "\\.") + "." + type;
   }
 
   /**
-   * Returns the newest record of a set. A replaced record stays in the cache for another second
-   * (section 10.2).
+   * Returns the newest record in an RRset. There may be several, because a replaced record stays
+   * cached for one more second (section 10.2).
    */
   private @Nullable DNSRecord latest(List<DNSRecord> set) {
     return set.isEmpty()
@@ -283,7 +287,9 @@ final class Browser {
           Resolved current = all.remove(id);
           if (current != null) {
             accepted.put(id, current);
-          } else { // after a partition, the next regular query may be an hour away
+            // The instance has disappeared, possibly because of a partition. Query now, since the
+            // next scheduled query may be an hour away.
+          } else {
             schedule.restart(new RecordKey(before.instance.type(), TYPE_PTR));
           }
         });
@@ -307,8 +313,9 @@ final class Browser {
   }
 
   /**
-   * Sends the due queries, and refreshes records at 80, 85, 90 and 95% of their TTL. A refresh also
-   * queries the service type, because JmDNS garbles some names and then cannot query them.
+   * Sends the queries that are due and refreshes records at 80, 85, 90 and 95% of their TTL. A
+   * refresh also queries for the service type, because JmDNS garbles some names, making them
+   * impossible to query directly.
    */
   private void query(long now, long wallMillis, List<RecordKey> due) {
     Set<RecordKey> questions = new LinkedHashSet<>(due);

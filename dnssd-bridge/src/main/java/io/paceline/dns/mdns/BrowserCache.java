@@ -18,14 +18,14 @@ import javax.jmdns.impl.DNSRecord;
 import javax.jmdns.impl.constants.DNSRecordType;
 
 /**
- * A bounded cache for the records of the browsed types and of their hosts (RFC 6762 section 10). It
- * uses wall-clock time to match the timestamps on JmDNS records. Not thread-safe.
+ * A bounded record cache for the browsed service types and their hosts (RFC 6762 section 10). Uses
+ * wall-clock time to match the timestamps on JmDNS records. Not thread-safe.
  */
 final class BrowserCache {
-  /** The limit on records, which allows eight for each instance. */
+  /** The maximum number of records, allowing for eight per instance. */
   static final int RECORDS_MAX = 8 * Browser.INSTANCES_MAX;
 
-  /** The limit on the data of all records, which allows a full packet for each instance. */
+  /** The maximum total size of record data, allowing for one full packet per instance. */
   private static final int DATA_BYTES_MAX = MdnsMessage.BYTES_MAX * Browser.INSTANCES_MAX;
 
   /** The grace period for goodbyes and cache flushes (RFC 6762 sections 10.1 and 10.2). */
@@ -61,7 +61,7 @@ final class BrowserCache {
     return service.getServiceInfo().getServer().toLowerCase(Locale.ROOT);
   }
 
-  /** Returns the records of an RRset, whose name must be in lower case. */
+  /** Returns the records in an RRset. The key's name must be lowercase. */
   List<DNSRecord> get(RecordKey key) {
     return List.copyOf(set(key).values());
   }
@@ -70,9 +70,10 @@ final class BrowserCache {
     return sets.getOrDefault(key, Map.of());
   }
 
-  /** Applies the records of one response. */
+  /** Updates the cache with the records from a response. */
   void apply(List<DNSRecord> response) {
-    // Addresses come last, because they are wanted only for the targets of SRV records.
+    // Process address records last, because they are cached only if an SRV record points to their
+    // host.
     List<DNSRecord> ordered = new ArrayList<>(response);
     ordered.sort(Comparator.comparing(DNSRecord.Address.class::isInstance));
     Set<RecordKey> flushed = new HashSet<>();

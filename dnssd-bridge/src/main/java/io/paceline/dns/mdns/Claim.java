@@ -9,8 +9,8 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.Type;
 
 /**
- * The progress of one publication on one link: three probes, then two announcements (RFC 6762
- * section 8). Not thread-safe.
+ * Tracks a publication's progress through three probes and two announcements on a single link (RFC
+ * 6762 section 8). Not thread-safe.
  */
 final class Claim {
   static final int PROBE_INTERVAL_MILLIS = 250;
@@ -19,7 +19,7 @@ final class Claim {
   private static final int ANNOUNCEMENTS = 2;
   private static final int ANNOUNCE_INTERVAL_MILLIS = 1_000;
 
-  /** Limits the updates to ten a minute (section 8.4). */
+  /** Limits updates to ten per minute (section 8.4). */
   private final RateWindow updates = new RateWindow(10, 60_000);
 
   private Publication publication;
@@ -60,7 +60,7 @@ final class Claim {
     return records.stream().filter(LinkRecord::isUnique).toList();
   }
 
-  /** Returns whether probing has succeeded, so that queries are answered. */
+  /** Returns whether probing has succeeded, meaning that queries for this name can be answered. */
   boolean isEstablished() {
     return established;
   }
@@ -75,9 +75,9 @@ final class Claim {
   }
 
   /**
-   * Returns the next probe's question. The first probe requests a unicast response, which is not
-   * rate limited (section 8.1). Later probes do not, because another responder on this host may
-   * receive the response instead (section 15.1).
+   * Returns the question for the next probe. The first probe requests a unicast response, which is
+   * not rate limited (section 8.1). Later probes request multicast, because a unicast response may
+   * be delivered to another responder on this host (section 15.1).
    */
   Question nextProbe() {
     return new Question(
@@ -88,7 +88,10 @@ final class Claim {
     return deadline;
   }
 
-  /** Returns whether a simultaneous probe with these records wins (section 8.2.1). */
+  /**
+   * Returns whether this claim loses the tiebreak against a simultaneous probe with the given
+   * records (section 8.2.1).
+   */
   boolean losesTo(List<LinkRecord> proposal) {
     return Arrays.compare(sorted(uniqueRecords()), sorted(proposal), LinkRecord.TIE_BREAK) < 0;
   }
@@ -97,12 +100,12 @@ final class Claim {
     return records.stream().sorted(LinkRecord.TIE_BREAK).toArray(LinkRecord[]::new);
   }
 
-  /** Replaces the publication. The change takes effect with {@link #resolve}. */
+  /** Replaces the publication. Takes effect on the next call to {@link #resolve}. */
   void update(Publication changed) {
     publication = changed;
   }
 
-  /** Chooses the next name after a conflict. The change takes effect with {@link #resolve}. */
+  /** Picks the next name after a conflict. Takes effect on the next call to {@link #resolve}. */
   void rename() {
     name = publication.name(++attempt);
   }

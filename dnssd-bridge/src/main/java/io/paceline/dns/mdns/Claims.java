@@ -15,8 +15,8 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.Type;
 
 /**
- * The names that a responder claims on its link, and their conflicts with other responders (RFC
- * 6762 sections 8 and 9). This class does no I/O. Not thread-safe.
+ * Tracks the names that a responder claims on its link and resolves conflicts with other responders
+ * (RFC 6762 sections 8 and 9). This class does no I/O. Not thread-safe.
  */
 final class Claims {
   private static final Logger log = LoggerFactory.getLogger(Claims.class);
@@ -43,7 +43,7 @@ final class Claims {
     return byPublication.values();
   }
 
-  /** Returns the claim that uses a name on the link. */
+  /** Returns the claim currently using the given name, or null if there is none. */
   @Nullable Claim at(Name name) {
     return byName.get(name);
   }
@@ -115,8 +115,9 @@ final class Claims {
   }
 
   /**
-   * Returns whether a received record conflicts with a claim. During probing, a record of any type
-   * can conflict (section 8.1). After that, only the types that we publish can (section 9).
+   * Returns whether a received record conflicts with a claim. During probing, any record type can
+   * conflict (section 8.1). Once the claim is established, only the types we publish are considered
+   * (section 9).
    */
   boolean conflicts(Claim claim, LinkRecord received) {
     if (isConsistent(claim, received)) {
@@ -137,14 +138,14 @@ final class Claims {
         || isHostAddress(received);
   }
 
-  /** Returns whether a record has an address of this host, on any of its links (section 14). */
+  /** Returns whether a record contains one of this host's addresses on any link (section 14). */
   boolean isHostAddress(LinkRecord record) {
     return record.isAddress() && hostAddresses.contains(record.data());
   }
 
   /**
-   * Handles a conflict. An established name is probed again, and a name that is being probed is
-   * abandoned.
+   * Handles a conflict by reprobing the name if it was established, or by picking a new name if it
+   * was still being probed.
    */
   void onConflict(long now, Claim claim) {
     conflicts.add(now);

@@ -17,17 +17,17 @@ import java.util.Optional;
 /**
  * A resolved instance on the link.
  *
- * @param label its name within the type
+ * @param label the instance name, without the service type
  * @param type the service type, such as {@code _ipp._tcp.local.}
- * @param host the target of its SRV record, in lower case
+ * @param host the SRV target, in lowercase
  */
 record DiscoveredInstance(
     String label, String type, String host, InetAddress address, int port, TxtAttributes text) {
 
   /**
-   * Chooses the address to import. An address in the link's subnets is preferred, because many
-   * hosts also announce the address of a Docker bridge. After that, IPv4 is preferred. The result
-   * is empty if no member could use any of the addresses.
+   * Chooses the address to import, or returns empty if none is usable by any member. Prefers
+   * addresses in the link's subnets, because many hosts also announce their Docker bridge address.
+   * Ties are broken in favor of IPv4.
    */
   static Optional<InetAddress> choose(Collection<InetAddress> announced, List<LinkAddress> link) {
     return announced.stream()
@@ -39,7 +39,8 @@ record DiscoveredInstance(
   }
 
   private static boolean isUsable(InetAddress address, List<LinkAddress> link) {
-    if (address.isLoopbackAddress()) { // only if the link is the loopback interface
+    // A loopback address is usable only when browsing the loopback interface.
+    if (address.isLoopbackAddress()) {
       return isOnLink(address, link);
     }
     if (address.isMulticastAddress()) {
@@ -50,7 +51,8 @@ record DiscoveredInstance(
       boolean reserved = first == 0 || first >= 240; // includes wildcard and broadcast addresses
       return !reserved && (!address.isLinkLocalAddress() || isOnLink(address, link));
     }
-    // A link-local IPv6 address needs an interface, which differs from member to member.
+    // Reject link-local IPv6 addresses, because they are scoped to an interface that varies between
+    // members.
     return !address.isAnyLocalAddress() && !address.isLinkLocalAddress();
   }
 
@@ -74,7 +76,7 @@ record DiscoveredInstance(
   /**
    * Converts this to a catalog instance.
    *
-   * @throws IllegalArgumentException if the catalog cannot hold it
+   * @throws IllegalArgumentException if the instance cannot be represented in the catalog
    */
   ServiceInstance toInstance() {
     return ServiceInstance.builder(service())

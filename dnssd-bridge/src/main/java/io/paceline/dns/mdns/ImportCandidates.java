@@ -20,22 +20,25 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Selects the instances on the link that this node should import: those that no member has
- * published or registered. If several nodes see an instance, the node that ranks first by
- * rendezvous hash imports it. This class registers nothing itself. Not thread-safe.
+ * Decides which discovered instances this node should import. Instances that a member has already
+ * published or registered are skipped. If several nodes see the same instance, rendezvous hashing
+ * picks the importer. This class does not register anything itself. Not thread-safe.
  */
 final class ImportCandidates {
-  /** The limit on remembered hosts: one per instance, and as many again for departed hosts. */
+  /**
+   * The maximum number of hosts to remember. Twice the instance limit, to leave room for hosts that
+   * have left.
+   */
   private static final int MEMBER_HOSTS_MAX = 2 * Browser.INSTANCES_MAX;
 
-  /** The suffix that a name conflict appends to a host name. */
+  /** Matches the suffix appended to a host name after a conflict. */
   private static final Pattern ATTEMPT = Pattern.compile("-[0-9]+(?=\\.local\\.$)");
 
   private final String node;
 
   /**
-   * The hosts that were recognized as members, the least recently seen first. The records of a
-   * crashed member outlive its entries in the catalog.
+   * Hosts known to be cluster members, in LRU order. They are remembered because a crashed member's
+   * mDNS records outlive its catalog entries.
    */
   private final Set<String> memberHosts =
       Collections.newSetFromMap(new LinkedHashMap<>(16, 0.75f, true));
@@ -94,12 +97,9 @@ final class ImportCandidates {
         .collect(Collectors.toSet());
   }
 
-  /** The catalog's instances of one service. */
+  /** The instances already in the catalog for a given service. */
   private final class Registered {
-    /**
-     * The instances that were not imported, keyed by the name under which a member would publish
-     * them.
-     */
+    /** Non-imported instances, keyed by the mDNS label that a member would publish for them. */
     private final Map<String, ServiceEntry> originals = new HashMap<>();
 
     private final Set<String> importedByPeer = new HashSet<>();
@@ -119,7 +119,8 @@ final class ImportCandidates {
     }
 
     /**
-     * Matches an instance to its publisher, which may use a custom host name or another network.
+     * Returns whether the discovered instance was published from one of these catalog entries, even
+     * if its publisher uses a custom host name or a different network.
      */
     boolean isOriginalOf(DiscoveredInstance instance) {
       ServiceEntry entry = originals.get(instance.label());

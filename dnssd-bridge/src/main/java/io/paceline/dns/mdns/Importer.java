@@ -24,18 +24,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reconciles the imports in the registry with the instances that the {@link Browser} finds, and
- * reports the services whose imports are incomplete. Times are in milliseconds since startup.
- * Confined to one thread, but any thread may call {@link #dropped}.
+ * Keeps the registry's imported instances in sync with the {@link Browser}'s results, and reports
+ * which services are not fully imported. Times are in milliseconds since startup. Confined to a
+ * single thread, except for {@link #dropped}.
  */
 final class Importer {
   private static final Logger log = LoggerFactory.getLogger(Importer.class);
 
-  /** How long restored imports are kept without confirmation. This is the usual SRV record TTL. */
+  /**
+   * How long to keep an import restored from a previous run if it is not rediscovered. Matches the
+   * usual SRV record TTL.
+   */
   static final long RESTORED_MILLIS_MAX = 120_000;
 
   /**
-   * The retry delay, without which a full catalog would reject the same instances in every pass.
+   * The delay before retrying failed imports. Without it, a full catalog would reject the same
+   * instances on every pass.
    */
   private static final long RETRY_MILLIS = 10_000;
 
@@ -46,7 +50,7 @@ final class Importer {
   private final ImportCandidates candidates;
   private final TokenBucket errorLogs = TokenBucket.onePer(Duration.ofMinutes(1));
 
-  /** The IDs of an earlier run's imports that the link has not confirmed yet. */
+  /** The IDs of instances imported by a previous run and not yet rediscovered on the link. */
   private final Set<String> restored;
 
   /** The registry updates from the last pass, which must complete before the next pass. */
@@ -58,8 +62,8 @@ final class Importer {
   private @Nullable Set<String> incomplete;
 
   /**
-   * Creates an importer. The catalog must include the registry's instances, because the members use
-   * the catalog to decide which member imports an instance.
+   * Creates an importer. The catalog must include the registry's instances, because members use it
+   * to decide which of them imports each instance.
    */
   Importer(
       Set<String> services,
@@ -80,7 +84,7 @@ final class Importer {
     return dropped.sum();
   }
 
-  /** Notes this node's own host name on the link. */
+  /** Records this node's own mDNS host name. */
   void onOwnHost(String host) {
     candidates.addMemberHost(host);
   }
@@ -149,8 +153,9 @@ final class Importer {
   }
 
   /**
-   * Reports the result of a pass once its changes are visible, so that no service is marked
-   * complete too early. This method may run on another thread, but the next pass waits for it.
+   * Reports the result of a pass. Called only once the changes are visible, so that no service is
+   * marked complete prematurely. May run on another thread, but always finishes before the next
+   * pass.
    */
   private void report(boolean scanComplete, Map<DiscoveredInstance, String> failures) {
     Set<String> missing = new TreeSet<>(scanComplete ? Set.of() : services);
@@ -187,8 +192,8 @@ final class Importer {
   }
 
   /**
-   * Deregisters all imports, including pending ones. It also clears the incomplete markers, because
-   * the node may keep running.
+   * Deregisters all imports, including pending ones. Also stops reporting services as incomplete,
+   * because the node may keep running.
    */
   void close() {
     changes = changes.whenComplete((done, failure) -> announce(Set.of()));

@@ -5,7 +5,7 @@ import io.paceline.dns.records.IpAddress;
 import java.net.InetAddress;
 import java.util.Arrays;
 
-/** An address of an interface, with the prefix length of its subnet. */
+/** An interface address and its subnet prefix length. */
 record LinkAddress(InetAddress address, int prefixBits) {
   IpAddress ip() {
     return new IpAddress(Bytes.wrap(address.getAddress()));

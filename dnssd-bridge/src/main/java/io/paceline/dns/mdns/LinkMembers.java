@@ -27,16 +27,17 @@ import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.TXTRecord;
 
 /**
- * Publishes a gossip address as an instance of {@code _paceline._tcp.local}, and finds the other
- * instances on its link (Serf: {@code -discover}). The records have the address, the port and a
- * random name, and nothing that depends on the cluster or its key (ADR 104). Thread-safe.
+ * Publishes a gossip address as a {@code _paceline._tcp.local} instance and discovers other
+ * instances on the same link (Serf: {@code -discover}). The records contain only the address, the
+ * port and a random name, so they reveal nothing about the cluster or its key (ADR 104).
+ * Thread-safe.
  */
 public final class LinkMembers implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(LinkMembers.class);
 
   static final Name TYPE = Name.fromConstantString("_paceline._tcp.local.");
 
-  /** How often the interface is polled, because Java does not report interface changes. */
+  /** The interface polling interval. Java has no notifications for interface changes. */
   private static final long POLL_MILLIS = 2_000;
 
   /** The publish timeout. On a usable interface, probing takes up to 1 s (RFC 6762 section 8.1). */
@@ -79,7 +80,7 @@ public final class LinkMembers implements AutoCloseable {
         new Publication(instance, records));
   }
 
-  /** Returns the address that is published. */
+  /** Returns the published address. */
   public InetSocketAddress self() {
     return self;
   }
@@ -128,7 +129,7 @@ public final class LinkMembers implements AutoCloseable {
     }
   }
 
-  /** Sends goodbye packets, blocking until they are sent. Idempotent. */
+  /** Sends goodbye packets and blocks until done. Idempotent. */
   @Override
   public void close() {
     closed = true;

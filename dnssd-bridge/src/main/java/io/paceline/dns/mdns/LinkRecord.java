@@ -15,10 +15,10 @@ import org.xbill.DNS.Type;
 
 /**
  * A resource record of class IN, without its TTL. Equal records are "identical" in the sense of RFC
- * 6762, regardless of how they were compressed.
+ * 6762, regardless of name compression.
  *
- * @param data the record's data, without the target; for an NSEC record, only the type bitmap
- * @param target the name that ends the data of a PTR or SRV record
+ * @param data the record data, excluding the target; for an NSEC record, only the type bitmap
+ * @param target the domain name at the end of a PTR or SRV record's data
  */
 record LinkRecord(Name name, int type, Bytes data, @Nullable Name target) {
   /** The lexicographic order that breaks ties between simultaneous probes (section 8.2). */
@@ -51,7 +51,7 @@ record LinkRecord(Name name, int type, Bytes data, @Nullable Name target) {
     return negative(name, new NSECRecord(name, DClass.IN, 0, name, types).rdataToWireCanonical());
   }
 
-  /** Parses NSEC data, skipping the next domain name, which may be compressed and is unused. */
+  /** Parses NSEC data. Skips the Next Domain Name field, which is unused and may be compressed. */
   static LinkRecord negative(Name name, byte[] data) {
     int at = 0;
     while (at < data.length && data[at] > 0) {
@@ -72,7 +72,7 @@ record LinkRecord(Name name, int type, Bytes data, @Nullable Name target) {
     return type == Type.A || type == Type.AAAA;
   }
 
-  /** Returns the TTL that section 10 recommends. */
+  /** Returns the TTL recommended by section 10. */
   int ttlSeconds() {
     return type == Type.PTR || type == Type.TXT ? OTHER_TTL_SECONDS : HOST_TTL_SECONDS;
   }

@@ -24,7 +24,10 @@ import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The sockets of one interface. They share port 5353 with other responders. Not thread-safe. */
+/**
+ * The mDNS sockets for a single interface. They share port 5353 with other responders. Not
+ * thread-safe.
+ */
 final class LinkSockets implements MdnsOutbox, AutoCloseable {
   /*
    * Java reports neither the destination nor the interface of a datagram, and RFC 6762 section 11
@@ -59,22 +62,22 @@ final class LinkSockets implements MdnsOutbox, AutoCloseable {
   private int mtu = ETHERNET_MTU;
 
   /**
-   * Creates the sockets. The selector's owner must run the attachment of each ready key, which
-   * calls the receiver.
+   * Creates the socket set. The selector's owner must run each ready key's attachment to deliver
+   * packets to the receiver.
    */
   LinkSockets(Selector selector, BiConsumer<PacketSource, byte[]> receiver) {
     this.selector = selector;
     this.receiver = receiver;
   }
 
-  /** Returns the addresses that are bound; empty while the interface is unusable. */
+  /** Returns the bound addresses, or an empty list while the interface is unusable. */
   List<LinkAddress> addresses() {
     return List.copyOf(byAddress.keySet());
   }
 
   /**
-   * Binds an interface's current addresses, and returns whether they have changed. An IPv6 address
-   * cannot be bound during duplicate address detection, so a later call adds it.
+   * Binds to the interface's current addresses and returns whether they changed. An IPv6 address
+   * cannot be bound during duplicate address detection, so it is picked up by a later call.
    *
    * @throws IOException if no address can be used
    */
@@ -133,7 +136,9 @@ final class LinkSockets implements MdnsOutbox, AutoCloseable {
     byAddress.put(own, sender);
   }
 
-  /** Returns the multicast group of an address's family, on the interface with this index. */
+  /**
+   * Returns the mDNS multicast group for the address's family, scoped to the given interface index.
+   */
   static InetSocketAddress group(InetAddress address, int index) throws IOException {
     InetAddress group =
         address instanceof Inet4Address
@@ -142,7 +147,7 @@ final class LinkSockets implements MdnsOutbox, AutoCloseable {
     return new InetSocketAddress(group, MdnsMessage.PORT);
   }
 
-  /** Returns an unbound socket for an address of this host, or for a group. */
+  /** Opens an unbound socket for a local address or a multicast group. */
   private DatagramChannel open(InetAddress address) throws IOException {
     boolean ipv4 = address instanceof Inet4Address;
     DatagramChannel channel =

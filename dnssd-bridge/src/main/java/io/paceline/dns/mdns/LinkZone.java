@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Type;
 
-/** The records of the established claims, indexed for queries. Immutable. */
+/** The records from all established claims, indexed for answering queries. Immutable. */
 final class LinkZone {
   static final LinkZone EMPTY = new LinkZone(List.of());
 
@@ -46,7 +46,7 @@ final class LinkZone {
     group.records().forEach(record -> byRecord.put(record, group));
   }
 
-  /** Returns the group of a record, or null if the record is not ours. */
+  /** Returns the group that contains the record, or null if the record is not ours. */
   @Nullable RecordGroup groupOf(LinkRecord record) {
     return byRecord.get(record);
   }
@@ -55,7 +55,10 @@ final class LinkZone {
     return group.equals(byRecord.get(group.first()));
   }
 
-  /** Returns the matching records, or an NSEC record if the name is ours and lacks the type. */
+  /**
+   * Returns the matching records, or an NSEC record if we own the name but have no records of that
+   * type.
+   */
   List<RecordGroup> answers(Name name, int type) {
     List<RecordGroup> answers = new ArrayList<>();
     for (RecordGroup group : byName.getOrDefault(name, List.of())) {

@@ -41,13 +41,15 @@ import org.xbill.DNS.Name;
 public final class MdnsDriver implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(MdnsDriver.class);
 
-  /** How often the interfaces are polled, because Java does not report interface changes. */
+  /** The interface polling interval. Java has no notifications for interface changes. */
   private static final long POLL_MILLIS = 2_000;
 
-  /** The minimum time between publish passes, which batches bursts of catalog changes. */
+  /** The minimum time between publish passes, so that bursts of catalog changes are batched. */
   private static final long PUBLISH_INTERVAL_MILLIS = 50;
 
-  /** The scan interval, which bounds the delay of expiry, queries and import updates. */
+  /**
+   * The scan interval. Record expiry, queries and import updates are delayed by at most this long.
+   */
   private static final long SCAN_MILLIS = 1_000;
 
   /** The delay before a scan, so that a burst of responses causes only one full cache scan. */
@@ -80,11 +82,10 @@ public final class MdnsDriver implements AutoCloseable {
   private final TokenBucket overflowLogs = TokenBucket.onePer(Duration.ofMinutes(1));
 
   /**
-   * Starts the thread.
+   * Starts the mDNS thread.
    *
-   * @param catalog the catalog, which includes the registry's instances and those of the other
-   *     members
-   * @param incomplete receives the browsed services whose imports are incomplete
+   * @param catalog a catalog that includes instances from both the local registry and other members
+   * @param incomplete receives the browsed services that are not fully imported
    */
   public static MdnsDriver start(
       MdnsConfig config,
@@ -101,7 +102,7 @@ public final class MdnsDriver implements AutoCloseable {
     return new MdnsDriver(config, node, catalog, registry, incomplete);
   }
 
-  /** Deregisters the instances that an earlier run has imported. */
+  /** Deregisters instances imported by a previous run. */
   public static void deregisterImports(ManagedRegistry registry) {
     var unused = new OriginRegistry(registry, Origin.Kind.MDNS).deregisterRestored();
   }
@@ -135,7 +136,7 @@ public final class MdnsDriver implements AutoCloseable {
     thread.newThread(this::run).start();
   }
 
-  /** Returns this host's name on the first link on which the name has been established. */
+  /** Returns this host's mDNS name, taken from the first link where probing has succeeded. */
   public Optional<String> hostName() {
     return links.stream()
         .flatMap(link -> Stream.ofNullable(link.established().get(host)))
@@ -188,7 +189,8 @@ public final class MdnsDriver implements AutoCloseable {
       long deadline = 0;
       while (!closed) {
         try {
-          // Packets come first, so that a conflict that arrived during a pause is not missed.
+          // Process packets before timers, so that we don't miss a conflict that arrived while this
+          // process was paused.
           selector.select(
               key -> ((Runnable) key.attachment()).run(), Math.max(1, deadline - now()));
           deadline = runTimers();
@@ -209,7 +211,7 @@ public final class MdnsDriver implements AutoCloseable {
     }
   }
 
-  /** Runs the timers that are due, and returns the time of the next one. */
+  /** Runs any timers that are due and returns the next deadline. */
   private long runTimers() {
     boolean newAddresses = false;
     if (now() >= nextPoll) {
@@ -234,7 +236,10 @@ public final class MdnsDriver implements AutoCloseable {
     return deadline;
   }
 
-  /** Scans for imports. A failure here must not delay the responders. */
+  /**
+   * Scans for instances to import. Failures are caught here so that they do not delay the
+   * responders.
+   */
   private void scan() {
     try {
       hostName().ifPresent(importer::onOwnHost);
@@ -276,7 +281,7 @@ public final class MdnsDriver implements AutoCloseable {
     rejected = reasons;
   }
 
-  /** Sends goodbye packets, blocking until they are sent. Idempotent. */
+  /** Sends goodbye packets and blocks until done. Idempotent. */
   @Override
   public void close() {
     watch.close();

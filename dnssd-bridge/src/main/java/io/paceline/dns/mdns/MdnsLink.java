@@ -21,14 +21,14 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.WireParseException;
 
 /**
- * Connects a responder to the interface that has a configured address. The link stays with that
- * interface when the address changes. Confined to one thread, but any thread may read the
+ * Attaches a responder to the network interface with the configured address. It keeps using that
+ * interface even if the address changes. Confined to a single thread, but any thread may read the
  * established names.
  */
 final class MdnsLink implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(MdnsLink.class);
 
-  /** Receives every well-formed packet, as the responder does. */
+  /** Receives every well-formed packet that is passed to the responder. */
   interface PacketListener {
     void onPacket(PacketSource from, MdnsMessage message, byte[] packet);
   }
@@ -67,7 +67,7 @@ final class MdnsLink implements AutoCloseable {
   }
 
   /**
-   * Checks the interface, and returns whether it has new addresses.
+   * Polls the interface and returns whether it has new addresses.
    *
    * @param used the names of the interfaces already in use; this method adds this link's interface
    */
@@ -109,7 +109,7 @@ final class MdnsLink implements AutoCloseable {
     responder.publish(clock.getAsLong(), publications, hostAddresses);
   }
 
-  /** Runs the timers that are due, and returns the time of the next one. */
+  /** Runs any timers that are due and returns the next deadline. */
   long runTimers() {
     long now = clock.getAsLong();
     if (responder.nextDeadline() <= now) {

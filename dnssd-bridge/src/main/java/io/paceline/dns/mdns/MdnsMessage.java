@@ -15,18 +15,19 @@ import org.xbill.DNS.Type;
 import org.xbill.DNS.WireParseException;
 
 /**
- * A received message (RFC 6762 section 18), with only its class IN records.
+ * A received mDNS message (RFC 6762 section 18). Only class IN records are kept.
  *
- * <p>Only the data of PTR, SRV and NSEC records is interpreted. dnsjava's {@code Message} would
- * reject a whole message for one record that it cannot parse, which section 6.1 forbids.
+ * <p>Record data is parsed only for PTR, SRV and NSEC records. dnsjava's {@code Message} is not
+ * used because it rejects the whole message if one record fails to parse, in violation of section
+ * 6.1.
  *
- * @param ednsBytes the payload size of the OPT record, or zero if there is no OPT record
+ * @param ednsBytes the payload size from the OPT record, or zero if there is none
  */
 record MdnsMessage(
     int id, int flags, List<Question> questions, List<Entry> entries, int ednsBytes) {
   static final int PORT = 5353;
 
-  /** The size limit of a message (section 17). */
+  /** The maximum message size (section 17). */
   static final int BYTES_MAX = 9_000;
 
   static final int RESPONSE = 0x8000;
@@ -53,9 +54,12 @@ record MdnsMessage(
     }
   }
 
-  /** A record in one of dnsjava's {@link Section}s. */
+  /** A record and the message {@link Section} it appeared in. */
   record Entry(int section, LinkRecord record, long ttlSeconds) {
-    /** Returns whether a cache that has this entry needs no refresh yet (sections 6.6 and 7.1). */
+    /**
+     * Returns whether at least half of the TTL remains, so that caches do not need a refresh yet
+     * (sections 6.6 and 7.1).
+     */
     boolean isFresh() {
       return 2 * ttlSeconds >= record.ttlSeconds();
     }

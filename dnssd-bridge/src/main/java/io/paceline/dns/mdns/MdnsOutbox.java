@@ -1,6 +1,9 @@
 package io.paceline.dns.mdns;
 
-/** The output of an {@link MdnsResponder}. Sending never blocks or throws; it may drop a packet. */
+/**
+ * Sends packets on behalf of an {@link MdnsResponder}. Sending never blocks or throws, but packets
+ * may be dropped.
+ */
 interface MdnsOutbox {
   /** Returns the largest packet that the link can carry without fragmentation. */
   int packetBytesMax();
@@ -8,6 +11,6 @@ interface MdnsOutbox {
   /** Sends a packet to the multicast group of each address family on the link. */
   void multicast(byte[] packet);
 
-  /** Responds to a source in one of the link's subnets. */
+  /** Sends a unicast response to a host in one of the link's subnets. */
   void unicast(PacketSource to, byte[] packet);
 }

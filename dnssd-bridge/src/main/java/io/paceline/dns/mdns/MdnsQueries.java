@@ -17,14 +17,20 @@ import org.xbill.DNS.Name;
  * (RFC 6762 sections 5.4 to 7.2). Not thread-safe.
  */
 final class MdnsQueries {
-  /** The limit on sources with a delayed response. Further sources are answered immediately. */
+  /**
+   * The maximum number of queriers that can be waiting for a delayed response. Any others are
+   * answered immediately.
+   */
   static final int DELAYED_MAX = 32;
 
   private static final int SHARED_DELAY_MILLIS = 20;
   private static final int TRUNCATED_DELAY_MILLIS = 400;
   private static final int JITTER_MILLIS = 100;
 
-  /** The pending answers for one querier, each mapped to whether it may be sent by unicast. */
+  /**
+   * The pending answers for a querier. Each map value indicates whether the answer may be sent by
+   * unicast.
+   */
   private record Delayed(Map<RecordGroup, Boolean> answers, long deadline) {}
 
   private final Responses responses;
@@ -78,7 +84,8 @@ final class MdnsQueries {
     List<RecordGroup> unicast = new ArrayList<>();
     for (RecordGroup group : List.copyOf(answers.keySet())) {
       if (group.first().isUnique() && probed.contains(group.first().name())) {
-        // Multicast even for QU, since unicast reaches only one responder per host (section 15.1).
+        // Multicast even if unicast was requested, because unicast reaches only one responder per
+        // host (section 15.1).
         responses.defend(now, group);
         if (requireNonNull(answers.remove(group))) {
           unicast.add(group);
@@ -88,7 +95,10 @@ final class MdnsQueries {
     responses.unicast(now, from, unicast);
   }
 
-  /** Delays a response. Known answers also apply to the querier's earlier packets (section 7.2). */
+  /**
+   * Schedules a delayed response. Known answers also suppress pending answers to the querier's
+   * earlier packets (section 7.2).
+   */
   private void delay(
       long now,
       PacketSource from,
@@ -110,8 +120,8 @@ final class MdnsQueries {
   }
 
   /**
-   * Returns the deadline of a delayed response. Queries that arrive close together share a
-   * deadline, and so get one response (section 6.4).
+   * Returns the deadline for a delayed response. Queries that arrive close together share a
+   * deadline so that their responses are aggregated (section 6.4).
    */
   private long aggregated(long now) {
     if (sharedDeadline < now + SHARED_DELAY_MILLIS) {

@@ -17,12 +17,12 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.Type;
 
 /**
- * The multicast DNS responder of one link (RFC 6762), as a state machine. It has no socket, clock
- * or thread, and it does not store other hosts' records.
+ * The multicast DNS responder for a single link (RFC 6762). It is a state machine with no socket,
+ * clock or thread of its own, and it does not store other hosts' records.
  *
- * <p>Each input carries the time, in milliseconds since an arbitrary origin. After an input, the
- * owner calls {@link #onDeadline} at {@link #nextDeadline}, which may be immediately. Not
- * thread-safe.
+ * <p>Callers pass in the current time, in milliseconds since an arbitrary origin. After each input,
+ * the caller must schedule {@link #onDeadline} for {@link #nextDeadline}, which may already be due.
+ * Not thread-safe.
  */
 final class MdnsResponder {
   static final long NEVER = Long.MAX_VALUE;
@@ -32,7 +32,7 @@ final class MdnsResponder {
   private final Responses responses;
   private final MdnsQueries queries;
 
-  /** The records that caches on the link may hold. Each will need a goodbye eventually. */
+  /** Records that other hosts may have cached. A goodbye must eventually be sent for each. */
   private final Set<LinkRecord> cached = new LinkedHashSet<>();
 
   private Map<Name, Name> established = Map.of();
@@ -129,7 +129,8 @@ final class MdnsResponder {
     for (MdnsMessage.Entry entry : response.entries()) {
       Claim claim = claims.at(entry.record().name());
       if (claim == null || (from.direct() && !claim.isProbing())) {
-        continue; // section 6: a unicast response counts only if it was requested
+        // Ignore unsolicited unicast responses (section 6).
+        continue;
       }
       if (entry.ttlSeconds() > 0 && claims.conflicts(claim, entry.record())) {
         if (claim.isProbing()) {
@@ -145,8 +146,8 @@ final class MdnsResponder {
   }
 
   /**
-   * Skips the goodbyes for a lost name, because they would remove the winner's identical records
-   * from caches.
+   * Suppresses goodbyes for a name lost in a conflict, because they would evict the winner's
+   * identical records from caches.
    */
   private void skipGoodbyes(Claim lost) {
     lost.uniqueRecords().forEach(cached::remove);
@@ -161,11 +162,13 @@ final class MdnsResponder {
       LinkRecord record = entry.record();
       RecordGroup own = zone.groupOf(record);
       if (own == null) {
-        if (claims.isHostAddress(record)) { // section 14: it flushes this interface's addresses
+        // This record flushes this interface's addresses from caches, so resend them (section 14).
+        if (claims.isHostAddress(record)) {
           zone.answers(record.name(), Type.ANY).forEach(group -> responses.answer(now, group));
         }
       } else if (!entry.isFresh()) {
-        responses.announce(now, own); // section 6.6: caches would drop it too early
+        // Re-announce with the full TTL, or caches would expire the record too early (section 6.6).
+        responses.announce(now, own);
       } else if (entry.ttlSeconds() >= record.ttlSeconds()) {
         duplicates.add(record);
         if (duplicates.containsAll(own.records())) {
@@ -201,8 +204,8 @@ final class MdnsResponder {
   }
 
   /**
-   * Returns whether a record needs no goodbye, because the cache-flush bit of its replacement
-   * removes it (section 8.4).
+   * Returns whether a record has a replacement. If so, no goodbye is needed, because the
+   * replacement's cache-flush bit evicts the old record (section 8.4).
    */
   private boolean isReplaced(LinkRecord old) {
     Claim claim = claims.at(old.name());

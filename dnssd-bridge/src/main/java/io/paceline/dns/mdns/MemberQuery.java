@@ -23,18 +23,19 @@ import org.xbill.DNS.Type;
 import org.xbill.DNS.WireParseException;
 
 /**
- * A one-shot query for the instances of {@link LinkMembers} (RFC 6762 section 5.1). Responders
- * answer it immediately by unicast, so no cache can return a member that has exited.
+ * A one-shot query for instances published by {@link LinkMembers} (RFC 6762 section 5.1).
+ * Responders answer immediately by unicast, so the results never include cached records for a
+ * member that has exited.
  */
 final class MemberQuery {
-  /** How many times the query is sent, since multicast packets can be lost. */
+  /** How many times to send the query, in case multicast packets are lost. */
   private static final int ATTEMPTS = 3;
 
   private static final long ATTEMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
   /**
-   * The maximum number of responses to read. It is higher than the number that a node uses, so the
-   * node reaches and reports its own limit first.
+   * The maximum number of responses to read. This exceeds the node's own limit, so that the node
+   * hits that limit first and reports it.
    */
   private static final int MEMBERS_MAX = 2_048;
 
@@ -48,7 +49,7 @@ final class MemberQuery {
     found.add(HostAndPort.of(self.getAddress().getHostAddress(), self.getPort()));
   }
 
-  /** Sends the query, and blocks for half a second to collect the responses. */
+  /** Sends the query and blocks for half a second to collect responses. */
   List<HostAndPort> run() throws IOException {
     NetworkInterface device = NetworkInterface.getByInetAddress(self.getAddress());
     if (device == null) {
@@ -111,8 +112,8 @@ final class MemberQuery {
   }
 
   /**
-   * Returns whether an address is on this link. A responder must not make this process connect to
-   * other networks.
+   * Returns whether an address is on this link. Used to prevent a responder from directing this
+   * process to other networks.
    */
   private boolean isOnLink(byte[] ip) {
     return subnets.stream().anyMatch(subnet -> subnet.subnetContains(ip));

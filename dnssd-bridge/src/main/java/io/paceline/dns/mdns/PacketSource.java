@@ -5,11 +5,11 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a packet came from.
+ * The origin of a packet.
  *
- * @param local the address from which to send a unicast response; null if the sender is in none of
- *     the link's subnets
- * @param direct whether the packet was sent to this host instead of the multicast group
+ * @param local the local address to send a unicast response from, or null if the sender is not in
+ *     any of the link's subnets
+ * @param direct whether the packet was sent to this host rather than to the multicast group
  */
 record PacketSource(InetSocketAddress address, @Nullable InetAddress local, boolean direct) {
   boolean isInSubnet() {

@@ -40,8 +40,8 @@ final class PacketWriter {
   private int flags;
 
   /**
-   * Whether a record did not fit. If so, nothing more can be added, because {@link #names} still
-   * points into that record.
+   * Set once a record fails to fit. Nothing can be added after that, because {@link #names} still
+   * holds compression offsets into the discarded record.
    */
   private boolean full;
 
@@ -53,8 +53,8 @@ final class PacketWriter {
   }
 
   /**
-   * Splits answers into as many response or goodbye packets as they need. Each packet may still
-   * have room.
+   * Splits answers across as many response or goodbye packets as needed. The returned packets may
+   * have room for more records.
    */
   static List<PacketWriter> split(Kind kind, Collection<RecordGroup> answers, int bytesMax) {
     List<PacketWriter> packets = new ArrayList<>();
@@ -72,8 +72,8 @@ final class PacketWriter {
   }
 
   /**
-   * Returns the next probes for the given claims. All records of one name are in one packet
-   * (section 8.2).
+   * Returns the next probe packets for the given claims. Records with the same name are never split
+   * across packets (section 8.2).
    */
   static List<byte[]> probes(List<Claim> claims, int bytesMax) {
     PacketWriter packet = new PacketWriter(Kind.PROBE, bytesMax);
@@ -160,7 +160,8 @@ final class PacketWriter {
     out.writeByteArray(record.data().toByteArray());
     Name target = record.target();
     if (target != null) {
-      boolean plain = kind == Kind.LEGACY && record.type() == Type.SRV; // section 18.14
+      // SRV targets must not be compressed in legacy responses (section 18.14).
+      boolean plain = kind == Kind.LEGACY && record.type() == Type.SRV;
       target.toWire(out, plain ? null : names);
     }
     out.writeU16At(out.current() - lengthAt - 2, lengthAt);

@@ -21,7 +21,8 @@ record Publication(Name name, List<LinkRecord> records) {
   }
 
   /**
-   * Returns the name for an attempt: {@code host-2} or {@code Instance (2)} for the second attempt.
+   * Returns the name to try on the given attempt. For example, the second attempt uses {@code
+   * host-2} or {@code Instance (2)}.
    */
   Name name(int attempt) {
     if (attempt == 1) {

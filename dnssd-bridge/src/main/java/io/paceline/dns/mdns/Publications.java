@@ -39,7 +39,10 @@ final class Publications {
   /** The TXT data limit, chosen so that a probe with the longest names fits an Ethernet frame. */
   private static final int TEXT_BYTES_MAX = 1_200;
 
-  /** A label of a service type (RFC 6335 section 5.1), without the RFC's 15-character limit. */
+  /**
+   * Matches a service type label (RFC 6335 section 5.1), without enforcing the RFC's 15-character
+   * limit.
+   */
   private static final Pattern TYPE_LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,60}[a-z0-9])?");
 
   static final Name ALL_TYPES = Name.fromConstantString("_services._dns-sd._udp.local.");
@@ -48,16 +51,16 @@ final class Publications {
   static final String HOST_PREFIX = "paceline-";
 
   /**
-   * The prefix of the host name for an address that does not belong to this host. All members
-   * derive the same name, and it is never the name of a real host.
+   * The prefix of host names generated for addresses that do not belong to this host. Every member
+   * generates the same name for an address, and it never collides with a real host name.
    */
   static final String ADDRESS_HOST_PREFIX = HOST_PREFIX + "addr-";
 
   /**
    * The publishing member.
    *
-   * @param host its host name on the link, before any conflict
-   * @param onLinks its addresses on all of its links
+   * @param host its mDNS host name, before conflict resolution
+   * @param onLinks its addresses across all links
    */
   record LocalNode(String name, Name host, List<IpAddress> onLinks) {}
 
@@ -67,10 +70,10 @@ final class Publications {
   private final Map<String, String> rejected = new LinkedHashMap<>();
 
   /**
-   * Derives the publications.
+   * Builds the publications for a link.
    *
-   * @param link the interface's addresses, at least one
-   * @param catalog returns the instances of a service
+   * @param link the interface's addresses; must not be empty
+   * @param catalog looks up a service's instances
    */
   Publications(
       MdnsConfig config,
@@ -97,7 +100,9 @@ final class Publications {
     return Stream.concat(hosts.values().stream(), instances.values().stream()).toList();
   }
 
-  /** Returns the reason why each rejected instance cannot be published, keyed by instance ID. */
+  /**
+   * Returns the rejection reason for each instance that cannot be published, keyed by instance ID.
+   */
   Map<String, String> rejected() {
     return rejected;
   }
@@ -155,7 +160,7 @@ final class Publications {
     instances.putIfAbsent(name, new Publication(name, List.copyOf(records)));
   }
 
-  /** Returns an instance's SRV target, and publishes that host name if necessary. */
+  /** Returns an instance's SRV target, publishing the host name if necessary. */
   private Name target(ServiceEntry entry) {
     if (entry.instance().address().isEmpty()) {
       return local.host();
@@ -180,8 +185,8 @@ final class Publications {
   }
 
   /**
-   * Returns whether this is the host's only address in its address family. All links count, because
-   * two of them may be bridged, and different SRV records would then be a conflict (RFC 6762
+   * Returns whether this is the host's only address in its address family. Checks all links,
+   * because publishing different SRV records on two bridged links would cause a conflict (RFC 6762
    * section 14).
    */
   private boolean isOnlyAddress(IpAddress ip) {

@@ -14,14 +14,20 @@ final class QuerySchedule<Q> {
   private static final long INTERVAL_MILLIS_MIN = 1_000;
   private static final long INTERVAL_MILLIS_MAX = 3_600_000;
 
-  /** Bounds the queries that announcements of incomplete instances can cause. */
+  /**
+   * Caps the questions sent at once, so that announcements with missing records cannot trigger a
+   * flood of queries.
+   */
   static final int DUE_MAX = 256;
 
   private record Retry(long due, long intervalMillis) {}
 
   private final Map<Q, Retry> asked = new HashMap<>();
 
-  /** Returns the open questions that are due, in order, and forgets those that are now closed. */
+  /**
+   * Returns the open questions that are due, in order. Stops tracking questions that are no longer
+   * open.
+   */
   List<Q> due(long now, Set<Q> open) {
     asked.keySet().retainAll(open);
     List<Q> due = new ArrayList<>();
@@ -39,12 +45,12 @@ final class QuerySchedule<Q> {
     return due;
   }
 
-  /** Restarts the schedule of all questions. */
+  /** Resets the backoff for all questions. */
   void restart() {
     asked.clear();
   }
 
-  /** Restarts the schedule of one question. */
+  /** Resets the backoff for the given question. */
   void restart(Q question) {
     asked.remove(question);
   }

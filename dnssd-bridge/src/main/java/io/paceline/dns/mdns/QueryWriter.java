@@ -6,7 +6,10 @@ import javax.jmdns.impl.DNSOutgoing;
 import javax.jmdns.impl.DNSQuestion;
 import javax.jmdns.impl.DNSRecord;
 
-/** Multicasts questions and then known answers, in as many packets as JmDNS needs for them. */
+/**
+ * Multicasts questions followed by known answers, splitting them across packets as needed. Uses
+ * JmDNS for encoding.
+ */
 final class QueryWriter {
   private interface Addition {
     /** Adds this item to a packet, or throws if the packet is full. */
@@ -26,8 +29,8 @@ final class QueryWriter {
   }
 
   /**
-   * Adds a known answer. If the answer needs another packet, the TC bit tells responders that more
-   * follow (RFC 6762 section 7.2).
+   * Adds a known answer. If it spills into a new packet, sets the TC bit on the full packet to tell
+   * responders that more known answers follow (RFC 6762 section 7.2).
    */
   void addKnownAnswer(DNSRecord record) {
     add(out -> out.addAnswer(record, 0), MdnsMessage.TRUNCATED);
@@ -47,7 +50,7 @@ final class QueryWriter {
     }
   }
 
-  /** Sends the last packet. */
+  /** Sends the current packet and starts a new one. */
   void flush() {
     outbox.multicast(packet.data());
     packet = new DNSOutgoing(0, true, outbox.packetBytesMax());

@@ -13,17 +13,20 @@ import java.util.function.Predicate;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Sends the records of a zone, within the rate limits of RFC 6762 section 6. Not thread-safe. */
+/** Sends a zone's records, subject to the rate limits in RFC 6762 section 6. Not thread-safe. */
 final class Responses {
   private static final int MULTICAST_INTERVAL_MILLIS = 1_000;
 
-  /** Limits the traffic that a spoofed source address can cause. The RFC has no such limit. */
+  /**
+   * Limits how much traffic an attacker can reflect by spoofing a source address. Not required by
+   * the RFC.
+   */
   static final int UNICASTS_PER_SECOND_MAX = 1_000;
 
   private final MdnsOutbox outbox;
   private final RateWindow unicasts = new RateWindow(UNICASTS_PER_SECOND_MAX, 1_000);
 
-  // The keys of both maps are in the zone, which limits their size.
+  // Both maps are bounded because they only hold records that are in the zone.
   private final Map<RecordGroup, Long> due = new LinkedHashMap<>();
   private final Map<RecordGroup, Long> lastMulticast = new HashMap<>();
   private LinkZone zone = LinkZone.EMPTY;
@@ -54,12 +57,14 @@ final class Responses {
     due.merge(group, earliest(now, group, MULTICAST_INTERVAL_MILLIS), Math::min);
   }
 
-  /** Multicasts the answer to a probe, which has a shorter minimum interval than other answers. */
+  /**
+   * Multicasts the answer to a probe. Probe answers may be sent more frequently than other answers.
+   */
   void defend(long now, RecordGroup group) {
     due.merge(group, earliest(now, group, Claim.PROBE_INTERVAL_MILLIS), Math::min);
   }
 
-  /** Records that this responder or another one has multicast the records (section 7.4). */
+  /** Marks the records as just multicast, whether by this responder or another (section 7.4). */
   void onMulticast(long now, RecordGroup group) {
     lastMulticast.put(group, now);
     due.remove(group);
@@ -111,8 +116,8 @@ final class Responses {
   }
 
   /**
-   * Sends answers and returns the records that were sent. An answer shares its packet with its
-   * additional records, because simple clients ignore a PTR record that arrives without them.
+   * Sends answers and returns the records that were sent. Each answer goes in the same packet as
+   * its additional records, because simple clients ignore a PTR record that arrives alone.
    */
   private List<RecordGroup> send(
       List<RecordGroup> answers, Predicate<RecordGroup> mayAdd, Consumer<byte[]> destination) {

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.xbill.DNS.Rcode;
 
 /**
- * The counters of a running server, which the agent exposes as {@code paceline.dns.*} metrics.
+ * Counters for a running server. The agent exposes them as {@code paceline.dns.*} metrics.
  * Thread-safe.
  */
 public final class DnsCounters {
@@ -42,7 +42,7 @@ public final class DnsCounters {
     }
   }
 
-  /** Counts an internal error, and returns whether to log it. */
+  /** Counts an internal error and returns whether it should be logged. */
   synchronized boolean countFailure(long nowNanos) {
     failures.increment();
     return failureLogs.tryTake(nowNanos);

@@ -32,18 +32,18 @@ final class PacketSizes {
   private static final int IPPROTO_IPV6 = 41;
   private static final int IPV6_MTU = 24;
 
-  /** A placeholder port. Connecting a UDP socket only looks up the route, and sends nothing. */
+  /** A placeholder port. Connecting a UDP socket looks up the route but sends nothing. */
   private static final int DISCARD_PORT = 9;
 
   private final Map<InetAddress, Integer> known = new HashMap<>();
   private long knownSinceSeconds;
 
   /**
-   * Returns the maximum size of a response.
+   * Returns the maximum response size for a client.
    *
    * @param accepted the largest size that the client accepts
-   * @param otherwise the limit to use if one packet cannot carry that much, or if the path MTU is
-   *     unknown
+   * @param otherwise the fallback limit, used if one packet cannot carry that much or the path MTU
+   *     is unknown
    */
   int payloadMax(InetAddress client, int accepted, int otherwise, long nowSeconds) {
     if (nowSeconds - knownSinceSeconds >= CACHE_SECONDS || known.size() >= CLIENTS_MAX) {
@@ -73,7 +73,7 @@ final class PacketSizes {
     } catch (IOException e) {
       return 0; // there is no route, so the size does not matter
     } catch (ChannelException e) {
-      return 0; // an emulator such as QEMU lacks these options
+      return 0; // not supported by emulators such as QEMU
     } finally {
       close(socket);
     }

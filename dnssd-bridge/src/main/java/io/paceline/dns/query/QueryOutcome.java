@@ -8,29 +8,32 @@ import io.paceline.dns.zone.ServiceLoads;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** The result of the {@link QueryProcessor} for one message. */
+/** The result of passing a message to the {@link QueryProcessor}. */
 public sealed interface QueryOutcome {
   /**
    * The response is ready.
    *
-   * @param response the encoded response, including the length prefix if it is sent over TCP. It is
-   *     valid until the processor's next call
+   * @param response the encoded response, including the length prefix for TCP. Valid only until the
+   *     next call to the processor
    */
   record Answered(WireBuffer response) implements QueryOutcome {}
 
   /** No response is sent, because the message is not a query. */
   record Dropped() implements QueryOutcome {}
 
-  /** The response needs work that the processor cannot do. */
+  /** The response depends on work that must be done outside the processor. */
   sealed interface Deferred extends QueryOutcome {
-    /** The parsed query. It belongs to this outcome, so no other message may be read into it. */
+    /**
+     * Returns the parsed query. This outcome owns it, so it must not be reused for another message.
+     */
     DnsQuery query();
   }
 
   /**
-   * The name is outside our zones, so a recursor must answer.
+   * The name is outside our zones, so the query must be forwarded to a recursor.
    *
-   * @param freshness stale or unknown if this is a reverse name that the catalog may be missing
+   * @param freshness stale or unknown if this is a reverse lookup and the catalog may be missing
+   *     the address
    */
   record Forwarded(DnsQuery query, Freshness freshness) implements Deferred {}
 

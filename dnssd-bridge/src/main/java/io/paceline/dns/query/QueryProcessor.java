@@ -39,24 +39,24 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
- * Turns a received message into a {@link QueryOutcome}, without I/O. It never throws or exceeds the
- * client's size limit, whatever the input. Owned by one event loop.
+ * Turns a received message into a {@link QueryOutcome} without doing any I/O. No input can make it
+ * throw or exceed the client's size limit. Confined to one event loop.
  *
  * <ol>
  *   <li>{@link #respond} parses the message, applies the rate limit and rejects invalid queries.
- *   <li>{@link #lookUp} takes the records from the cache. This path allocates nothing.
- *   <li>{@link #compute} takes the records from the zones instead, or defers the query.
+ *   <li>{@link #lookUp} checks the cache. A cache hit does not allocate.
+ *   <li>On a miss, {@link #compute} builds the records from the zones or defers the query.
  *   <li>{@link #write} fits the records into a response for this client.
  * </ol>
  *
- * <p>A deferred query comes back through {@link #resume} or {@link #relay}.
+ * <p>Callers complete a deferred query with {@link #resume} or {@link #relay}.
  */
 public final class QueryProcessor {
   private static final Logger log = LoggerFactory.getLogger(QueryProcessor.class);
 
   /**
-   * The limit on queries that wait for a load. Further queries are answered from what is already
-   * known.
+   * The maximum number of queries that can wait for a service to load. Any others are answered from
+   * the data already available.
    */
   static final int AWAITING_LOAD_MAX = 1_024;
 
@@ -141,8 +141,8 @@ public final class QueryProcessor {
   /**
    * Resumes a deferred query once its service has loaded or its host names have resolved.
    *
-   * @param mayWait whether to wait for further services or names that the query refers to;
-   *     otherwise they are omitted
+   * @param mayWait whether the query may be deferred again if it needs more services or host names.
+   *     If false, they are left out of the response
    */
   public QueryOutcome resume(Deferred deferred, boolean mayWait, long nowEpochMillis) {
     if (deferred instanceof AwaitsLoad waiting) {
@@ -182,7 +182,7 @@ public final class QueryProcessor {
     return answered;
   }
 
-  // Admitting a message.
+  // Parsing and rate limiting.
 
   private int parse(DnsQuery query) {
     try {
@@ -193,7 +193,10 @@ public final class QueryProcessor {
     }
   }
 
-  /** Applies the rate limit, but only to a response that could be reflected to a victim. */
+  /**
+   * Returns whether the query exceeds the rate limit, which applies only to queries that could be
+   * used in a reflection attack.
+   */
   private boolean exceedsRateLimit(DnsQuery query, long nowSeconds) {
     return rateLimit != null
         && !query.overTcp
@@ -202,7 +205,7 @@ public final class QueryProcessor {
         && !rateLimit.tryTake(query.client, nowSeconds);
   }
 
-  // Finding the records.
+  // Record lookup.
 
   /** Looks up a query. {@code loads} is null unless the query has already waited for a load. */
   private QueryOutcome lookUp(
@@ -257,7 +260,7 @@ public final class QueryProcessor {
       awaitingLoad++;
       return new AwaitsLoad(query, loads, loaded);
     }
-    // A client without RD is a resolver, and follows aliases by itself.
+    // A client that doesn't set RD is a resolver and will follow CNAMEs itself.
     boolean recursionDesired = (query.flags & DnsQuery.FLAG_RD) != 0;
     if (mayWait && recursionDesired && !lookups.missing().isEmpty()) {
       return new AwaitsHosts(query, lookups.missing());
@@ -282,7 +285,7 @@ public final class QueryProcessor {
     }
   }
 
-  /** Counts and logs a bug in the code that receives and sends the messages. */
+  /** Counts and logs an internal error in the transport code. */
   public void onInternalError(Throwable error) {
     if (counters.countFailure(System.nanoTime())) {
       log.error("could not handle a DNS message", error);
@@ -296,7 +299,7 @@ public final class QueryProcessor {
 
   // Writing the response.
 
-  /** Writes the records. If they are not current, they are marked as stale or withheld. */
+  /** Writes the records. Records that are not current are either marked stale or withheld. */
   private Answered writeRecords(
       DnsQuery query, ResponseTemplate found, CatalogSnapshot snapshot, long nowSeconds) {
     Freshness freshness = found.freshness;

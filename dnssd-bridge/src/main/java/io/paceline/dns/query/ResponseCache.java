@@ -14,18 +14,19 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cache of encoded responses by name and type. An entry is valid while its catalog data is
- * unchanged. Only names in the catalog are cached, so clients cannot fill the cache with made-up
- * names. Memory use is bounded. Thread-safe: entries are immutable and reads take no lock.
+ * Caches encoded responses by name and type. An entry remains valid until the underlying catalog
+ * data changes. Only names that exist in the catalog are cached, so clients cannot fill the cache
+ * with made-up names. Memory use is bounded. Thread-safe: entries are immutable and reads are
+ * lock-free.
  *
- * <p>The table is 8-way set-associative, so it needs no rehashing or chaining. A full set evicts
- * one of its entries. At the memory limit, entries are evicted by the CLOCK (second chance)
- * algorithm.
+ * <p>The table is 8-way set-associative, so it needs no rehashing or chaining. Inserting into a
+ * full set evicts one of its entries. At the memory limit, entries are evicted using the CLOCK
+ * (second chance) algorithm.
  */
 public final class ResponseCache {
   /**
-   * The maximum entry age. Entries must expire, because only a cache miss tells the catalog that a
-   * service is still in use.
+   * The maximum entry age. Entries must expire because the catalog does not see cache hits, and
+   * would otherwise consider the service unused.
    */
   private static final long AGE_MILLIS_MAX = 60_000;
 
@@ -41,8 +42,8 @@ public final class ResponseCache {
     final int nameBytes;
 
     /**
-     * The offset of the domain in the name. Only queries with a lowercase domain can use this
-     * entry, because target names echo the query's letter case.
+     * The offset of the domain within the name. The entry only matches queries whose domain is
+     * lowercase, because target names in a response must preserve the query's case.
      */
     final int originAt;
 
@@ -50,7 +51,10 @@ public final class ResponseCache {
     final long validUntilEpochMillis;
     final int sizeBytes;
 
-    /** The last snapshot version that this entry was valid for. A race only costs a recheck. */
+    /**
+     * The last snapshot version this entry was validated against. Races are benign, causing at most
+     * an extra check.
+     */
     volatile long seenVersion;
 
     boolean used = true;
@@ -88,7 +92,10 @@ public final class ResponseCache {
           && Arrays.equals(arrangements, 0, nameBytes, other.arrangements, 0, other.nameBytes);
     }
 
-    /** Returns whether this entry is still valid. Most new snapshots only change other services. */
+    /**
+     * Returns whether this entry is still valid. A new snapshot usually does not invalidate it,
+     * since most changes affect other services.
+     */
     boolean isValid(CatalogSnapshot catalog, long nowEpochMillis) {
       if (nowEpochMillis >= validUntilEpochMillis) {
         return false;
@@ -145,7 +152,8 @@ public final class ResponseCache {
       return false;
     }
     if (!entry.used) {
-      entry.used = true; // written once per sweep, to avoid cache line contention
+      // Write the flag only if it is clear, to avoid cache line contention.
+      entry.used = true;
     }
     return true;
   }
@@ -162,7 +170,8 @@ public final class ResponseCache {
       return new ResponseTemplate(response, blocks);
     }
     Entry entry = new Entry(query, response, blocks, dependency, catalog, nowEpochMillis);
-    // A large entry evicts many small ones, but it also costs as much to compute as all of them.
+    // Allow entries of up to half the cache size. A large entry evicts many small ones, but is as
+    // expensive to compute as all of them combined.
     if (entry.sizeBytes <= heap.limit() / 2) {
       put(entry);
     }

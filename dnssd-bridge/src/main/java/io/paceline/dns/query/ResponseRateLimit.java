@@ -15,14 +15,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Response rate limiting (RRL) against reflection attacks: limits the UDP responses per second to
- * one network (an IPv4 /24 or IPv6 /56). Over the limit, the server sends an empty response with
- * TC=1, so that a real client retries over TCP, which cannot be spoofed. The caller exempts TCP and
- * valid cookies. Owned by one event loop.
+ * Implements response rate limiting (RRL) to mitigate reflection attacks. Limits the number of UDP
+ * responses per second to each network (an IPv4 /24 or IPv6 /56). Above the limit, the server sends
+ * an empty response with TC=1 so that legitimate clients retry over TCP, which cannot be spoofed.
+ * The caller exempts TCP queries and queries with a valid cookie. Confined to one event loop.
  *
- * <p>The limiter stores no addresses. A keyed hash of the network chooses one of a fixed number of
- * counters, so memory use does not grow, and a client without the key cannot choose two networks
- * that share a counter. Networks that happen to share one are limited a little early.
+ * <p>No addresses are stored. Networks are hashed into a fixed set of counters, so memory use is
+ * constant. The hash is keyed to prevent attackers from crafting collisions. Networks that collide
+ * by chance hit the limit slightly early.
  */
 public final class ResponseRateLimit {
 
@@ -72,7 +72,7 @@ public final class ResponseRateLimit {
         : (bytes[0] & 0xfe) == 0xfc; // fc00::/7
   }
 
-  /** Counts one response to a client, and returns whether it is within the limit. */
+  /** Counts a response to the client and returns whether it is within the limit. */
   boolean tryTake(InetAddress client, long nowSeconds) {
     int counter = counterOf(client.getAddress());
     if (seconds[counter] != nowSeconds) {

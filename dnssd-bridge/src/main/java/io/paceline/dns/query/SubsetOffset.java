@@ -9,13 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Computes where a client's subset of instances starts when a service is too large for one
- * response. The offset is in the range [0, 1) and depends only on the client's address, so that all
- * servers give one client the same instances. Used by one event loop.
+ * response. The offset is in the range [0, 1) and depends only on the client address, so a client
+ * gets the same instances from every server. Confined to one event loop.
  *
- * <p>Addresses are multiplied by the golden ratio, and the fractional part is used. The offsets of
- * N neighboring addresses then divide the instances into arcs of nearly equal length, whatever N is
- * [1]: each instance is given to nearly as many clients as any other. A hash would leave some
- * instances with few clients.
+ * <p>The offset is the fractional part of the address times the golden ratio. This spaces the
+ * offsets of any number of consecutive addresses almost evenly [1], so every instance gets about
+ * the same number of clients. An ordinary hash would leave some instances with few clients.
  *
  * <p>[1] D. Knuth, "The Art of Computer Programming", volume 3, section 6.4, theorem S.
  */
@@ -41,7 +40,10 @@ final class SubsetOffset {
     this.node = node;
   }
 
-  /** Returns the offset of the client that sent a query, or of its client subnet (RFC 7871). */
+  /**
+   * Returns the offset for a query, based on its client subnet (RFC 7871) if present, or on its
+   * source address otherwise.
+   */
   double of(DnsQuery query, CatalogSnapshot catalog) {
     byte @Nullable [] subnet = query.subnet();
     if (subnet != null) {

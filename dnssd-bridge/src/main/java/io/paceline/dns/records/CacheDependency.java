@@ -10,18 +10,19 @@ import java.util.List;
 
 /**
  * The catalog data that a cached response depends on. The response is valid until it expires or the
- * catalog replaces that data. Catalogs replace a service's view exactly when the service changes,
- * so comparing references suffices.
+ * catalog replaces that data. A catalog replaces a service's view if and only if the service
+ * changes, so comparing references is enough.
  *
- * <p>A dependency holds no strong references to the catalog, because the cache counts only its own
- * bytes, and an entry whose name is not queried again stays until it is evicted.
+ * <p>A dependency holds no strong references to catalog data. The cache would not account for the
+ * retained memory, and an entry that is never queried again lingers until it is evicted.
  */
 @FunctionalInterface
 public interface CacheDependency {
   boolean isIn(CatalogSnapshot catalog);
 
   /**
-   * Returns when draining or warm-up will change the response, even if the catalog is unchanged.
+   * Returns the time at which draining or warm-up will change the response, even if the catalog is
+   * unchanged.
    */
   default long validUntilEpochMillis() {
     return Long.MAX_VALUE;
@@ -38,19 +39,22 @@ public interface CacheDependency {
     return now -> token.refersTo(now.service(service));
   }
 
-  /** Returns a dependency on a service in all datacenters, any of which may have no instance. */
+  /**
+   * Returns a dependency on a service across all datacenters, including datacenters where it has no
+   * instances.
+   */
   static CacheDependency ofService(CatalogSnapshot snapshot, String service) {
     CacheDependency here = of(snapshot.service(service));
     Object remotes = ChangeToken.ofRemotes(snapshot, service);
     return now -> here.isIn(now) && ChangeToken.ofRemotes(now, service).equals(remotes);
   }
 
-  /** Returns a dependency on time only. */
+  /** Returns a dependency that ignores the catalog and expires at the given time. */
   static CacheDependency until(long epochMillis) {
     return of(catalog -> true, epochMillis);
   }
 
-  /** Returns a dependency on the same catalog data that expires at the given time. */
+  /** Returns a copy of the dependency that expires at the given time. */
   static CacheDependency of(CacheDependency catalog, long validUntilEpochMillis) {
     return new CacheDependency() {
       @Override
@@ -72,7 +76,7 @@ public interface CacheDependency {
         Math.min(validUntilEpochMillis(), other.validUntilEpochMillis()));
   }
 
-  /** Returns a dependency on a node of the local catalog, and on the catalog's freshness. */
+  /** Returns a dependency on a node in the local catalog and on the catalog's freshness. */
   static CacheDependency of(NodeEntry node, Freshness freshness) {
     String name = node.name();
     ChangeToken token = ChangeToken.of(node);

@@ -9,20 +9,19 @@ import org.xbill.DNS.Record;
 /**
  * The sections of a response before truncation.
  *
- * @param rcode the response code
- * @param authoritative whether the name lies in one of our zones
- * @param aliases the CNAME records that lead from the question's name to the answer's name
+ * @param rcode the response code @param authoritative whether the name is in one of our zones
+ * @param aliases the CNAME chain from the queried name to the answers
  * @param answers the records of the queried type
- * @param weights how often each answer should come first; empty if all are equal
+ * @param weights the relative probability of each answer being listed first; empty if all are equal
  * @param limit the maximum number of answers per response
- * @param authority the zone's SOA in a negative response, or its NS record in a response to an SOA
- *     query
- * @param additional the records that the client needs next, the most useful first, because
- *     truncation drops the last ones
+ * @param authority the zone's SOA record for a negative response, or its NS record for an SOA query
+ * @param additional the records that the client will need next, most useful first, since truncation
+ *     drops from the end
  * @param extendedError the extended error, or null
- * @param freshness the freshness of the catalog data that the response was made from
- * @param originBytes the length of the zone name. The records preserve that name's letter case
- * @param dependency the catalog state that the response is valid for; null if it must not be cached
+ * @param freshness the freshness of the underlying catalog data
+ * @param originBytes the length of the zone name, whose case is preserved in the records
+ * @param dependency the catalog state that the response depends on, or null if it must not be
+ *     cached
  */
 public record DnsResponse(
     int rcode,
@@ -53,7 +52,8 @@ public record DnsResponse(
   /**
    * Returns the response for a name outside all our zones.
    *
-   * @param freshness stale or unknown if this is a reverse name that the catalog may be missing
+   * @param freshness stale or unknown if this is a reverse lookup and the catalog may be missing
+   *     the address
    */
   public static DnsResponse outsideZones(Freshness freshness) {
     return error(Rcode.REFUSED, ExtendedError.NOT_AUTHORITATIVE, freshness);

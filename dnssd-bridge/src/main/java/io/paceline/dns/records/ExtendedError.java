@@ -39,7 +39,8 @@ public final class ExtendedError {
 
   private ExtendedError(int code, String text) {
     ByteBuffer out = ByteBuffer.allocate(Short.BYTES + TEXT_BYTES_MAX).putShort((short) code);
-    UTF_8.newEncoder().encode(CharBuffer.wrap(text), out, true); // stops at a whole character
+    // Truncates at a character boundary.
+    UTF_8.newEncoder().encode(CharBuffer.wrap(text), out, true);
     this.data = Arrays.copyOf(out.array(), out.position());
   }
 

@@ -17,11 +17,11 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * The Instance part of a service instance name (RFC 6763 section 4.1.1): one label of any text
- * without control characters. It comes from the {@value #META} meta key or the {@value #ATTRIBUTE}
- * attribute, if that value is valid and unique in the service type. Otherwise it is {@code
- * id@node}, with dots replaced by hyphens. If two names collide, the dots are kept; if they still
- * collide, a digest is appended.
+ * The Instance portion of a service instance name (RFC 6763 section 4.1.1), a single label that may
+ * contain any text except control characters. It is taken from the {@value #META} meta key or the
+ * {@value #ATTRIBUTE} attribute if that value is valid and unique within the service type.
+ * Otherwise it is {@code id@node}, with dots replaced by hyphens. If that causes a collision, the
+ * dots are kept; if the names still collide, a digest is appended.
  */
 public final class InstanceName {
   /** The attribute that sets a custom instance name. */
@@ -49,7 +49,9 @@ public final class InstanceName {
         && replaceDuplicates(entries, names, InstanceName::defaultName)
         && replaceDuplicates(entries, names, InstanceName::exactName)) {
       List<String> before;
-      do { // repeat, because a fallback name may collide with another instance's requested name
+      // Repeat until nothing changes, because a fallback name may collide with another instance's
+      // requested name.
+      do {
         before = List.copyOf(names);
         replaceDuplicates(entries, names, InstanceName::uniqueName);
       } while (!names.equals(before));
@@ -57,7 +59,7 @@ public final class InstanceName {
     return names;
   }
 
-  /** Replaces duplicate names with their fallback, and returns whether there were any. */
+  /** Replaces duplicate names with their fallbacks. Returns true if any duplicates were found. */
   private static boolean replaceDuplicates(
       List<ServiceEntry> entries, List<String> names, Function<ServiceEntry, String> fallback) {
     Map<String, Integer> uses = new HashMap<>();
@@ -72,13 +74,16 @@ public final class InstanceName {
     return uses.size() < names.size();
   }
 
-  /** Returns the key for detecting duplicates. mDNS sends names in NFC (RFC 6762 section 16). */
+  /**
+   * Returns the key for detecting duplicates. Names are normalized to NFC because mDNS sends them
+   * in that form (RFC 6762 section 16).
+   */
   private static String key(ServiceEntry entry, String name) {
     String sent = Normalizer.normalize(name, Normalizer.Form.NFC);
     return Names.lowerCase(sent) + "." + entry.instance().transport().label();
   }
 
-  /** Returns the name that an instance gets if that name is unique and short enough. */
+  /** Returns the instance's preferred name, before truncation and deduplication. */
   public static String requested(ServiceEntry entry) {
     ServiceInstance instance = entry.instance();
     String name =
@@ -110,7 +115,7 @@ public final class InstanceName {
     return defaultName(entry) + "~" + digest(identity.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Truncates a long name at a code point and appends a digest to keep it unique. */
+  /** Truncates a long name at a code point boundary and appends a digest to keep it unique. */
   private static String shortened(String name) {
     byte[] utf8 = name.getBytes(StandardCharsets.UTF_8);
     if (utf8.length <= Labels.BYTES_MAX) {

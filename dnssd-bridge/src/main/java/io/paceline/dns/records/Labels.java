@@ -10,9 +10,8 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.TextParseException;
 
 /**
- * Converts between the labels of a DNS name, which are bytes, and the names of services and nodes,
- * which are text. A label holds the UTF-8 form of its text (RFC 6763 section 4.1.1); dots inside a
- * label have no special meaning. Stateless.
+ * Converts between DNS labels (bytes) and service or node names (text). Labels are encoded in UTF-8
+ * (RFC 6763 section 4.1.1), and dots within a label have no special meaning. Stateless.
  */
 public final class Labels {
   /** The maximum length of a label. */
@@ -22,7 +21,7 @@ public final class Labels {
 
   private Labels() {}
 
-  /** Returns the labels of a name that precede an origin, leftmost first. */
+  /** Returns the labels in {@code name} that precede {@code origin}, from left to right. */
   public static List<String> before(Name name, Name origin) {
     int count = name.labels() - origin.labels();
     List<String> labels = new ArrayList<>(count);
@@ -38,7 +37,10 @@ public final class Labels {
     return name == null ? null : prepend(List.of(label), name);
   }
 
-  /** Prepends several labels in one step, because dnsjava parses each new name. */
+  /**
+   * Prepends several labels at once. This is cheaper than adding them one by one, because dnsjava
+   * would parse every intermediate name.
+   */
   public static @Nullable Name prepend(List<String> labels, Name name) {
     byte[] wire = new byte[NAME_BYTES_MAX];
     int at = 0;
@@ -78,7 +80,7 @@ public final class Labels {
     }
   }
 
-  /** Prepends each dot-separated part of a text to a name, as a separate label. */
+  /** Splits a string on dots and prepends the resulting labels to a name. */
   public static @Nullable Name prependDotted(String dotted, Name name) {
     return prepend(List.of(dotted.split("\\.", -1)), name);
   }

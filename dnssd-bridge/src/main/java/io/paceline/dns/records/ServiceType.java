@@ -6,10 +6,10 @@ import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
 
 /**
- * The service type of RFC 6763 section 7: {@code _web._tcp}.
+ * A service type such as {@code _web._tcp} (RFC 6763 section 7).
  *
- * @param service the service's name, without the underscore
- * @param transport the second label
+ * @param service the service name, without the underscore
+ * @param transport the transport protocol, from the second label
  */
 public record ServiceType(String service, Transport transport) {
 

@@ -15,15 +15,15 @@ public final class SrvRecords {
   private SrvRecords() {}
 
   /**
-   * Creates an instance's SRV record. It is the only SRV record at its name, so the weight is not
-   * scaled.
+   * Creates an instance's SRV record. The weight is not scaled, because no other SRV record shares
+   * its name.
    */
   public static Record of(Name owner, long ttl, ServiceEntry entry, Name target) {
     int port = entry.instance().port();
     return new SRVRecord(owner, DClass.IN, ttl, PRIORITY, configuredWeight(entry), port, target);
   }
 
-  /** Returns the weight that an instance has registered for its current health. */
+  /** Returns the instance's configured weight for its current health status. */
   public static int configuredWeight(ServiceEntry entry) {
     ServiceInstance instance = entry.instance();
     boolean passing = instance.health() == HealthStatus.PASSING;

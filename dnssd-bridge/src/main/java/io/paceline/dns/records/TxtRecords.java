@@ -56,7 +56,7 @@ public final class TxtRecords {
   }
 
   /**
-   * Creates a TXT record. It has at least one string, which may be empty (RFC 6763 section 6.1).
+   * Creates a TXT record. An empty list is encoded as a single empty string (RFC 6763 section 6.1).
    */
   public static Record of(Name owner, long ttl, List<Bytes> strings) {
     ByteArrayOutputStream data = new ByteArrayOutputStream();

@@ -1,4 +1,4 @@
-/** The DNS names and records of a catalog's services, and the sections of a response. */
+/** Building blocks for DNS responses: service names, records and response sections. */
 @NullMarked
 package io.paceline.dns.records;
 

@@ -8,15 +8,17 @@ import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
 
 /**
- * Caches the records of host names that are used as service addresses. Entries expire with their
- * TTL, but are kept until they are evicted, in case no resolver responds. Owned by one event loop.
+ * Caches DNS records for host names that are used as service addresses. Entries expire according to
+ * their TTL, but are kept until evicted so that they can be served stale if no resolver responds.
+ * Confined to one event loop.
  */
 public final class HostCache {
   static final int ENTRIES_MAX = 4_096;
 
   /**
-   * A strict LRU map, because a waiting query must find its lookup results here. A full Caffeine
-   * cache rejects new entries in favor of formerly popular ones: it kept 41 of 100 new host names.
+   * A strict LRU map, so that new lookup results are still here when the waiting query resumes.
+   * Caffeine is unsuitable because, once full, it rejects new entries in favor of previously
+   * popular ones. When measured, it kept only 41 of 100 new host names.
    */
   private final Map<HostQuery, HostRecords> entries =
       new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true) {
@@ -45,8 +47,8 @@ public final class HostCache {
   }
 
   /**
-   * Searches the cache for the external host names that one query needs, and records the misses.
-   * Used by one query.
+   * Looks up external host names in the cache on behalf of a single query, keeping track of the
+   * misses.
    */
   public static final class Lookups {
     private final HostCache cache;

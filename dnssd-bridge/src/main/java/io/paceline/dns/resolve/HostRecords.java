@@ -17,10 +17,10 @@ import org.xbill.DNS.Type;
  * A resolver's response to a {@link HostQuery}. Immutable.
  *
  * @param rcode NOERROR or NXDOMAIN; SERVFAIL if no resolver responded
- * @param aliases the CNAME records that lead from the host name to the records, in order
+ * @param aliases the CNAME chain from the host name to the records, in order
  * @param records the records of the queried type
- * @param authority the SOA record of a negative response
- * @param ttlSeconds the shortest TTL of all these records
+ * @param authority the SOA record, if the response is negative
+ * @param ttlSeconds the shortest TTL among all the records
  * @param validUntilEpochMillis when the records expire
  */
 public record HostRecords(
@@ -36,8 +36,7 @@ public record HostRecords(
   private static final long TTL_SECONDS_MAX = 86_400;
 
   /**
-   * How long a failure, or a negative response without an SOA record, is cached (RFC 2308 section
-   * 7).
+   * How long to cache failures and negative responses that lack an SOA record (RFC 2308 section 7).
    */
   private static final long FAILURE_SECONDS = 5;
 
@@ -111,7 +110,7 @@ public record HostRecords(
     return ttl;
   }
 
-  /** Returns the same records with extended validity, for when no resolver responds. */
+  /** Returns a copy with a later expiration time, for use when no resolver responds. */
   HostRecords stale(long nowEpochMillis) {
     return of(rcode, aliases, records, authority, STALE_SECONDS, nowEpochMillis);
   }

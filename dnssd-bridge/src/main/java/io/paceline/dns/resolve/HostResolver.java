@@ -42,7 +42,7 @@ public final class HostResolver {
   private static final int WAITING_MAX = 4_096;
   private static final int UDP_PAYLOAD_MAX = 1_232;
 
-  /** The delay before a change to the hosts file takes effect. */
+  /** The maximum delay before a change to the hosts file takes effect. */
   private static final long HOSTS_FILE_TTL_SECONDS = 5;
 
   private final HostCache cache;
@@ -52,8 +52,8 @@ public final class HostResolver {
   /**
    * A lookup in progress.
    *
-   * @param done the callbacks of the queries that wait for it
-   * @param timer the lookup's timeout
+   * @param done the callbacks for the waiting queries
+   * @param timer the timeout task
    */
   private record Lookup(List<Runnable> done, Future<?> timer) {}
 
@@ -112,7 +112,7 @@ public final class HostResolver {
     }
   }
 
-  /** Queries a resolver over UDP, with retries, and then over TCP if the response does not fit. */
+  /** Queries a resolver over UDP with retries, falling back to TCP if the response is truncated. */
   private void forward(HostQuery query, int attempts) {
     recursor.forward(
         message(query),
@@ -153,10 +153,11 @@ public final class HostResolver {
     return message.toWire();
   }
 
-  /** Returns the records from the hosts file, or null if the file does not name that host. */
+  /** Returns the records from the hosts file, or null if the host is not listed there. */
   private static @Nullable HostRecords inHostsFile(HostQuery query, long nowEpochMillis) {
 
-    var hostsFile = new HostsFileParser(); // a reused parser reloads only every 5 minutes
+    // Create a new parser each time, because a reused parser reloads the file only every 5 minutes.
+    var hostsFile = new HostsFileParser();
     Optional<Record> four = address(hostsFile, query.name(), Type.A);
     Optional<Record> six = address(hostsFile, query.name(), Type.AAAA);
     if (four.isEmpty() && six.isEmpty()) {

@@ -38,12 +38,13 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.config.ResolvConfResolverConfigProvider;
 
 /**
- * Queries the configured resolvers, or else the system resolvers, in turn until one responds. It
- * does not cache or follow referrals. Each query has its own socket, so an attacker must guess the
- * port as well as the ID (RFC 5452). Owned by one event loop.
+ * Forwards a query to each configured resolver in turn until one responds. Uses the system
+ * resolvers if none are configured. Does not cache responses or follow referrals. Each query gets
+ * its own socket, so an attacker must guess the port as well as the ID (RFC 5452). Confined to one
+ * event loop.
  */
 public final class Recursor {
-  /** The limit on queries in progress, each of which holds a socket. */
+  /** The maximum number of in-flight queries. Each one holds a socket. */
   private static final int IN_FLIGHT_MAX = 512;
 
   private final DnsConfig settings;
@@ -67,7 +68,7 @@ public final class Recursor {
     this.tcpSockets = tcpSockets;
   }
 
-  /** Returns whether no recursors are configured, so that this host's own configuration applies. */
+  /** Returns true if no recursors are configured, in which case the system resolvers are used. */
   boolean usesSystem() {
     return configured.isEmpty();
   }
@@ -175,7 +176,7 @@ public final class Recursor {
 
     private void send(Channel opened, boolean connected) {
       if (opened != channel) {
-        return; // timed out
+        return; // this attempt has already timed out
       }
       if (!connected) {
         tryNext();
@@ -186,7 +187,10 @@ public final class Recursor {
           overTcp ? Unpooled.wrappedBuffer(Unpooled.copyShort(query.length), message) : message);
     }
 
-    /** Ignores messages that do not match the query, because they may be forged. */
+    /**
+     * Handles a response. Responses that do not match the query are ignored, because they may be
+     * forged.
+     */
     private void onMessage(Channel from, byte[] received) {
       if (from != channel) {
         return;
@@ -244,7 +248,7 @@ public final class Recursor {
     }
   }
 
-  /** Passes the messages from one socket to its query. */
+  /** Passes messages received on a socket to the pending query. */
   private static final class ResponseHandler extends SimpleChannelInboundHandler<Object> {
     private final PendingQuery pending;
 

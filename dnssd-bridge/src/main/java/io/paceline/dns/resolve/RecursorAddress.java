@@ -30,7 +30,7 @@ final class RecursorAddress {
   private volatile InetSocketAddress address;
   private volatile long lookedUpNanos;
 
-  /** Creates the address, and blocks until the first lookup completes. */
+  /** Creates the address, blocking until the first lookup completes. */
   RecursorAddress(
       HostAndPort server,
       Function<HostAndPort, InetSocketAddress> resolver,

@@ -27,9 +27,8 @@ import org.xbill.DNS.Type;
 import org.xbill.DNS.config.ResolvConfResolverConfigProvider;
 
 /**
- * Looks up the targets of a name's SRV records (RFC 2782), without a cache. It uses blocking
- * sockets, because dnsjava's resolvers start a thread and a shutdown hook that outlive their user.
- * Immutable.
+ * Looks up the SRV targets for a name (RFC 2782), without caching. Uses plain blocking sockets,
+ * because dnsjava's resolvers leave a thread and a shutdown hook behind. Immutable.
  */
 public final class SrvLookup {
   private static final int TIMEOUT_MILLIS = 2_000;
@@ -56,11 +55,11 @@ public final class SrvLookup {
   }
 
   /**
-   * Returns the targets of all priorities, or an empty list if the name has no SRV record. This
-   * method blocks.
+   * Returns all targets regardless of priority, or an empty list if the name has no SRV records.
+   * This method blocks.
    *
-   * @return addresses, or names that the system can resolve
-   * @throws IOException if no name server has answered
+   * @return IP addresses, or host names that the system resolver can look up
+   * @throws IOException if no name server responds
    */
   public List<HostAndPort> targets() throws IOException, InterruptedException {
     List<InetSocketAddress> servers = new ArrayList<>();
@@ -74,7 +73,7 @@ public final class SrvLookup {
       system.initialize();
       servers.addAll(system.servers());
       for (Name domain : name.isAbsolute() ? List.<Name>of() : system.searchPaths()) {
-        // As in libc, a name with fewer than ndots dots is tried as is only after the search list.
+        // As in libc, try the search list first if the name has fewer than ndots dots.
         int at = name.labels() > system.ndots() ? names.size() : names.size() - 1;
         names.add(at, Name.concatenate(name, domain));
       }
@@ -108,7 +107,8 @@ public final class SrvLookup {
     if (records.isEmpty() && server.isEmpty()) {
       return List.of(target.toString());
     }
-    if (records.isEmpty()) { // the system may not know that server's zone
+    // Resolve the target on the same server, because the system resolver may not know its zone.
+    if (records.isEmpty()) {
       records.addAll(query(servers, target, Type.A).getSection(Section.ANSWER));
       records.addAll(query(servers, target, Type.AAAA).getSection(Section.ANSWER));
     }

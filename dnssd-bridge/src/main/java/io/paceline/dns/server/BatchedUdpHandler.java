@@ -17,12 +17,13 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers datagrams in batches, with one system call for the queries and one for the responses. A
- * Netty channel binds, configures and closes the socket. Datagrams are read from a second
- * descriptor of the same socket. Owned by the channel's event loop. Needs Netty 4.2.
+ * Answers datagrams in batches, using one system call to receive the queries and one to send the
+ * responses. A Netty channel binds, configures and closes the socket, but datagrams are read
+ * through a duplicate of its file descriptor. Confined to the channel's event loop. Requires Netty
+ * 4.2.
  */
 final class BatchedUdpHandler extends UdpHandler {
-  /** The number of full batches after which the event loop's other sockets are served. */
+  /** The maximum number of batches to process before yielding to the event loop's other sockets. */
   private static final int BATCHES_MAX = 8;
 
   private final DatagramBatch batch;
@@ -34,7 +35,7 @@ final class BatchedUdpHandler extends UdpHandler {
     this.batch = batch;
   }
 
-  /** Starts reading, now that the channel is bound. */
+  /** Starts reading once the channel is bound. */
   @Override
   public void channelActive(ChannelHandlerContext ctx) {
     LinuxCalls.requestShortTimeSlices();
@@ -102,7 +103,8 @@ final class BatchedUdpHandler extends UdpHandler {
 
     private void respond(int i, long now) {
       if (batch.senderPort(i) == 0) {
-        return; // no client can listen on this port, so the source is spoofed
+        // Drop the query. No real client can use port 0, so the source must be spoofed.
+        return;
       }
       QueryOutcome outcome =
           loop.respond(batch.memory(), batch.queryAt(i), batch.queryBytes(i), batch.sender(i), now);
@@ -123,7 +125,7 @@ final class BatchedUdpHandler extends UdpHandler {
       return new InetSocketAddress(batch.sender(i), batch.senderPort(i));
     }
 
-    /** Called when the channel closes, and when the event loop ends. */
+    /** Called when the channel closes or the event loop shuts down. */
     @Override
     public void close() throws IOException {
       if (registration != null) {

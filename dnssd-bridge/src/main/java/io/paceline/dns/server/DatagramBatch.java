@@ -62,8 +62,8 @@ final class DatagramBatch {
   private long senderLow;
 
   /**
-   * The last sender's scope. It is {@link #NO_SCOPE} for IPv4, so that no IPv6 address is mistaken
-   * for an IPv4 one.
+   * The last sender's scope ID. IPv4 senders use {@link #NO_SCOPE} so that they never compare equal
+   * to an IPv6 sender.
    */
   private int senderScope;
 
@@ -89,7 +89,7 @@ final class DatagramBatch {
     memory.putLong(iovec + IOVEC_LENGTH, length);
   }
 
-  /** Returns the buffer that the offsets of {@link #queryAt} refer to. */
+  /** Returns the backing buffer. {@link #queryAt} returns offsets into it. */
   ByteBuffer memory() {
     return memory;
   }
@@ -110,9 +110,10 @@ final class DatagramBatch {
     return DATA + COUNT * QUERY_BYTES_MAX + i * responseBytesMax;
   }
 
-  /** Receives pending queries, replacing the previous batch, and returns their number. */
+  /** Replaces the current batch with any pending queries and returns how many were received. */
   int receive(int fd) {
-    for (int i = 0; i < queries; i++) { // the kernel has written the length of each address
+    // Reset the address lengths that the kernel overwrote in the previous call.
+    for (int i = 0; i < queries; i++) {
       memory.putInt(QUERIES + i * HEADER_BYTES + NAME_LENGTH, NAME_BYTES);
     }
     queries = Math.max(0, LinuxCalls.receive(fd, address + QUERIES, COUNT));
@@ -151,12 +152,12 @@ final class DatagramBatch {
     }
   }
 
-  /** Returns whether a response fits into the batch, as nearly all do. */
+  /** Returns whether a response is small enough to be batched. Nearly all are. */
   boolean hasRoomFor(WireBuffer response) {
     return response.size() <= responseBytesMax;
   }
 
-  /** Adds a response to the sender of a query. */
+  /** Queues a response to the query at index {@code i}. */
   void respond(int i, WireBuffer response) {
     int header = RESPONSES + responses * HEADER_BYTES;
     memory.putLong(header, address + nameAt(i));
@@ -166,7 +167,7 @@ final class DatagramBatch {
     responses++;
   }
 
-  /** Sends the responses. A response that the kernel rejects is lost, like any other datagram. */
+  /** Sends the queued responses. Any that the kernel rejects are dropped, as UDP permits. */
   void send(int fd) {
     for (int sent = 0; sent < responses; ) {
       int next = RESPONSES + sent * HEADER_BYTES;

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Linux system calls that neither the JDK nor Netty exposes. They are bound through JNA if JNA
- * is present (ADR 13). Pointers are passed as longs to avoid allocation. Stateless.
+ * Linux system calls that neither the JDK nor Netty exposes, bound through JNA when it is available
+ * (ADR 13). Pointers are passed as longs to avoid allocation. Stateless.
  */
 final class LinuxCalls {
   private static final Logger log = LoggerFactory.getLogger(LinuxCalls.class);
@@ -20,11 +20,11 @@ final class LinuxCalls {
 
   private static final int MSG_DONTWAIT = 0x40;
 
-  // System call numbers, because glibc has no wrappers for these calls before 2.41.
+  // These are invoked by system call number because glibc has no wrappers for them before 2.41.
   private static final long SYS_SCHED_SETATTR = IS_X86_64 ? 314 : 274;
   private static final long SYS_SCHED_GETATTR = IS_X86_64 ? 315 : 275;
 
-  // struct sched_attr: its size, and the offsets of two fields
+  // The size of struct sched_attr and the offsets of the two fields we use.
   private static final int SCHED_ATTR_BYTES = 48;
   private static final int SCHED_POLICY = 4;
   private static final int SCHED_RUNTIME = 24;
@@ -59,15 +59,16 @@ final class LinuxCalls {
   /**
    * Sends datagrams without blocking.
    *
-   * @return the number that the kernel accepted, or -1 if it rejected the first one
+   * @return the number of datagrams sent, or -1 if the kernel rejected the first one
    */
   static int send(int fd, long messages, int count) {
     return sendmmsg(fd, messages, count, MSG_DONTWAIT);
   }
 
   /**
-   * Lets the calling thread preempt other threads, such as the JIT compiler threads, when it wakes
-   * up. Its CPU share stays the same. Needs no privileges, and has no effect before Linux 6.12.
+   * Requests short time slices, so that the calling thread can preempt others (such as JIT compiler
+   * threads) when it wakes up. Does not change its CPU share or require privileges. Has no effect
+   * before Linux 6.12.
    */
   static void requestShortTimeSlices() {
     ByteBuffer attributes = ByteBuffer.allocate(SCHED_ATTR_BYTES).order(ByteOrder.nativeOrder());

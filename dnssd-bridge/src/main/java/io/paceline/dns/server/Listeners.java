@@ -24,12 +24,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Opens the sockets of a server: one port for TCP and UDP, with a UDP socket for each event loop
- * where the transport can share a port. It opens either all of the sockets or none. Thread-safe,
- * but it must not be called on an event loop, because it waits for the event loops.
+ * Opens a server's TCP and UDP sockets on a single port. If the transport supports port sharing,
+ * each event loop gets its own UDP socket. Either all sockets are opened or none are. Thread-safe,
+ * but it waits for the event loops and so must not be called from one.
  */
 final class Listeners {
-  /** How many free TCP ports are tried, in case the same port is taken for UDP. */
+  /** How many free TCP ports to try when looking for one that is also free for UDP. */
   private static final int FREE_PORT_ATTEMPTS = 32;
 
   /**
@@ -44,9 +44,9 @@ final class Listeners {
   private static final int EPHEMERAL_PORT_MIN = 32_768;
 
   /**
-   * A pooled allocator with 128 KiB chunks and no heap buffers. Netty's default is not used,
-   * because small programs set it to unpooled, which wastes a third of the time of a server that
-   * handles many small messages.
+   * A pooled allocator with 128 KiB chunks and no heap buffers. We avoid Netty's default allocator
+   * because small applications configure it as unpooled, and a server handling many small messages
+   * then spends a third of its time on allocation.
    */
   static final PooledByteBufAllocator BUFFERS =
       new PooledByteBufAllocator(true, 0, 1, 8_192, 4, 256, 64, false);
@@ -55,7 +55,7 @@ final class Listeners {
   private final List<ServerLoop> loops;
   private final TcpAcceptor acceptor;
 
-  /** The bound sockets, starting with the one for TCP. */
+  /** The bound sockets. The TCP socket comes first. */
   private volatile List<Channel> sockets = List.of();
 
   private Listeners(NettyTransport transport, List<ServerLoop> loops, TcpAcceptor acceptor) {
@@ -116,8 +116,8 @@ final class Listeners {
   }
 
   /**
-   * Binds TCP first. The TCP port is exclusive, so a second server fails instead of silently
-   * sharing the UDP queries.
+   * Binds TCP and then UDP. The TCP bind is exclusive, so a second server on this port fails to
+   * start instead of silently taking a share of the UDP queries.
    */
   private void openAll(InetSocketAddress wanted, List<Channel> opened) throws IOException {
     Channel tcp = bind(tcp(), wanted, Transport.TCP);
@@ -139,16 +139,19 @@ final class Listeners {
   }
 
   /**
-   * Returns the loops that get a UDP socket. Several sockets can share a port if the kernel
-   * balances queries among them. An ephemeral port is never shared, because the kernel could also
-   * assign that port to a client that uses SO_REUSEPORT, such as dig, which would then receive our
-   * queries.
+   * Returns the event loops that get a UDP socket. Several sockets can share a port if the kernel
+   * load-balances across them. Ephemeral ports are never shared, because the kernel could assign
+   * the same port to a client that uses SO_REUSEPORT, such as dig. That client would then receive
+   * our queries.
    */
   private List<ServerLoop> udpLoops(int port) {
     return transport.isEpoll() && port < EPHEMERAL_PORT_MIN ? loops : loops.subList(0, 1);
   }
 
-  /** Lets more sockets bind the port, on the same address or alongside the wildcard socket. */
+  /**
+   * Allows multiple sockets to bind to the port, either on the same address or alongside the
+   * wildcard socket.
+   */
   private Bootstrap sharingPort(Bootstrap udp) {
     return udp.option(
         transport.isEpoll() ? UnixChannelOption.SO_REUSEPORT : ChannelOption.SO_REUSEADDR, true);
@@ -195,8 +198,8 @@ final class Listeners {
       try {
         channel.config().setOption(EpollChannelOption.IP_RECVORIGDSTADDR, true);
       } catch (ChannelException e) {
-        // An emulator such as QEMU lacks the option. As with NIO, the server then answers only at
-        // the addresses that an interface lists.
+        // Emulators such as QEMU don't support this option. As with NIO, the server then answers
+        // only on addresses assigned to an interface.
       }
     }
     return channel;

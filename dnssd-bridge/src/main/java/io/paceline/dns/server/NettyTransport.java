@@ -21,16 +21,16 @@ import java.util.concurrent.ThreadFactory;
 import java.util.function.Function;
 
 /**
- * The kind of sockets to use: Linux's epoll where its native library loads, the JDK's NIO
- * elsewhere. With epoll, JNA and Netty 4.2, datagrams bypass Netty.
+ * The socket implementation to use. This is epoll if its native library loads, and NIO otherwise.
+ * If epoll, JNA and Netty 4.2 are all available, datagrams bypass Netty.
  *
  * @param loop creates an event loop
- * @param datagram creates UDP sockets for an address. A dual-stack socket has to convert every IPv4
- *     address, so it is only used for the wildcard address
+ * @param datagram creates UDP sockets for an address. Dual-stack sockets are used only for the
+ *     wildcard address, because they have to convert every IPv4 address
  * @param client creates outgoing TCP sockets
  * @param server creates listening TCP sockets
- * @param isEpoll whether several sockets may share a port, and read many datagrams in one call
- * @param isBatched whether UDP is read and written by {@link BatchedUdpHandler}
+ * @param isEpoll whether sockets can share a port and read multiple datagrams per call
+ * @param isBatched whether UDP I/O goes through {@link BatchedUdpHandler}
  */
 public record NettyTransport(
     Function<ThreadFactory, EventLoop> loop,
@@ -51,7 +51,7 @@ public record NettyTransport(
     return available().get(0);
   }
 
-  /** Returns the available transports, the best first. */
+  /** Returns the available transports in order of preference. */
   static List<NettyTransport> available() {
     if (!Epoll.isAvailable()) {
       return List.of(nio());
@@ -81,14 +81,14 @@ public record NettyTransport(
         false);
   }
 
-  @SuppressWarnings("deprecation") // Netty 4.1 has only this group
+  @SuppressWarnings("deprecation") // the replacement API is not in Netty 4.1
   private static EventLoop epollLoop(ThreadFactory threads) {
     return IS_NETTY_4_2
         ? TicklessEventLoop.epoll(threads)
         : loopOf(new EpollEventLoopGroup(1, threads));
   }
 
-  @SuppressWarnings("deprecation") // Netty 4.1 has only this group
+  @SuppressWarnings("deprecation") // the replacement API is not in Netty 4.1
   private static EventLoop nioLoop(ThreadFactory threads) {
     return IS_NETTY_4_2
         ? TicklessEventLoop.nio(threads)
@@ -96,8 +96,8 @@ public record NettyTransport(
   }
 
   /**
-   * Returns the group's loop through the interface, because the concrete classes' {@code next}
-   * returns a type that Netty 4.1 lacks.
+   * Returns the group's event loop. Calls {@code next} through the interface, because the concrete
+   * classes declare a return type that does not exist in Netty 4.1.
    */
   private static EventLoop loopOf(EventLoopGroup group) {
     return group.next();

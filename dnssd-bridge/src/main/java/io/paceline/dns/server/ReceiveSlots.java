@@ -3,9 +3,10 @@ package io.paceline.dns.server;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 
 /**
- * Decides how many datagrams Netty asks for in one {@code recvmmsg}: normally a few, but a full
- * batch when there is a backlog. Netty prepares each slot through JNI before each call, and a
- * server below saturation mostly receives one datagram.
+ * Controls how many datagrams Netty requests per {@code recvmmsg} call. A full batch is requested
+ * only when there is a backlog. Otherwise a few slots are used, because Netty prepares every slot
+ * through JNI on every call, and an unsaturated server usually receives just one datagram at a
+ * time.
  */
 final class ReceiveSlots extends DefaultMaxMessagesRecvByteBufAllocator {
   private static final int FEW_BYTES = 4 * UdpHandler.QUERY_BYTES_MAX;

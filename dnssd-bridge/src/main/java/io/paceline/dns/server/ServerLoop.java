@@ -74,7 +74,10 @@ final class ServerLoop {
     return batch;
   }
 
-  /** Handles a message, starting at its reader index. The buffer is not changed or released. */
+  /**
+   * Handles a message, starting at the buffer's reader index. Does not modify or release the
+   * buffer.
+   */
   QueryOutcome respond(ByteBuf message, InetAddress client, boolean overTcp) {
     next.read(message, client, overTcp);
     return processor.respond(next, currentTimeMillis());
@@ -98,7 +101,10 @@ final class ServerLoop {
         deferred, HostRecords.ALIASES_MAX, response -> reply.accept(response.toByteBuf(allocator)));
   }
 
-  /** Completes an outcome in rounds, because one host name may lead to another. */
+  /**
+   * Drives an outcome to completion. This can take several rounds, because one host name may be an
+   * alias for another.
+   */
   private void complete(QueryOutcome outcome, int rounds, Consumer<WireBuffer> reply) {
     if (outcome instanceof Answered answered) {
       reply.accept(answered.response());
@@ -123,8 +129,8 @@ final class ServerLoop {
   }
 
   /**
-   * Starts shutting down the loop and its sockets. Queued tasks run first, because a loop that is
-   * shutting down would reject the sockets that they register. Idempotent.
+   * Starts shutting down the loop and its sockets. Queued tasks run first, because they may
+   * register sockets and the loop rejects registrations once shutdown begins. Idempotent.
    */
   void shutdown(Duration timeout) {
     try {

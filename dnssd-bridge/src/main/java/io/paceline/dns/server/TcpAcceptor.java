@@ -27,11 +27,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Assigns accepted connections to the event loops round robin, within the limits of {@link
- * ConnectionSlots}. Owned by one event loop. It replaces Netty's own acceptor, which only works
- * with a group of loops; such a group's shutdown starts a global thread that outlives the server.
+ * Distributes accepted connections across the event loops in round-robin order, subject to the
+ * {@link ConnectionSlots} limits. Confined to one event loop. Netty's acceptor is not used because
+ * it requires an event loop group, and shutting down a group starts a global thread that outlives
+ * the server.
  */
-@ChannelHandler.Sharable // each attempt to find a free port adds it to a new socket
+@ChannelHandler.Sharable // reused across bind attempts
 final class TcpAcceptor extends ChannelInboundHandlerAdapter {
   private static final Logger log = LoggerFactory.getLogger(TcpAcceptor.class);
 
@@ -100,7 +101,8 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
     channel.config().setOption(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES);
     channel.config().setWriteBufferWaterMark(UNREAD_RESPONSES);
 
-    // An event loop that shuts down closes only the channels that are registered with it.
+    // Close the channel if registration fails, because an event loop only closes registered
+    // channels on shutdown.
     loop.executor()
         .register(channel)
         .addListener(

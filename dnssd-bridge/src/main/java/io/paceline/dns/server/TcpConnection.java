@@ -30,13 +30,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles one client's TCP connection. Length-prefixed queries (RFC 1035 section 4.2.2, RFC 7766)
- * may be pipelined or split across reads. Responses may be out of order, because later queries can
- * overtake a deferred one. Confined to one event loop.
+ * Handles a single client's TCP connection. Length-prefixed queries (RFC 1035 section 4.2.2, RFC
+ * 7766) may be pipelined or split across reads. Responses may be sent out of order, because later
+ * queries can overtake a deferred one. Confined to one event loop.
  *
- * <p>Memory is bounded by backpressure: while the client does not read responses, no queries are
- * read or answered. At most a full write buffer, one batch of responses and the input of one read
- * are held.
+ * <p>Backpressure keeps memory bounded. If the client stops reading responses, this handler stops
+ * reading and answering queries. It holds at most a full write buffer, one batch of responses and
+ * one read's worth of input.
  */
 final class TcpConnection extends ChannelInboundHandlerAdapter
     implements ConnectionSlots.Connection {
@@ -129,7 +129,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
-    ReferenceCountUtil.release(batch); // left over after an exception
+    ReferenceCountUtil.release(batch); // non-null only after an exception
     batch = null;
     received.release();
     received = Unpooled.EMPTY_BUFFER;
@@ -149,7 +149,9 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
   /** Answers fully received queries while the channel is writable. */
   private void respondToAll(ChannelHandlerContext ctx) {
     if (responding) {
-      return; // a flush below made the channel writable again: the loop will see it
+      // This is a reentrant call from the flush below. The outer loop will notice that the channel
+      // is writable again.
+      return;
     }
     responding = true;
     boolean more;
@@ -180,7 +182,10 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
     }
   }
 
-  /** Charges the memory that is held beyond one batch. Returns false if the budget is exhausted. */
+  /**
+   * Charges buffered data in excess of one batch to the memory budget. Returns false if the budget
+   * is exhausted.
+   */
   private boolean chargeBacklog() {
     if (!received.isReadable()) {
       received.release();
@@ -200,8 +205,8 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
   }
 
   /**
-   * Returns whether the announced length exceeds that of any real query. A client that announces 64
-   * KiB would only tie up memory.
+   * Returns whether the length prefix is too large for a legitimate query. This keeps a client from
+   * tying up memory by announcing a 64 KiB message.
    */
   private boolean isTooLong() {
     return received.readableBytes() >= TCP_LENGTH_BYTES
@@ -238,7 +243,9 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
     waiting--;
     waitsForClient = waiting == 0;
     write(ctx, response);
-    respondToAll(ctx); // flushes, and closes a half-closed connection when done
+    // Flush the response, and close the connection if it is half-closed and nothing else is
+    // pending.
+    respondToAll(ctx);
   }
 
   private void writeBatch(ChannelHandlerContext ctx) {

@@ -8,8 +8,9 @@ import io.netty.channel.nio.NioIoHandler;
 import java.util.concurrent.ThreadFactory;
 
 /**
- * An event loop that waits without a timeout while no task is scheduled. The default loop waits for
- * one second, so the kernel starts and cancels a timer between any two queries. Needs Netty 4.2.
+ * An event loop that blocks without a timeout when no task is scheduled. Netty's default loop uses
+ * a one-second timeout, forcing the kernel to set and cancel a timer between queries. Requires
+ * Netty 4.2.
  */
 final class TicklessEventLoop extends SingleThreadIoEventLoop {
   private TicklessEventLoop(ThreadFactory threads, IoHandlerFactory io) {
@@ -30,9 +31,10 @@ final class TicklessEventLoop extends SingleThreadIoEventLoop {
   }
 
   /**
-   * Closes the sockets, which Netty 4.2 leaves open if shutdown begins during a task. Gossip uses a
-   * shutdown hook instead, because it also runs on Netty 4.1. A hook runs only once, so it would
-   * miss a connection that another loop hands over later.
+   * Closes the sockets, because Netty 4.2 leaves them open if shutdown begins during a task. The
+   * gossip module uses a shutdown hook for this, since it must also run on Netty 4.1. That would
+   * not work here, because a hook runs only once and would miss connections handed over later by
+   * another loop.
    */
   @Override
   protected boolean confirmShutdown() {

@@ -11,14 +11,14 @@ import java.net.InetSocketAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers datagrams that Netty reads, with one flush for each batch. Owned by one event loop. */
+/** Answers datagrams read by Netty, flushing once per batch. Confined to one event loop. */
 class UdpHandler extends ChannelInboundHandlerAdapter {
   private static final Logger log = LoggerFactory.getLogger(UdpHandler.class);
 
-  /** The size limit of a datagram from a client. No query needs more. */
+  /** The maximum size of an incoming datagram, large enough for any query. */
   static final int QUERY_BYTES_MAX = 1_500;
 
-  /** How many datagrams are read by one system call. */
+  /** The maximum number of datagrams to read per system call. */
   static final int BATCH = 32;
 
   final ServerLoop loop;
@@ -39,7 +39,8 @@ class UdpHandler extends ChannelInboundHandlerAdapter {
 
   private void respond(ChannelHandlerContext ctx, ByteBuf query, InetSocketAddress sender) {
     if (sender.getPort() == 0) {
-      return; // no client can listen on this port, so the source is spoofed
+      // Drop the query. No real client can use port 0, so the source must be spoofed.
+      return;
     }
     QueryOutcome outcome = loop.respond(query, sender.getAddress(), false);
     if (outcome instanceof Answered answered) {

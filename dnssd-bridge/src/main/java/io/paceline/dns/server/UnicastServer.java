@@ -28,8 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server behind {@code DnsServer}: its event loops, sockets and cache. A member uses this class
- * directly, to move the server to a new address and to read the counters. Thread-safe.
+ * The implementation behind {@code DnsServer}, which owns the event loops, sockets and cache.
+ * Cluster members use this class directly so that they can rebind the server and read its counters.
+ * Thread-safe.
  */
 public final class UnicastServer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(UnicastServer.class);
@@ -131,7 +132,7 @@ public final class UnicastServer implements AutoCloseable {
 
   private static OwnedThreads numberedThreads() {
     AtomicInteger number = new AtomicInteger();
-    // Netty recycles buffers and other objects only on threads of this type
+    // Netty only recycles buffers and other objects on a FastThreadLocalThread.
     return new OwnedThreads(
         task -> new FastThreadLocalThread(task, "paceline-dns-" + number.incrementAndGet()));
   }

@@ -23,24 +23,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens a UDP socket for each address of this host if the server is bound to the wildcard address.
- * A response then leaves from the address that received the query (RFC 2181 section 4.1), because
- * its socket is bound to that address. With a single socket, the kernel would choose the source by
- * the route to the client, and the client would ignore the response.
+ * Opens one UDP socket per local address when the server is bound to the wildcard address. This
+ * ensures that each response is sent from the address that received the query (RFC 2181 section
+ * 4.1). With a single socket, the kernel would pick the source address from the routing table, and
+ * clients would ignore mismatched responses.
  *
- * <p>This class also handles the wildcard socket itself, which only receives queries sent to an
- * address without a socket: a new address, or one that belongs to this host by a route alone, such
- * as 127.0.0.53. The wildcard socket never responds. Instead, this class opens a socket for the
- * address, and that socket answers the query. Netty reports a query's destination address only for
- * IPv4 on Linux; elsewhere the query is dropped, and the interfaces are listed again, so that the
- * client's retry is answered.
+ * <p>This class is also the handler for the wildcard socket, which only receives queries for
+ * addresses that have no socket yet. Such an address is either new or, like 127.0.0.53, routed to
+ * this host without being assigned to an interface. The wildcard socket never responds. Instead,
+ * this class opens a socket for the address and answers from there. Netty reports the destination
+ * address only for IPv4 on Linux. In other cases, the query is dropped and the interfaces are
+ * rescanned so that the client's retry succeeds.
  *
- * <p>Owned by one event loop.
+ * <p>Confined to one event loop.
  */
 final class WildcardSockets extends ChannelInboundHandlerAdapter {
   private static final Logger log = LoggerFactory.getLogger(WildcardSockets.class);
 
-  /** The limit on addresses. Each costs one file descriptor per event loop. */
+  /** The maximum number of addresses to bind. Each uses one file descriptor per event loop. */
   private static final int ADDRESSES_MAX = 1_024;
 
   private static final long LIST_EVERY_SECONDS = 5;
@@ -52,7 +52,7 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
   /** The sockets for each address, indexed by {@link #key}, oldest first. */
   private final Map<String, List<ChannelFuture>> open = new LinkedHashMap<>();
 
-  /** The addresses that interfaces had when they were last listed. */
+  /** The interface addresses found by the last scan. */
   private Set<String> listed = Set.of();
 
   private long listedAtNanos;
@@ -61,8 +61,8 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
   /**
    * Creates the handler.
    *
-   * @param loop the event loop that owns it
-   * @param bind starts binding one address on all event loops, beginning with the owner
+   * @param loop the event loop that owns the handler
+   * @param bind asynchronously binds an address on every event loop, starting with {@code loop}
    */
   WildcardSockets(ServerLoop loop, Function<InetAddress, List<ChannelFuture>> bind) {
     this.loop = loop;
@@ -87,7 +87,8 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     DatagramPacket query = (DatagramPacket) message;
     InetAddress destination = query.recipient().getAddress();
-    // For IPv6, the reported destination is left over from an earlier datagram.
+    // Trust the reported destination only for IPv4. For IPv6, it is left over from an earlier
+    // datagram.
     boolean known = query.sender().getAddress() instanceof Inet4Address;
     if (!known || destination.isAnyLocalAddress()) {
       query.release();
@@ -131,8 +132,8 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Returns the sockets of an address, and opens them if necessary. The list is empty if the limit
-   * is reached.
+   * Returns the sockets for an address, opening them if necessary. Returns an empty list if the
+   * address limit has been reached.
    */
   private List<ChannelFuture> socketsOf(InetAddress address) {
     String key = key(address);
@@ -150,7 +151,10 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
     return begun;
   }
 
-  /** Lets a failed bind be retried, for example after IPv6 duplicate address detection. */
+  /**
+   * Forgets a failed bind so that it can be retried, for example once IPv6 duplicate address
+   * detection finishes.
+   */
   private void onBound(String key, ChannelFuture socket) {
     if (!socket.isSuccess()) {
       log.debug("could not open a UDP socket for {}; retrying: {}", key, socket.cause().toString());

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
 
 /**
- * A parsed query: its header, its question and its EDNS part, as {@link QueryParser} found them.
- * Offsets count from the first byte of the message. Reused from message to message until a query is
- * deferred, so that the hot path allocates nothing; owned by one event loop.
+ * A query's header, question and EDNS fields, as parsed by {@link QueryParser}. Offsets are
+ * relative to the start of the message. To avoid allocating on the hot path, the same instance is
+ * reused for each message until a query is deferred. Confined to one event loop.
  */
 public final class DnsQuery {
   public static final int HEADER_BYTES = 12;
@@ -34,7 +34,7 @@ public final class DnsQuery {
   private static final int IPV4_BYTES = 4;
   private static final int IPV6_BYTES = 16;
 
-  /** The message, at the start of a reused array. */
+  /** A reusable buffer that holds the raw message, starting at index 0. */
   public byte[] bytes = new byte[BYTES_INITIAL];
 
   int size;
@@ -42,16 +42,19 @@ public final class DnsQuery {
   /** The client's address, which cookies are bound to. */
   public InetAddress client = InetAddress.getLoopbackAddress();
 
-  /** Whether the query arrived over TCP. The response then has a length prefix. */
+  /** Whether the query arrived over TCP, in which case the response needs a length prefix. */
   public boolean overTcp;
 
   public int id;
   public int flags;
 
-  /** Length of the question's name with its root label; 0 if there is no (readable) question. */
+  /**
+   * The length of the query name, including the root label, or 0 if the question is missing or
+   * malformed.
+   */
   public int nameBytes;
 
-  /** Hash of the name's bytes in lower case. */
+  /** The hash of the lowercased query name. */
   public int nameHash;
 
   /** The offset of the last uppercase letter in the name, or -1 if there is none. */
@@ -80,7 +83,7 @@ public final class DnsQuery {
   /** How much of the subnet the response depends on, in bits (RFC 7871 section 7.2.1). */
   public int subnetScope;
 
-  /** A random seed. It is kept while the query is deferred, so the same alias is chosen again. */
+  /** A random seed, stored so that a deferred query picks the same alias when it resumes. */
   public long seed;
 
   boolean keepAlive;
@@ -135,7 +138,7 @@ public final class DnsQuery {
     return hasQuestion() ? nameBytes + 4 : 0;
   }
 
-  /** Returns the offset of the response's header, which over TCP follows the length prefix. */
+  /** Returns the offset of the response header, allowing for the TCP length prefix. */
   public int responseStart() {
     return overTcp ? TCP_LENGTH_BYTES : 0;
   }

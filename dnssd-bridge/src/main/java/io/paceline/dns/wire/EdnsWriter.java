@@ -9,8 +9,7 @@ import org.xbill.DNS.ExtendedFlags;
 import org.xbill.DNS.Type;
 
 /**
- * Writes the OPT record of a response if the query had one (RFC 6891). Stateless except for the
- * cookies.
+ * Adds an OPT record to the response if the query had one (RFC 6891). Stateless except for cookies.
  */
 public final class EdnsWriter {
   /**
@@ -71,7 +70,7 @@ public final class EdnsWriter {
     }
   }
 
-  /** Writes the OPT record of a query that this server sends. */
+  /** Writes the OPT record for an outgoing query. */
   void writeOwn(boolean dnssecOk, WireBuffer out) {
     out.u8(0);
     out.u16(Type.OPT);

@@ -15,7 +15,7 @@ public final class ForwardingWriter {
     this.edns = edns;
   }
 
-  /** Returns the upstream query for a client's question. The ID is not set yet. */
+  /** Builds the upstream query for a client's question, leaving the ID unset. */
   public byte[] upstreamQuery(DnsQuery query) {
     WireBuffer wire = new WireBuffer(DnsQuery.HEADER_BYTES + query.questionBytes());
     wire.u16(0).u16(DnsQuery.FLAG_RD | (query.flags & DnsQuery.FLAG_CD));

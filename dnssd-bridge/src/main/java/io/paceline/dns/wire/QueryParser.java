@@ -8,17 +8,16 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Type;
 
 /**
- * Reads a query straight from the received bytes and decides whether to drop, reject or answer it.
- * It never throws, allocates nothing and looks at each byte once. It knows nothing about zones.
- * Stateless.
+ * Parses a query in place and decides whether to drop, reject or answer it. Makes a single pass,
+ * never throws or allocates, and knows nothing about zones. Stateless.
  *
- * <p>We can't use a library parser, because a message that is malformed in a later section must
- * still be answered with FORMERR, the right ID and the readable question.
+ * <p>We can't use a library parser, because even if a later section is malformed, the FORMERR
+ * response must echo the query's ID and question.
  */
 public final class QueryParser {
   /**
-   * The result for a message that must be dropped. Answering a response could start a loop between
-   * servers.
+   * Indicates that the message must be dropped. For example, replying to a response could create a
+   * loop between servers.
    */
   public static final int DROP = -1;
 

@@ -3,36 +3,36 @@ package io.paceline.dns.wire;
 import java.util.List;
 
 /**
- * The records of a response in wire format, with the fields to patch once their offsets are known.
- * They can still be reordered and truncated. {@link ResponseEncoder} creates them and {@link
- * ResponseWriter} appends them to the question. Immutable.
+ * A response's records, pre-encoded as blocks that can still be reordered or dropped. {@link
+ * ResponseEncoder} creates the blocks and {@link ResponseWriter} appends them to the question.
+ * Immutable.
  *
- * <p>A block is one record of the answer or authority section, or one whole RRset of the additional
- * section. Names are compressed against the question only, whose position is the same in each
- * message, so a block is valid at any offset. There is one exception: the owner of an additional
- * RRset is usually the target of a record before it, and points there. Such pointers are patched
- * later.
+ * <p>A block is either a single answer or authority record, or a whole RRset from the additional
+ * section. Names are compressed only against the question, which is at the same position in every
+ * message, so a block is valid at any offset. The exception is an additional RRset's owner name,
+ * which usually points to an earlier record's target. These pointers are patched once the final
+ * offsets are known.
  *
- * <p>The metadata of all blocks is in one array. Separate objects would add one CPU cache miss per
- * block, and cache misses are the main cost with thousands of cached responses.
+ * <p>All block metadata is packed into one array. Separate objects would add a CPU cache miss per
+ * block, and such misses dominate the cost when thousands of responses are cached.
  */
 public final class ResponseBlocks {
   /**
    * A block that is being encoded.
    *
-   * @param start the block's offset among the bytes
-   * @param records the number of its records
+   * @param start the block's byte offset
+   * @param records the number of records in the block
    * @param owner the name that its unpatched compression pointers refer to
    * @param open the offsets of those pointers within the block
    */
   record Block(int start, int records, Owner owner, List<Integer> open) {}
 
   /**
-   * A name in one block that is the owner of another block's records.
+   * The location of an owner name that other blocks refer to by compression pointer.
    *
    * @param block the block that contains the name
    * @param offset the name's offset within that block
-   * @param length the name's length in that block
+   * @param length the name's encoded length
    */
   record Owner(int block, int offset, int length) {
     /** Marks a block whose records already contain their owner name and need no patching. */
@@ -56,7 +56,9 @@ public final class ResponseBlocks {
   /** The encoded blocks, concatenated. */
   final byte[] bytes;
 
-  /** The number of leading alias blocks, which come first in every order. */
+  /**
+   * The number of CNAME blocks. They always come first, regardless of how the answers are shuffled.
+   */
   final int aliases;
 
   /** The number of answer blocks, which follow the aliases. */
@@ -66,8 +68,8 @@ public final class ResponseBlocks {
   final int authorities;
 
   /**
-   * The additional blocks for each answer, or -1 where an answer has none. They are written one
-   * array at a time, in answer order.
+   * The additional blocks, grouped into phases. Each phase maps an answer to a block, or to -1 if
+   * it has none. The phases are written one after another, each in answer order.
    */
   final int[][] phases;
 
@@ -78,8 +80,8 @@ public final class ResponseBlocks {
   final int serialAt;
 
   /**
-   * The fields of each block and of a sentinel after the last, followed by the unpatched pointers
-   * of all blocks.
+   * The packed metadata. Holds one entry per block, then a sentinel entry, then the offsets of all
+   * unpatched pointers.
    */
   private final int[] index;
 
@@ -129,7 +131,7 @@ public final class ResponseBlocks {
     return index[FIRST_OPEN] / FIELDS - 1;
   }
 
-  /** Returns the offset of a block, which is also the end of the previous one. */
+  /** Returns the offset where the given block starts and the previous block ends. */
   int start(int block) {
     return index[block * FIELDS + START];
   }
@@ -144,19 +146,19 @@ public final class ResponseBlocks {
     return index[block * FIELDS + OWNER_BLOCK];
   }
 
-  /** Returns the offset of the owner's name within the {@link #ownerBlock}. */
+  /** Returns the offset of the owner name within the {@link #ownerBlock}. */
   int ownerOffset(int block) {
     return index[block * FIELDS + OWNER_OFFSET];
   }
 
-  /** Returns the length of the owner's name within the {@link #ownerBlock}. */
+  /** Returns the length of the owner name within the {@link #ownerBlock}. */
   int ownerLength(int block) {
     return index[block * FIELDS + OWNER_LENGTH];
   }
 
   /**
-   * Returns the index of a block's first unpatched pointer, which is also the end of the previous
-   * block's pointers.
+   * Returns the index of the given block's first unpatched pointer. The previous block's pointers
+   * end at this index.
    */
   int firstOpen(int block) {
     return index[block * FIELDS + FIRST_OPEN];

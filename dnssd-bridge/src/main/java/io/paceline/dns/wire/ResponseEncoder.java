@@ -21,15 +21,17 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
- * Encodes the records of a response into {@link ResponseBlocks}. Names are compressed where RFC
- * 1035 allows it, and only where the bytes are the same, letter case included. Used for one
- * response.
+ * Encodes a response's records into {@link ResponseBlocks}. Names are compressed where RFC 1035
+ * allows, but only on a case-sensitive match. Each instance encodes a single response.
  */
 public final class ResponseEncoder {
   private static final int POINTER = 0xc000;
   private static final int FIXED_BYTES = 10;
 
-  /** A possible owner of later records, and the answer record that leads to it. */
+  /**
+   * A target name that later records may use as their owner name, along with the index of the
+   * answer it belongs to.
+   */
   private record Target(Owner owner, int root) {}
 
   private final Name questionName;
@@ -106,8 +108,8 @@ public final class ResponseEncoder {
   }
 
   /**
-   * Encodes an RRset once per target, because a subset may include any one target without the
-   * others.
+   * Encodes a separate copy of the RRset for each record that targets it, because a client's subset
+   * may contain only some of those records.
    */
   private void set(List<Record> set, int answers) {
     List<Target> owners = targets.get(set.get(0).getName());
@@ -142,7 +144,10 @@ public final class ResponseEncoder {
     }
   }
 
-  /** Assigns an additional block to its answer record, after the earlier record types. */
+  /**
+   * Associates an additional block with its answer. Blocks are grouped into phases by record type,
+   * in the order the types first appear.
+   */
   private void root(int block, int type, int root, int answers) {
     if (root < 0) {
       loose.add(block);
@@ -189,18 +194,19 @@ public final class ResponseEncoder {
       byte[] address = each.rdataToWireCanonical();
       out.write(address, 0, address.length);
     } else {
-      byte[] whole = each.toWire(Section.ANSWER); // the canonical form would lose the letter case
+      // Avoid the canonical form, which lowercases names.
+      byte[] whole = each.toWire(Section.ANSWER);
       int from = each.getName().length() + FIXED_BYTES;
       out.write(whole, from, whole.length - from);
     }
   }
 
   /**
-   * Remembers the name that has just been written.
+   * Records the name just written as a target that additional records can point to.
    *
-   * <p>As in Consul, the addresses of a host are repeated for each SRV answer that names the host.
-   * RFC 2181 section 5.2 calls that superfluous, but HAProxy gives each address record to one
-   * server, and leaves a third instance on the same host without an address.
+   * <p>As in Consul, a host's addresses are repeated for each SRV answer that targets it. RFC 2181
+   * section 5.2 considers such duplicates redundant, but HAProxy assigns each address record to a
+   * single server, and would otherwise leave a third instance on the same host without an address.
    */
   private void target(Name name, int at, int root) {
     List<Target> known = targets.computeIfAbsent(name, n -> new ArrayList<>());
@@ -221,7 +227,7 @@ public final class ResponseEncoder {
     out.u32((int) soa.getMinimum());
   }
 
-  @SuppressWarnings("ReferenceEquality") // an equal name may differ in letter case
+  @SuppressWarnings("ReferenceEquality") // Name.equals ignores case
   private void writeName(Name name) {
     byte[] wire = name == questionName ? question : name.toWire();
     int at = 0;

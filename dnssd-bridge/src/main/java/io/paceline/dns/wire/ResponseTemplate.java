@@ -12,32 +12,35 @@ import org.jspecify.annotations.Nullable;
  * An encoded response that {@link ResponseWriter} appends to a question. Immutable and shared by
  * all event loops.
  *
- * <p>With thousands of cached responses, CPU cache misses are the main cost. Data needed for every
- * query is therefore here, in one array; the rest is in {@link #blocks}.
+ * <p>CPU cache misses dominate the cost when thousands of responses are cached, so the data that
+ * every query needs is stored here in a single array. The rest is in {@link #blocks}.
  */
 public class ResponseTemplate {
-  /** Represents equal weights. All responses share it, so it stays in the CPU cache. */
+  /**
+   * A sentinel meaning that all weights are equal. Shared by all responses so that it stays in the
+   * CPU cache.
+   */
   private static final long[] EQUALS = {};
 
   /** The response code. */
   public final int rcode;
 
-  /** Whether the name lies in one of our zones. */
+  /** Whether the name is in one of our zones. */
   public final boolean authoritative;
 
   /** The extended error for EDNS clients (RFC 8914), or null if there is none. */
   public final @Nullable ExtendedError extendedError;
 
-  /** The freshness of the catalog data that the response was made from. */
+  /** The freshness of the underlying catalog data. */
   public final Freshness freshness;
 
-  /** The number of records in each section of an untruncated response. Aliases are not counted. */
+  /** The number of answers in an untruncated response, excluding aliases. */
   final int answers;
 
   /** The number of CNAME records that precede the answers. */
   final int aliases;
 
-  /** How many answers a response may have. */
+  /** The maximum number of answers per response. */
   public final int limit;
 
   /** The total length of the answer and authority sections. */
@@ -53,8 +56,8 @@ public class ResponseTemplate {
   final long[] cumulativeWeights;
 
   /**
-   * For small responses, the complete sections in every order, precomputed by {@link
-   * ResponseWriter}. In the array, they follow the prefix that a subclass supplies.
+   * An optional prefix supplied by a subclass, followed by every ordering of the sections as
+   * precomputed by {@link ResponseWriter}. Orderings are only precomputed for small responses.
    */
   public final byte[] arrangements;
 
@@ -102,7 +105,7 @@ public class ResponseTemplate {
     return sums;
   }
 
-  /** Draws the first answer record by weight. Requires at least one record. */
+  /** Picks the first answer by weighted random selection. Requires at least one answer. */
   int first(RandomGenerator random) {
     if (cumulativeWeights.length == 0) {
       return answers > 1 ? random.nextInt(answers) : 0;
@@ -123,8 +126,8 @@ public class ResponseTemplate {
   }
 
   /**
-   * Returns the first answer with the same cumulative weight as the given answer. Later answers
-   * with that cumulative weight have weight 0, and are never drawn.
+   * Returns the first answer with the same cumulative weight as the given one. Any later matches
+   * have zero weight and must not be picked.
    */
   private int firstOf(int found) {
     int at = found;
@@ -135,19 +138,20 @@ public class ResponseTemplate {
   }
 
   /**
-   * Returns the number of answers with a positive weight, which are sorted first. If all weights
-   * are 0, returns the total number of answers.
+   * Returns the number of answers with a positive weight, or the total number of answers if all
+   * weights are 0. Answers with a positive weight are sorted first.
    */
   int weighted() {
     return cumulativeWeights.length == 0 ? answers : firstOf(answers - 1) + 1;
   }
 
   /**
-   * Draws one answer record of a subset by weight.
+   * Picks an answer from a subset by weighted random selection.
    *
-   * @param from the start of the subset, which wraps around after the last weighted record
-   * @param count the size of the subset; at least 1
-   * @return the record's position in the subset
+   * @param from the index where the subset starts. The subset wraps around after the last answer
+   *     with a positive weight
+   * @param count the subset size; at least 1
+   * @return the answer's position in the subset
    */
   int drawn(int from, int count, RandomGenerator random) {
     if (cumulativeWeights.length == 0) {

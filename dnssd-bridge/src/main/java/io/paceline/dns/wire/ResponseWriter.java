@@ -4,24 +4,26 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * Appends the sections of a {@link ResponseTemplate} to a question, within a size limit. Additional
- * records are omitted first, without TC; then the answer section is truncated (RFC 2181 section 9).
- * Owned by one event loop, and allocates nothing once it has seen the largest response.
+ * Appends the sections of a {@link ResponseTemplate} to a question, within a size limit. If space
+ * runs out, additional records are dropped first, without setting TC; only then is the answer
+ * section truncated (RFC 2181 section 9). Confined to one event loop. Does not allocate once its
+ * buffers have grown to fit the largest response.
  *
- * <p>Records are shuffled for each response. The first is drawn by weight, and the rest follow at a
- * stride coprime to their count. This visits each record once and needs only two random numbers.
+ * <p>Records are shuffled for each response. The first is picked at random by weight, and the rest
+ * follow at a stride that is coprime to the record count. This visits each record once and needs
+ * only two random numbers.
  *
- * <p>The set of records is stable. If a response cannot hold them all, a client gets those that
- * follow its {@code SubsetOffset}, in any order. This matters for clients such as HAProxy, which
- * removes any server that is missing from a response.
+ * <p>If the records do not all fit, each client gets a stable subset starting at its {@code
+ * SubsetOffset}, and only the order varies. This matters for clients such as HAProxy, which removes
+ * any server that is missing from a response.
  */
 public final class ResponseWriter {
   private static final int POINTER = 0xc000;
   static final int POINTER_MAX = 0x3fff;
 
   /**
-   * Primes that are larger than any record count, so their remainders modulo the count are coprime
-   * to the count.
+   * Candidate strides for shuffling. Each is a prime larger than any record count, so it is always
+   * coprime to the count.
    */
   private static final int[] STEPS = {
     1_000_003, 1_000_033, 1_000_037, 1_000_039, 1_000_081, 1_000_099, 1_000_117, 1_000_121
@@ -39,10 +41,16 @@ public final class ResponseWriter {
    */
   private byte[] copy = new byte[512];
 
-  /** The {@link #copy}, or the blocks themselves if a response needs only a few of them. */
+  /**
+   * The array to read blocks from. This is {@link #copy}, or the original array if the response
+   * needs only a few blocks.
+   */
   private byte[] source = copy;
 
-  /** The first answer in this client's subset. Answers from {@link #weighted} on have weight 0. */
+  /**
+   * The index of the first answer in this client's subset. Answers at index {@link #weighted} or
+   * later have zero weight.
+   */
   private int from;
 
   private int weighted;
@@ -130,7 +138,9 @@ public final class ResponseWriter {
     writeSerial(blocks, out, start, serial);
   }
 
-  /** Returns how many answers fit, in addition to the aliases and the authority section. */
+  /**
+   * Returns how many answers fit after reserving space for the aliases and the authority section.
+   */
   private int fitting(ResponseBlocks blocks, int room, int wanted) {
     int answersEnd = blocks.aliases + blocks.answers;
     int left = room - blocks.start(blocks.aliases);
@@ -158,9 +168,10 @@ public final class ResponseWriter {
   }
 
   /**
-   * Precomputes the sections in every possible order, and concatenates the results, which all have
-   * the same length. Most responses are short and have few orders, so they can be copied whole. The
-   * array is empty if precomputing would take too much memory or a serial must be patched.
+   * Precomputes every possible ordering of the sections, so that a response can be written with a
+   * single copy. Most responses are short enough for this. The orderings all have the same length
+   * and are returned concatenated. Returns an empty array if they would take too much memory or an
+   * SOA serial must be patched.
    */
   static byte[] arrangements(ResponseBlocks blocks) {
     int count = blocks.answers;
@@ -329,7 +340,10 @@ public final class ResponseWriter {
     return true;
   }
 
-  /** Copies a block whose owner is beyond the reach of a compression pointer. */
+  /**
+   * Copies a block with its owner name written out, for when the name's offset is too large for a
+   * compression pointer.
+   */
   private boolean appendUncompressed(ResponseBlocks blocks, int block, WireBuffer out, int end) {
     int mark = out.size();
     byte[] bytes = blocks.bytes;

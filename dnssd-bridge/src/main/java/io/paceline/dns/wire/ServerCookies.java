@@ -5,10 +5,10 @@ import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
 /**
- * DNS server cookies, which prove that a client's source address is not forged (RFC 7873, in the
- * interoperable form of RFC 9018). Holds the current secret and the one before it. Does not decide
- * what a missing or wrong cookie means. Each server has one instance, which its event loops can
- * share because the secrets are replaced as one immutable pair.
+ * Issues and verifies DNS server cookies, which prove that a client's source address is not spoofed
+ * (RFC 7873, using the interoperable format from RFC 9018). Handling a missing or invalid cookie is
+ * up to the caller. A server's event loops can safely share one instance, because the current and
+ * previous secrets are swapped as an immutable pair.
  */
 public final class ServerCookies {
   static final int CLIENT_BYTES = 8;
@@ -44,7 +44,10 @@ public final class ServerCookies {
     this.secrets = new Secrets(first, first, nowSeconds);
   }
 
-  /** Returns whether the length fits a client cookie plus an optional server cookie (RFC 7873). */
+  /**
+   * Returns whether the length is valid for a client cookie plus an optional server cookie (RFC
+   * 7873).
+   */
   static boolean isLegalLength(int bytes) {
     return bytes == CLIENT_BYTES
         || (bytes >= CLIENT_BYTES + SERVER_BYTES_MIN && bytes <= CLIENT_BYTES + SERVER_BYTES_MAX);
@@ -95,7 +98,8 @@ public final class ServerCookies {
   private static long hash(Secret secret, byte[] cookie, byte[] clientAddress) {
     byte[] input = Arrays.copyOf(cookie, HEAD_BYTES + clientAddress.length);
     System.arraycopy(clientAddress, 0, input, HEAD_BYTES, clientAddress.length);
-    // The hash is sent little-endian, as by the SipHash reference code, BIND, Knot and Unbound.
+    // Send the hash in little-endian order to match the SipHash reference code, BIND, Knot and
+    // Unbound.
     return Long.reverseBytes(SipHash.hash(secret.key0(), secret.key1(), input));
   }
 }

@@ -36,7 +36,8 @@ public final class WireBuffer {
   }
 
   WireBuffer u8(int value) {
-    int at = reserve(1); // call this first, because it may replace the array
+    // Reserve space before accessing the array, because growing the buffer replaces it.
+    int at = reserve(1);
     bytes[at] = (byte) value;
     return this;
   }

@@ -1,4 +1,7 @@
-/** The codec of the unicast server: parses queries and writes responses, with EDNS and cookies. */
+/**
+ * The unicast server's codec. Parses queries and writes responses, with support for EDNS and
+ * cookies.
+ */
 @NullMarked
 package io.paceline.dns.wire;
 

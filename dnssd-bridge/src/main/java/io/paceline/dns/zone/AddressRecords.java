@@ -10,13 +10,13 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.TextParseException;
 
 /**
- * The records of a host with one address.
+ * The records for a host with a single address.
  *
- * @param owner the host's name
- * @param ip its address
+ * @param owner the host name
+ * @param ip the host's address
  * @param ttl the record TTL, in seconds
- * @param addsOtherFamily whether a query for the other family gets this address as an additional
- *     record, as Consul does at {@code addr} names
+ * @param addsOtherFamily whether to return this address as an additional record when the query asks
+ *     for the other address family, as Consul does for {@code addr} names
  */
 record AddressRecords(Name owner, IpAddress ip, long ttl, boolean addsOtherFamily)
     implements NameRecords {

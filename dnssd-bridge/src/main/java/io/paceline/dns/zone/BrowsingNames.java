@@ -46,11 +46,10 @@ final class BrowsingNames {
   }
 
   /**
-   * The domain being browsed. Whenever it reads data, it reports that data's freshness to the
-   * lookup.
+   * The domain being browsed. Implementations must tell the lookup how fresh the data they read is.
    */
   interface Domain {
-    /** Returns the domain's name, in the letter case of the query. */
+    /** Returns the domain name, preserving the case used in the query. */
     Name name();
 
     Candidates instances(String service);
@@ -77,7 +76,8 @@ final class BrowsingNames {
   }
 
   /**
-   * Returns the records of a name that {@link #endsInTransport}, or null if there is no such name.
+   * Returns the records for a name, or null if it does not exist. The name must satisfy {@link
+   * #endsInTransport}.
    */
   @Nullable NameRecords find(Domain domain, Lookup lookup) {
     List<String> labels = Labels.before(lookup.name(), domain.name());
@@ -111,7 +111,7 @@ final class BrowsingNames {
             .map(entry -> new ServiceType(entry.instance().service(), entry.instance().transport()))
             .distinct()
             .toList();
-    Map<Name, Record> pointers = new LinkedHashMap<>(); // names ignore case
+    Map<Name, Record> pointers = new LinkedHashMap<>(); // DNS names are case-insensitive
     for (ServiceType type : types) {
       Name name = type.in(domain.name());
       if (name != null) {
@@ -181,7 +181,8 @@ final class BrowsingNames {
     Name parent = type.in(domain.name());
     Candidates candidates = domain.instances(type.service());
     List<ServiceEntry> all = candidates.entries();
-    // Derived from all instances, because a name must not depend on health.
+    // Generate names from all instances, healthy or not, so that a health change never renames an
+    // instance.
     List<String> names = InstanceName.of(all);
     long ttl = config.serviceTtl(type.service()).toSeconds();
     Map<ServiceEntry, InstanceRecords> instances = new LinkedHashMap<>();
@@ -233,15 +234,14 @@ final class BrowsingNames {
   }
 
   /**
-   * The records of a service instance name: the instance's endpoint and attributes (RFC 6763
-   * sections 5 and 6).
+   * The SRV and TXT records for a service instance (RFC 6763 sections 5 and 6).
    *
    * @param owner the instance name
    * @param lookup provides the domain for the SRV target
    * @param entry the instance
    * @param ttl the TTL in seconds
    * @param hosts generates the target name
-   * @param dependency the service's view
+   * @param dependency the cache dependency on the service view
    */
   private record InstanceRecords(
       Name owner,
@@ -266,7 +266,7 @@ final class BrowsingNames {
       return List.of(Type.SRV, Type.TXT);
     }
 
-    /** Returns a copy whose owner has the letter case of the question. */
+    /** Returns a copy whose owner name preserves the case used in the query. */
     InstanceRecords ownedBy(Name queryName) {
       return new InstanceRecords(queryName, lookup, entry, ttl, hosts, dependency);
     }

@@ -38,7 +38,9 @@ final class BrowsingZone implements Zone {
       return null;
     }
     if (!hosts.isDatacenter(name.datacenter(), lookup.index())) {
-      lookup.dependOnSources(); // a member that is not known yet may be in that datacenter
+      // This negative answer depends on the sources being current, since an undiscovered member may
+      // be in that datacenter.
+      lookup.dependOnSources();
       return null;
     }
     return switch (name.kind()) {

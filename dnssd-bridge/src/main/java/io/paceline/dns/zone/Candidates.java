@@ -7,13 +7,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The instances of a service that a name refers to, before filtering by health and policy.
+ * The service instances that match a name, before filtering by health and policy.
  *
  * @param entries the instances, regardless of health
- * @param context the client, as seen from the datacenter of the instances
+ * @param context the client's selection context, relative to the instances' datacenter
  * @param distance the linked datacenter's 1-based position in the failover order, or 0 if the
  *     lookup did not fail over
- * @param dependency the catalog data behind the entries; null if they must not be cached
+ * @param dependency the catalog data that the entries depend on, or null if they must not be cached
  */
 record Candidates(
     List<ServiceEntry> entries,
@@ -21,7 +21,10 @@ record Candidates(
     int distance,
     @Nullable CacheDependency dependency) {
 
-  /** Returns a selection's cache dependency, which draining or warm-up can also invalidate. */
+  /**
+   * Returns the cache dependency for a selection. It also expires when draining or warm-up changes
+   * the selection.
+   */
   @Nullable CacheDependency dependencyOf(SelectedInstances selected) {
     return dependency == null
         ? null

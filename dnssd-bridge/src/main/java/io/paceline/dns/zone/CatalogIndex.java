@@ -17,9 +17,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Indexes of one catalog snapshot for queries that name no service or node: the owners of
- * addresses, and the datacenters. Each index is built lazily and passed on to the next snapshot.
- * Thread-safe.
+ * Indexes a catalog snapshot by address and by datacenter, for queries that do not name a service
+ * or node. Each index is built lazily and carried over to the next snapshot. Thread-safe.
  */
 final class CatalogIndex {
   /** The node or service that a reverse lookup returns for an address. */
@@ -59,7 +58,7 @@ final class CatalogIndex {
     return !indexes.byDatacenter.find(catalog.nodes(), Names.lowerCase(datacenter) + END).isEmpty();
   }
 
-  /** Returns whether some node's name ends in a dot followed by this text. */
+  /** Returns whether any node name ends with a dot followed by {@code suffix}. */
   boolean hasNodeBelow(String suffix) {
     return !indexes.byReversedName.find(catalog.nodes(), reverse("." + suffix)).isEmpty();
   }
@@ -138,8 +137,8 @@ final class CatalogIndex {
   }
 
   /**
-   * Finds catalog elements by key prefix. The index is built on the first lookup, and later lookups
-   * apply only what has changed. Thread-safe; two threads may apply the same changes.
+   * Finds catalog elements by key prefix. The index is built on the first lookup and updated
+   * incrementally on later ones. Thread-safe, although racing threads may duplicate work.
    *
    * @param <S> the snapshot's nodes or services
    * @param <T> the indexed elements
@@ -152,8 +151,8 @@ final class CatalogIndex {
     private volatile Version<S, T> last = new Version<>(List.of(), SortedTree.empty());
 
     /**
-     * Creates an index. {@code key} must be distinct for each element, or empty for an element that
-     * is not indexed.
+     * Creates an index. The {@code key} function must return a unique key for each element, or an
+     * empty string to exclude it.
      */
     PrefixIndex(
         BiFunction<Collection<S>, Collection<S>, List<Difference<T>>> differences,
@@ -162,7 +161,7 @@ final class CatalogIndex {
       this.key = key;
     }
 
-    /** Returns the elements of a source whose key has this prefix, ordered by key. */
+    /** Returns the elements in {@code source} whose key starts with the prefix, ordered by key. */
     @SuppressWarnings("ReferenceEquality") // an equal but distinct source just yields an empty diff
     List<T> find(Collection<S> source, String prefix) {
       Version<S, T> version = last;
@@ -175,8 +174,8 @@ final class CatalogIndex {
     }
 
     /**
-     * Applies removals first, because a different sort order may report an element as added and
-     * removed.
+     * Applies the changes to the tree. Removals go first, because if the sort order differs, the
+     * diff may list the same element as both added and removed.
      */
     private SortedTree<String, T> apply(List<Difference<T>> changes, SortedTree<String, T> old) {
       SortedTree<String, T> tree = old;

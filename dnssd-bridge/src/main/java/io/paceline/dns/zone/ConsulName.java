@@ -5,11 +5,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A parsed name in Consul's grammar: {@code LABELS.KIND[.DATACENTER[.dc]]}. The kind is the
- * rightmost label that names a kind. Only the syntax is checked.
+ * A parsed name in Consul's grammar: {@code LABELS.KIND[.DATACENTER[.dc]]}. If several labels could
+ * be the kind, the rightmost one wins. Only the syntax is checked.
  *
  * @param kind the type of lookup
- * @param labels the labels before the kind, leftmost first; empty if the name starts with the kind
+ * @param labels the labels before the kind, from left to right; empty if the name starts with the
+ *     kind
  * @param datacenter the datacenter, or empty if the name does not specify one
  */
 record ConsulName(Kind kind, List<String> labels, String datacenter) {
@@ -31,11 +32,10 @@ record ConsulName(Kind kind, List<String> labels, String datacenter) {
   private static final String DATACENTER_LABEL = "dc";
 
   /**
-   * Parses the labels before the domain.
+   * Parses the labels before the domain. Namespaces, partitions and peers are not supported, nor
+   * are {@code connect}, {@code ingress} and {@code virtual} lookups.
    *
-   * @return the parsed name, or null if the name is invalid or unsupported. The following are
-   *     unsupported: {@code connect}, {@code ingress}, {@code virtual}, and every namespace,
-   *     partition and peer
+   * @return the parsed name, or null if the name is invalid or unsupported
    */
   static @Nullable ConsulName parse(List<String> labels) {
     for (int i = labels.size() - 1; i >= 0; i--) {

@@ -24,14 +24,18 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.Type;
 
 /**
- * The zone for Consul-style names: services, tags, nodes and addresses. Each domain that has SRV
- * records for service types can also be browsed (RFC 6763). The {@code ConsulDifference} test class
- * lists each difference from Consul and the standard that requires it. Immutable.
+ * The zone for Consul-style names: services, tags, nodes and addresses. Any domain that serves SRV
+ * records for service types also supports DNS-SD browsing (RFC 6763). The {@code ConsulDifference}
+ * test class lists every deviation from Consul, along with the standard that requires it.
+ * Immutable.
  */
 final class ConsulZone implements Zone {
   private static final String ANY_TRANSPORT = "_tcp";
 
-  /** Consul's SRV priority. Linked datacenters get the subsequent priorities, in failover order. */
+  /**
+   * The SRV priority for local instances, as in Consul. Linked datacenters get successively higher
+   * values, in failover order.
+   */
   private static final int LOCAL_PRIORITY = 1;
 
   private final Name origin;
@@ -44,7 +48,7 @@ final class ConsulZone implements Zone {
     this.origin = origin;
     this.hosts = hosts;
     this.settings = config;
-    // Consul returns the instances of suspect members.
+    // Keep instances on suspect members, as Consul does.
     this.policy = config.selection().toBuilder().suspectsEjected(false).build();
     this.browsing = new BrowsingNames(hosts, config, policy);
   }
@@ -65,7 +69,9 @@ final class ConsulZone implements Zone {
       lookup.read().add(lookup.catalog().remotesFreshness());
       if (name.kind() == ConsulName.Kind.SERVICE
           && !lookup.catalog().remotesFreshness().isCurrent()) {
-        service(name, lookup); // waits for the datacenter and its response
+        // Called only for its side effect, which makes the query wait for the datacenter to appear
+        // and respond.
+        service(name, lookup);
       }
       return null;
     }
@@ -202,7 +208,10 @@ final class ConsulZone implements Zone {
     return found;
   }
 
-  /** Makes a negative result depend on every datacenter that the name could fail over to. */
+  /**
+   * Makes a negative result's freshness depend on every datacenter that the lookup could fail over
+   * to.
+   */
   private static void dependOnFailover(ConsulName name, Lookup lookup, String service) {
     if (name.datacenter().isEmpty()) {
       lookup.read().add(lookup.catalog().freshness(service));
@@ -248,7 +257,10 @@ final class ConsulZone implements Zone {
         .anyMatch(each -> Names.lowerCase(each).endsWith(suffix));
   }
 
-  /** A domain such as {@code service.dc1.consul}, with the instances of its SRV records. */
+  /**
+   * A browsable domain such as {@code service.dc1.consul}. Browsing returns the same instances as
+   * an SRV query.
+   */
   private final class ServiceDomain implements BrowsingNames.Domain {
     private final ConsulName queried;
     private final Lookup lookup;
@@ -289,7 +301,7 @@ final class ConsulZone implements Zone {
     }
   }
 
-  /** Consul's records of a service type, and the PTR records that list the same instances. */
+  /** The Consul-style records for a service type, plus PTR records for the same instances. */
   private record WithPointers(NameRecords service, Supplier<@Nullable NameRecords> pointers)
       implements NameRecords {
     @Override
@@ -309,7 +321,7 @@ final class ConsulZone implements Zone {
     }
   }
 
-  /** The records of a name, without its addresses or its alias. */
+  /** A view of a name's records that hides address and CNAME records. */
   private record WithoutAddresses(NameRecords all) implements NameRecords {
     private static final List<Integer> TYPES = List.of(Type.SRV, Type.TXT, Type.PTR);
 

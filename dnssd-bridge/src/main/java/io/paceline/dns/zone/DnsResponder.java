@@ -37,7 +37,7 @@ public final class DnsResponder {
   private final DnsConfig settings;
   private final String node;
 
-  /** The zone that answers queries for the addresses that are in no configured reverse zone. */
+  /** The fallback zone for addresses outside all configured reverse zones. */
   private final ReverseZone anyAddress;
 
   /** The index of the most recently queried snapshot. */
@@ -67,11 +67,11 @@ public final class DnsResponder {
   }
 
   /**
-   * A name in one of our zones.
+   * The result of looking up a name in one of our zones.
    *
    * @param origin the zone apex
-   * @param records null if the catalog has no such name
-   * @param freshness the freshness of the data that the name was looked up in
+   * @param records the records, or null if the catalog has no such name
+   * @param freshness the freshness of the data used for the lookup
    */
   private record Located(Name origin, @Nullable NameRecords records, Freshness freshness) {
     /** Returns whether the name may exist even though it is missing from the catalog. */
@@ -120,7 +120,9 @@ public final class DnsResponder {
         new Zone.DataRead());
   }
 
-  /** Returns the zone with the longest matching origin, or null if the name is in none of ours. */
+  /**
+   * Returns the zone with the longest matching origin, or null if the name is outside our zones.
+   */
   private @Nullable Zone zoneOf(Name name) {
     for (Zone zone : zones) {
       if (name.subdomain(zone.origin())) {
@@ -141,8 +143,8 @@ public final class DnsResponder {
   }
 
   /**
-   * Responds for a name outside our zones. An address in the catalog still gets its PTR record, as
-   * if that name were a zone of its own.
+   * Builds the response for a name outside our zones. A reverse lookup for an address in the
+   * catalog is still answered, as if the name were its own zone.
    */
   private DnsResponse unzoned(DnsQuestion question, CatalogSnapshot catalog) {
     ReverseName reverse = ReverseName.parse(question.name());
@@ -176,7 +178,8 @@ public final class DnsResponder {
     CacheDependency dependency =
         type == Type.ANY || all.hasSeveralAliases() ? null : found.dependency();
     if (dependency != null && (type == Type.SRV || type == Type.PTR || type == Type.TXT)) {
-      // These records contain SRV targets, which change if another node takes the same name.
+      // Also depend on the node list, because these responses contain SRV targets, and a target
+      // changes if another node takes the same name.
       dependency = dependency.and(CacheDependency.ofNodes(catalog));
     }
     var targets = new Targets(question, catalog, dependency, freshness);
@@ -199,7 +202,8 @@ public final class DnsResponder {
         List.of(),
         records,
         set.weights(),
-        type == Type.ANY ? Integer.MAX_VALUE : settings.recordsMax(), // any() limits each type
+        // Any() has already applied the limit per type.
+        type == Type.ANY ? Integer.MAX_VALUE : settings.recordsMax(),
         beside,
         additional,
         null,
@@ -278,9 +282,9 @@ public final class DnsResponder {
   }
 
   /**
-   * Adds the records of CNAME targets (RFC 1034 section 4.3.2) and the addresses of SRV targets
-   * (RFC 2782) to a response, because stub resolvers don't follow them. A chain of names may enter
-   * and leave our zones. Used by one query.
+   * Resolves CNAME targets (RFC 1034 section 4.3.2) and SRV targets (RFC 2782) and adds their
+   * records to a response, because stub resolvers don't follow them. A CNAME chain may enter and
+   * leave our zones. Each instance serves a single query.
    */
   private final class Targets {
     /**
@@ -290,8 +294,8 @@ public final class DnsResponder {
     private static final int SERVERS_MAX = 100;
 
     /**
-     * How long a response with upstream records is valid. It is only one second, because their TTLs
-     * count down.
+     * How long to cache a response that contains upstream records. Limited to one second because
+     * their TTLs must count down.
      */
     private static final long RESOLVED_MILLIS = 1_000;
 
@@ -309,10 +313,10 @@ public final class DnsResponder {
     private List<Record> authorities = List.of();
 
     /**
-     * Prepares to resolve the targets of one response.
+     * Prepares to resolve a response's targets.
      *
-     * @param dependency the dependency of the incomplete response
-     * @param freshness the freshness of its records
+     * @param dependency the cache dependency for the records collected so far
+     * @param freshness the freshness of those records
      */
     Targets(
         DnsQuestion question,
@@ -348,10 +352,9 @@ public final class DnsResponder {
     }
 
     /**
-     * Returns the addresses of SRV targets whose addresses are not among the additional records
-     * yet.
+     * Returns address records for any SRV targets that the additional section does not cover yet.
      *
-     * @param servers records of any type
+     * @param servers the records to scan; non-SRV records are ignored
      */
     List<Record> addresses(List<Record> servers, List<Record> additional) {
       if (servers.stream().noneMatch(SRVRecord.class::isInstance)) {
@@ -396,7 +399,9 @@ public final class DnsResponder {
       }
     }
 
-    /** Adds the records of a name in our zones. Returns the next name if this one is an alias. */
+    /**
+     * Adds the records for a name in our zones. Returns the CNAME target if the name is an alias.
+     */
     private @Nullable Name own(Name name, Located own, int type) {
       NameRecords found = own.records();
       RecordSet set = found == null ? RecordSet.EMPTY : found.of(type);
@@ -423,8 +428,8 @@ public final class DnsResponder {
     }
 
     /**
-     * Adds the records from a resolver, which may not know our zones. Returns the next name if this
-     * one is an alias.
+     * Adds the upstream resolver's records for a name. If its CNAME chain leads back into our
+     * zones, which the resolver may not know, returns the next name to follow.
      */
     private @Nullable Name resolved(Name name, int type) {
       HostRecords found = question.hosts().find(name, type);

@@ -13,8 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * The {@link ForwardedLookups} of one DNS lookup. A pending result is returned as empty and marks
- * the lookup's freshness as unknown. The query then waits for the result and is retried.
+ * Gives a single DNS lookup non-blocking access to {@link ForwardedLookups}. If a result is still
+ * pending, the methods return empty and mark the lookup's freshness as unknown. The query is then
+ * retried once the result arrives.
  */
 record ForwardedNames(Zone.Lookup lookup) {
   private static final Freshness NO_RESULT = Cause.NOT_LOADED.unknown("no result from Consul");

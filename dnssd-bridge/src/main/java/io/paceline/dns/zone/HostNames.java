@@ -17,12 +17,15 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
 
 /**
- * The names of hosts in a zone, {@code NODE.node.DC} and {@code HEX.addr.DC}. This class creates
- * them as targets of SRV records and also resolves them, so every target resolves in the zone that
- * returned it. Immutable.
+ * Generates and resolves host names of the form {@code NODE.node.DC} and {@code HEX.addr.DC}, which
+ * are used as SRV targets. Doing both in one class ensures that every target resolves in the zone
+ * that returned it. Immutable.
  */
 final class HostNames {
-  /** Matches host names, whose labels have only letters, digits and hyphens (RFC 1123, 2.1). */
+  /**
+   * Matches a valid host name, in which labels contain only letters, digits and hyphens (RFC 1123
+   * section 2.1).
+   */
   private static final Pattern HOST_NAME =
       Pattern.compile(
           "[a-zA-Z0-9]([a-zA-Z0-9-]*[a-zA-Z0-9])?(\\.[a-zA-Z0-9]([a-zA-Z0-9-]*[a-zA-Z0-9])?)*");
@@ -49,7 +52,9 @@ final class HostNames {
     return name.isEmpty() || Names.equal(name, datacenter);
   }
 
-  /** Returns whether the datacenter in a name is neither in the pool nor linked. */
+  /**
+   * Returns whether the name refers to a datacenter that is neither in the gossip pool nor linked.
+   */
   boolean isForeign(ConsulName name, Zone.Lookup lookup) {
     return !isDatacenter(name.datacenter(), lookup.index()) && linked(name, lookup) == null;
   }
@@ -72,12 +77,12 @@ final class HostNames {
   }
 
   /**
-   * Returns an instance's SRV target, based on its own address if it has one and otherwise on its
-   * node. The target is never an alias (RFC 2782).
+   * Returns an instance's SRV target, derived from the instance's address if it has one and from
+   * its node otherwise. The target is never an alias (RFC 2782).
    *
-   * <p>Unlike Consul, this method uses a node's name only if it is a valid host name, because Go's
-   * resolver would otherwise fail for the whole service. Nor does it use a name that resolves to
-   * another address, which happens if another node has the same name in DNS.
+   * <p>Unlike Consul, this method uses the node name only if it is a valid host name, because one
+   * invalid target makes Go's resolver fail for the whole service. It also avoids a node name that
+   * resolves to a different address, which can happen when two nodes share a DNS name.
    *
    * @return null if the instance has no valid target name
    */
@@ -99,7 +104,7 @@ final class HostNames {
     return Labels.prepend(List.of(ip.hex(), "addr", datacenterOf(entry.node())), origin);
   }
 
-  /** Returns whether {@link #node} finds a node at another address under this node's name. */
+  /** Returns whether {@link #node} would resolve this node's name to a different address. */
   private boolean isShadowed(NodeEntry node, Zone.Lookup lookup) {
     String in = datacenterOf(node);
     RemoteDatacenter remote = linked(in, lookup);
@@ -121,7 +126,7 @@ final class HostNames {
     return ip == null ? List.of() : List.of(ip.record(target, ttl));
   }
 
-  /** Returns the records of a name of kind {@code node}, or null if there is no such node. */
+  /** Returns the records for a {@code node} lookup, or null if there is no such node. */
   @Nullable NameRecords node(ConsulName name, Zone.Lookup lookup) {
     if (name.labels().isEmpty()) {
       return NameRecords.NONE;
@@ -170,8 +175,9 @@ final class HostNames {
   }
 
   /**
-   * Looks up a node of a linked datacenter. Nodes arrive with their services, and another agent may
-   * have returned this name, so an unknown name starts a scan (rule X4).
+   * Looks up a node in a linked datacenter. Remote nodes are only loaded along with their services,
+   * and the client may have gotten this name from another agent, so a miss triggers a load of all
+   * linked services (rule X4).
    */
   private @Nullable NameRecords remoteNode(
       String name, RemoteDatacenter remote, Zone.Lookup lookup) {
@@ -191,7 +197,7 @@ final class HostNames {
     return lookup.withoutRecords(above);
   }
 
-  /** Returns the records of a name of kind {@code addr}, which encodes the address. */
+  /** Returns the records for an {@code addr} lookup, decoding the address from the name. */
   @Nullable NameRecords address(ConsulName name, Zone.Lookup lookup) {
     if (name.labels().isEmpty()) {
       return NameRecords.NONE;

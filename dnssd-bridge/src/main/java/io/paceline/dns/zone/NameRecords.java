@@ -26,7 +26,7 @@ interface NameRecords {
   /** Returns the record types to consider for an ANY query, most useful first. */
   List<Integer> types();
 
-  /** Returns the catalog data behind the records, or null if they should not be cached. */
+  /** Returns the catalog data that the records depend on, or null if they should not be cached. */
   default @Nullable CacheDependency dependency() {
     return null;
   }

@@ -11,9 +11,9 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
 
 /**
- * The records of a node: its address or alias, and its meta as TXT.
+ * A node's address or CNAME record, plus TXT records for its metadata.
  *
- * @param dependency the catalog data that the node is from
+ * @param dependency the catalog data that the records depend on
  */
 record NodeRecords(Name owner, NodeEntry node, long ttl, @Nullable CacheDependency dependency)
     implements NameRecords {

@@ -10,7 +10,7 @@ import org.xbill.DNS.Type;
  * A name that has only PTR records.
  *
  * @param pointers the records
- * @param dependency the catalog data behind the records, if known
+ * @param dependency the catalog data that the records depend on, if known
  */
 record PointerRecords(RecordSet pointers, @Nullable CacheDependency dependency)
     implements NameRecords {

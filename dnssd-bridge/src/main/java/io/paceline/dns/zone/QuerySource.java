@@ -7,10 +7,11 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client of a query: a member, identified by its address or by the client subnet (RFC 7871), or
- * else a plain address. It is looked up only if responses depend on the client.
+ * Identifies the client that sent a query. If the source address or client subnet (RFC 7871)
+ * matches a member, the client is that member; otherwise it is identified by address. Computed only
+ * if responses vary by client.
  *
- * @param name the member's name, or the address or subnet as digits; empty for this host itself
+ * @param name the member name, or the address or subnet in hex; empty for this host
  * @param isMember whether {@code name} is a member name
  */
 public record QuerySource(String name, boolean isMember) {

@@ -9,10 +9,10 @@ import org.xbill.DNS.Record;
 /**
  * An RRset (RFC 2181 section 5), together with its weights and additional records.
  *
- * @param records the records of the requested type or, if the name is an alias, the CNAME records
- *     from which one is chosen
- * @param weights how often each record comes first, relative to the others; empty if all are equal
- * @param additional the records that a client would query next, the most useful first
+ * @param records the records of the requested type, or the candidate CNAME records if the name is
+ *     an alias
+ * @param weights the relative probability of each record being listed first; empty if all are equal
+ * @param additional the records that a client would query next, most useful first
  */
 record RecordSet(List<Record> records, List<Integer> weights, List<Record> additional) {
   static final RecordSet EMPTY = of(List.of());
@@ -29,12 +29,18 @@ record RecordSet(List<Record> records, List<Integer> weights, List<Record> addit
     return new RecordSet(records, List.of(), additional);
   }
 
-  /** Returns whether each query draws its own alias, so that the response must not be cached. */
+  /**
+   * Returns whether there are several CNAME records. If so, each query picks one at random and the
+   * response must not be cached.
+   */
   boolean hasSeveralAliases() {
     return records.size() > 1 && alias() != null;
   }
 
-  /** Keeps one of several aliases, drawn by weight. The same seed draws the same alias. */
+  /**
+   * Reduces multiple CNAME records to one by weighted random selection. The choice is deterministic
+   * for a given seed.
+   */
   RecordSet withOneAlias(long seed) {
     if (!hasSeveralAliases()) {
       return this;

@@ -9,7 +9,7 @@ import org.xbill.DNS.Name;
 
 /**
  * A name under {@code in-addr.arpa} or {@code ip6.arpa} (RFC 1035 section 3.5, RFC 3596 section
- * 2.5), decoded into the hexadecimal digits of an address, or of a prefix.
+ * 2.5), decoded into a full or partial address in hex.
  *
  * @param hex the hex digits encoded in the name
  * @param digits the number of hex digits in a full address of this family

@@ -12,8 +12,8 @@ import org.xbill.DNS.PTRRecord;
 import org.xbill.DNS.Record;
 
 /**
- * A reverse zone that this server owns. It serves the addresses of nodes and of services, and the
- * browsing domains for clients that discover those domains from their network address (RFC 6763
+ * A reverse zone that this server owns. Answers reverse lookups for node and service addresses.
+ * Also lists the browsing domains, for clients that discover them by network address (RFC 6763
  * section 11). Immutable.
  */
 final class ReverseZone implements Zone {
@@ -70,8 +70,8 @@ final class ReverseZone implements Zone {
   }
 
   /**
-   * Returns PTR records for the nodes at an address or, if there are none, for the services. As in
-   * Consul, the records use the primary domain and are not cacheable.
+   * Returns PTR records for the nodes at an address, falling back to services if there are none. As
+   * in Consul, the records use the primary domain and are not cacheable.
    */
   private @Nullable NameRecords pointers(Name owner, ReverseName reverse, CatalogIndex index) {
     List<Record> pointers = pointers(owner, "node", index.nodesAt(reverse.hex()));

@@ -12,17 +12,17 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The instances that a response contains, and the weight of each in SRV records (RFC 2782).
- * Configured weights are used unchanged, as in Consul. If warm-up or zone preference reduces any
- * weight, all weights are scaled so that the greatest is 65,535, because a weight of 1 cannot be
- * halved, and HAProxy only looks at the high byte.
+ * The instances selected for a response, with their SRV weights (RFC 2782). Configured weights are
+ * normally used unchanged, as in Consul. If warm-up or zone preference reduces any weight, all
+ * weights are scaled so that the largest is 65,535. Scaling is needed because a weight of 1 cannot
+ * be reduced, and because HAProxy only looks at the high byte.
  *
- * <p>Weight 0 is RFC 2782's last resort: such instances are returned with the others, with that
- * weight, so that clients can decide. These instances are never listed first. Immutable.
+ * <p>In RFC 2782, weight 0 marks a last resort. Such instances keep that weight and are included so
+ * that clients can decide whether to use them, but they are never listed first. Immutable.
  *
- * <p>Instances are ordered by hash, because a client that gets only a subset of a large service
- * gets adjacent entries, and those should not all be in one rack. An instance that is added or
- * removed moves the others by one place at most.
+ * <p>Instances are ordered by hash. For a large service, each client gets a contiguous range of
+ * entries, and hashing keeps them from all being in the same rack. Adding or removing an instance
+ * shifts the others by at most one position.
  *
  * @param entries the instances, with zero-weight ones last
  * @param weights the weight of each entry, from 0 to 65,535
@@ -32,7 +32,7 @@ record SelectedInstances(
     List<ServiceEntry> entries, List<Integer> weights, long validUntilEpochMillis) {
   private static final int WEIGHT_MAX = 65_535;
 
-  /** The threshold for treating a ratio as 1, which allows for floating-point rounding. */
+  /** Ratios above this threshold are treated as 1, to allow for floating-point rounding. */
   private static final double EXACT = 1 - 1e-9;
 
   static SelectedInstances of(
@@ -72,13 +72,16 @@ record SelectedInstances(
 
   private static int hash(ServiceEntry entry) {
     int hash = 31 * entry.node().name().hashCode() + entry.instance().id().hashCode();
-    hash = (hash ^ hash >>> 16) * 0x85ebca6b; // MurmurHash3's finalizer: names differ at their end
+    // Mix with the MurmurHash3 finalizer, because names often differ only in their last characters.
+    hash = (hash ^ hash >>> 16) * 0x85ebca6b;
     hash = (hash ^ hash >>> 13) * 0xc2b2ae35;
     return hash ^ hash >>> 16;
   }
 
   private static List<Integer> weights(Shares selection) {
-    double most = 0; // the share per unit of weight, for instances at their full weight
+    // The highest traffic share per unit of weight, reached by instances whose weight is not
+    // reduced.
+    double most = 0;
     double greatest = 0;
     double least = Double.MAX_VALUE;
     for (int i = 0; i < selection.size(); i++) {

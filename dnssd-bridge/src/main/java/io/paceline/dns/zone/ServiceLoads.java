@@ -15,9 +15,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the sources of a catalog for the services that a query needs ({@link ServiceCatalog#load}),
- * and remembers the load that the query should wait for. A query waits only once for each service.
- * Used by one query.
+ * Loads the services that a query needs from the catalog's sources ({@link ServiceCatalog#load})
+ * and tracks which loads the query must wait for. A query waits at most once per service. Each
+ * instance serves a single query.
  */
 public final class ServiceLoads {
   /** The load timeout. Stub resolvers time out after 5 s and should get SERVFAIL before then. */
@@ -34,9 +34,9 @@ public final class ServiceLoads {
   }
 
   /**
-   * Loads a service.
+   * Starts loading a service.
    *
-   * @param needed whether the response depends on it; otherwise it is prefetched for failover
+   * @param needed true if the response depends on the service, or false to prefetch it for failover
    */
   void start(String service, boolean needed) {
     await(service, catalog.load(service, Scope.EVERYWHERE, timeout(needed)), needed);
@@ -47,12 +47,12 @@ public final class ServiceLoads {
     await("local " + service, catalog.load(service, Scope.LOCAL, timeout(needed)), needed);
   }
 
-  /** Loads all services and nodes of the local datacenter; see {@link #start}. */
+  /** Loads all services and nodes in the local datacenter; see {@link #start}. */
   void startAllLocal(boolean needed) {
     await("all local", catalog.loadAll(Scope.LOCAL, timeout(needed)), needed);
   }
 
-  /** Loads all services and nodes of the linked datacenters. */
+  /** Loads all services and nodes in the linked datacenters. */
   void startAllLinked() {
     await("all linked", catalog.loadAll(Scope.LINKED, timeout(true)), true);
   }
@@ -66,8 +66,8 @@ public final class ServiceLoads {
   }
 
   /**
-   * Starts a forwarded lookup, unless this query has already started it. Equal keys must stand for
-   * equal lookups.
+   * Starts a forwarded lookup, unless this query has already started it. The key must uniquely
+   * identify the lookup.
    */
   <T> CompletableFuture<T> forward(
       List<String> key, Function<ForwardedLookups, CompletableFuture<T>> ask) {

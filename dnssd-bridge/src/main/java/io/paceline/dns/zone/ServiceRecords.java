@@ -18,10 +18,7 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Type;
 
-/**
- * The records of a service under Consul's domain: the addresses, endpoints and attributes of its
- * instances. Used by one query.
- */
+/** The address, SRV and TXT records for a service in the Consul domain. Created per query. */
 record ServiceRecords(
     Zone.Lookup lookup,
     List<ServiceEntry> entries,
@@ -53,8 +50,8 @@ record ServiceRecords(
   }
 
   /**
-   * Returns the address records, or the alias. Instances that share an address share one record,
-   * with the sum of their weights.
+   * Returns the address records, falling back to CNAME records. Instances with the same address are
+   * merged into one record and their weights are summed.
    */
   private RecordSet addressesOrAlias(int type) {
     Map<IpAddress, Integer> sums = new LinkedHashMap<>(2 * entries.size());
@@ -89,9 +86,9 @@ record ServiceRecords(
   }
 
   /**
-   * Returns an alias for each host name that is registered in place of an address. An alias must be
-   * the only record at its name (RFC 1034 section 3.6.2), so no aliases are returned if any
-   * instance has an IP address.
+   * Returns a CNAME record for each host name that is registered as an instance address. Returns
+   * none if any instance has an IP address, because a CNAME cannot coexist with other records (RFC
+   * 1034 section 3.6.2).
    */
   private RecordSet aliases() {
     Map<Name, Integer> sums = new LinkedHashMap<>();
@@ -127,9 +124,9 @@ record ServiceRecords(
   }
 
   /**
-   * Returns the TXT records. Subsets of a large service are chosen by position and weight, so when
-   * the record limit applies, TXT and SRV records must match one to one. Instances that share an
-   * SRV record then also share a TXT record.
+   * Returns the TXT records. If the record limit applies, there is exactly one TXT record per SRV
+   * record, even when instances share an SRV record. Subsets are chosen by position and weight, so
+   * this gives a client the same subset for both types.
    */
   private RecordSet txtRecords() {
     List<Server> all = servers();

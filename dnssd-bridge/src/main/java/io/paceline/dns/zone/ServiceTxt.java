@@ -38,7 +38,7 @@ final class ServiceTxt {
   private ServiceTxt() {}
 
   /**
-   * Returns the record that accompanies an SRV record of this instance, with the same name and TTL.
+   * Returns the TXT record that accompanies an instance's SRV record, with the same name and TTL.
    */
   static Record of(SRVRecord srv, ServiceInstance instance, boolean withTagsAndMeta) {
     ServiceTxt txt = new ServiceTxt();
@@ -51,11 +51,12 @@ final class ServiceTxt {
   }
 
   /**
-   * Adds the target and port. The target is lowercased because it echoes the query's domain, whose
-   * case some resolvers randomize. A long name is split across strings with the same key.
+   * Adds the target and port. The target is lowercased because it includes the domain from the
+   * query, and some resolvers randomize the case of query names. A long target is split across
+   * several strings with the same key.
    */
   private void addTargetAndPort(SRVRecord srv) {
-    String target = Names.lowerCase(srv.getTarget().toString()); // ASCII, with escapes
+    String target = Names.lowerCase(srv.getTarget().toString()); // toString escapes non-ASCII bytes
     int room = TxtRecords.STRING_BYTES_MAX - TARGET.length() - 1;
     for (int at = 0; at < target.length(); at += room) {
       append(string(TARGET, target.substring(at, Math.min(target.length(), at + room))));
@@ -73,8 +74,8 @@ final class ServiceTxt {
   }
 
   /**
-   * Adds the tags and meta. Tags are written as values because they may contain any text. Meta is
-   * sorted so that all servers return the same record.
+   * Adds the tags and metadata. Tags are written as values rather than keys because they may
+   * contain any text. Metadata is sorted so that all servers return the same record.
    */
   private void addTagsAndMeta(ServiceInstance instance) {
     List<String> tags = instance.tags();

@@ -14,8 +14,8 @@ interface Zone {
   Name origin();
 
   /**
-   * Returns the records for a name below the apex, or null if the catalog has no such name. The
-   * zone reports to the lookup how fresh the data it read was.
+   * Returns the records for a name below the apex, or null if the catalog has no such name.
+   * Implementations must tell the lookup how fresh the data they read is.
    */
   @Nullable NameRecords find(Lookup lookup);
 
@@ -23,14 +23,14 @@ interface Zone {
    * The context for looking up one name.
    *
    * @param name the name as it appears in the query
-   * @param origin the zone's apex in the letter case of the question. Targets in the response use
+   * @param origin the zone apex, preserving the case used in the query. Targets in the response use
    *     the same case
-   * @param labels the labels before the origin, leftmost first
+   * @param labels the labels before the origin, from left to right
    * @param catalog the snapshot to answer from
-   * @param index the index of that snapshot
-   * @param context the client and the time of the query
+   * @param index the snapshot's index
+   * @param context the client and query time
    * @param loads loads the catalog data that the query needs
-   * @param read collects the freshness of the data that the result depends on
+   * @param read accumulates the freshness of all data used in the result
    */
   record Lookup(
       Name name,
@@ -42,7 +42,7 @@ interface Zone {
       ServiceLoads loads,
       DataRead read) {
 
-    /** Returns a service's view in the local catalog, and makes the result depend on it. */
+    /** Returns a service's view from the local catalog and records its freshness. */
     ServiceView service(String service) {
       ServiceView view = catalog.service(service);
       loads.startLocal(service, view.freshness().isUnknown());
@@ -54,13 +54,19 @@ interface Zone {
       return new ForwardedNames(this);
     }
 
-    /** Makes the result depend on the lists of all nodes and services. */
+    /**
+     * Records that the result depends on the full node and service lists, loading them if
+     * necessary.
+     */
     void dependOnLists() {
       loads.startAllLocal(catalog.freshness().isUnknown());
       read.add(catalog.freshness());
     }
 
-    /** Makes the result depend on the members of the pool, which need not be loaded. */
+    /**
+     * Records that the result depends on gossip pool membership, which is available without loading
+     * the full lists.
+     */
     void dependOnSources() {
       if (catalog.sourceFreshness().isUnknown()) {
         loads.startAllLocal(true);
@@ -69,17 +75,17 @@ interface Zone {
     }
 
     /**
-     * Returns the result for a name that could have records, but has none in the catalog. The name
-     * is treated as an empty non-terminal only if the data is current.
+     * Returns the result for a valid name that has no records in the catalog. The name is treated
+     * as an empty non-terminal only if it has subdomains and the data is current.
      *
-     * @param hasNamesBelow whether the catalog has names below it
+     * @param hasNamesBelow whether the name has subdomains in the catalog
      */
     @Nullable NameRecords withoutRecords(boolean hasNamesBelow) {
       return hasNamesBelow && read.freshness().isCurrent() ? NameRecords.NONE : null;
     }
   }
 
-  /** The freshness of the data that one lookup has read. */
+  /** Accumulates the freshness of the data read during a lookup. */
   final class DataRead {
     private Freshness freshness = Freshness.CURRENT;
 

@@ -20,7 +20,8 @@ import org.xbill.DNS.Type;
  * name server is {@code ns.ZONE}, which this server also resolves. Immutable.
  */
 final class ZoneAuthority {
-  // Consul's SOA timers. Only secondaries use them, and this server has no zone transfer.
+  // These SOA timers match Consul's. They only matter to secondaries, and this server does not
+  // support zone transfers.
   private static final long REFRESH_SECONDS = 3_600;
   private static final long RETRY_SECONDS = 600;
   private static final long EXPIRE_SECONDS = 86_400;
@@ -48,9 +49,9 @@ final class ZoneAuthority {
    * Returns a zone's SOA record. Both its TTL and its minimum field are set to the negative caching
    * TTL (RFC 2308 section 5).
    *
-   * @param owner the owner name of the record. In a NODATA response, it is the queried name,
-   *     because a forwarder for a part of the zone rejects an SOA from above that part, and BIND
-   *     rejects a response without an SOA
+   * @param owner the record's owner name. NODATA responses use the queried name, because a resolver
+   *     that forwards only a subdomain rejects an SOA for the parent zone. The SOA cannot be
+   *     omitted either, because BIND would reject the response
    */
   Record soa(Name owner, Name origin, CatalogSnapshot catalog) {
     Name below = serverDomain(origin);
@@ -78,7 +79,7 @@ final class ZoneAuthority {
     return address == null ? List.of() : List.of(address.record(owner, nodeTtl));
   }
 
-  /** Returns the records for the name server's own name. */
+  /** Returns the records for the name server's host name. */
   @Nullable NameRecords server(Zone.Lookup lookup) {
     IpAddress address = address(lookup.catalog());
     if (address != null) {

@@ -1,6 +1,6 @@
 /**
- * Computes the records for a question from a catalog snapshot: Consul-style names, DNS service
- * discovery and reverse names. Start with {@link io.paceline.dns.zone.DnsResponder}.
+ * Answers DNS questions from a catalog snapshot. Supports Consul-style names, DNS service discovery
+ * and reverse lookups. Start with {@link io.paceline.dns.zone.DnsResponder}.
  */
 @NullMarked
 package io.paceline.dns.zone;
