@@ -1,5 +1,6 @@
 /** Consul's HTTP API, used by the agent and the Ecwid adapter. It has no public Java API. */
-// The export targets are compiled later. The module is open so that Gson can read its records.
+// Warnings are suppressed because the modules named in the qualified exports are compiled after
+// this one. The module is open so that Gson can access its records.
 @SuppressWarnings("module")
 open module io.paceline.http {
   requires static java.compiler; // for @Generated

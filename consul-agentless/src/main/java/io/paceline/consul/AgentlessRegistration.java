@@ -59,7 +59,8 @@ public final class AgentlessRegistration implements AutoCloseable {
 
   /**
    * Removes the node and its services from the catalog. Blocks for at most 5 s. If no server is
-   * reachable by then, the node is left to failure detection. Idempotent.
+   * reachable in that time, gives up and relies on failure detection to clean up the node.
+   * Idempotent.
    */
   @Override
   public void close() {

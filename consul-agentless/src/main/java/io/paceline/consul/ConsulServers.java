@@ -42,20 +42,21 @@ public final class ConsulServers implements AutoCloseable {
   }
 
   /**
-   * Returns Consul's catalog, which serves lookups from memory. The first call starts its blocking
-   * queries. The catalog is {@linkplain ServiceCatalog#ready ready} when a server has responded.
+   * Returns the Consul catalog, which serves lookups from memory. The first call starts its
+   * blocking queries. The catalog is {@linkplain ServiceCatalog#ready ready} once a server has
+   * responded.
    *
-   * <p>The catalog follows the services that are watched or were recently looked up. Any other
-   * service is unknown at first. Looking it up makes the catalog follow it, and {@link
-   * ServiceCatalog#load} waits for the response. While no server with a leader is reachable, the
-   * catalog shows the last known state as stale. Up to 64 services have a blocking query each, or
-   * fewer if other processes share the connection limit. The others are polled after the catalog
-   * has changed.
+   * <p>The catalog tracks services that are being watched or were recently looked up. Any other
+   * service is initially unknown; looking it up starts tracking it, and {@link ServiceCatalog#load}
+   * waits for the response. While no reachable server has a leader, the catalog serves the last
+   * known state and marks it stale. Up to 64 services get a dedicated blocking query (fewer if
+   * other processes share the connection limit). The rest are polled when the catalog changes.
    *
-   * <p>The lists of services and nodes are unknown unless {@link ServiceCatalog#watchAll} makes the
-   * catalog follow everything. A server then sends the whole catalog after every change.
+   * <p>The service and node lists are unknown unless {@link ServiceCatalog#watchAll} is used to
+   * track everything. In that case, the server sends the whole catalog after every change.
    *
-   * <p>An instance of a Paceline process is shown as critical once its session has ended.
+   * <p>Instances registered by a Paceline process are reported as critical once the process's
+   * session ends.
    *
    * @throws IllegalStateException if this client was closed before the first call
    */
@@ -71,7 +72,7 @@ public final class ConsulServers implements AutoCloseable {
         connection, RegistrationConfig.builder(node, advertise).sessionTtl(sessionTtl).build());
   }
 
-  /** Closes the catalog, and aborts in-flight requests. */
+  /** Closes the catalog and aborts in-flight requests. */
   @Override
   public void close() {
     connection.close();

@@ -77,7 +77,7 @@ public final class HttpApi implements HttpHandler {
   /**
    * Returns a builder with the catalog, health, local service and local check endpoints.
    *
-   * @param node the name of the node that the registry registers services on
+   * @param node the name of the node that hosts the registry's services
    */
   public static Builder builder(CatalogFront catalog, ManagedRegistry registry, String node) {
     return new Builder(catalog, registry, node);
@@ -101,7 +101,10 @@ public final class HttpApi implements HttpHandler {
     return router.permissions();
   }
 
-  /** Asks lease holders to move to other agents. Call this before shutdown. */
+  /**
+   * Asks applications that hold a lease on this agent to move to another agent. Call this before
+   * shutdown.
+   */
   public CompletableFuture<Void> handOverLeases() {
     return leases.handOver();
   }
@@ -218,7 +221,7 @@ public final class HttpApi implements HttpHandler {
       LocalAgent agent =
           new LocalAgent(
               node, datacenter, catalog, registry, gossip, roundTripsFrom, new PoolDatacenters());
-      // The servers' policy may change, so a cached response must not contain it.
+      // With ACLs enabled, don't cache the policy header, because the servers' policy may change.
       Optional<String> cachedPolicy = acls.isPresent() ? Optional.empty() : NO_ACLS;
       BlockingQueries blocking =
           new BlockingQueries(
@@ -228,7 +231,7 @@ public final class HttpApi implements HttpHandler {
       LeaseApi leases = new LeaseApi(agent, acls.isPresent());
       Router.Builder routes = Router.builder().afterWrite(catalog.source()::caughtUp);
       if (passThrough.isPresent()) {
-        passThrough.get().addTo(routes); // the servers apply their ACLs themselves
+        passThrough.get().addTo(routes); // the servers enforce ACLs on these routes
       } else {
         new MissingStoreApi().addTo(routes);
       }

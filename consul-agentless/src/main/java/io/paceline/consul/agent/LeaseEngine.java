@@ -61,7 +61,7 @@ final class LeaseEngine {
   private final List<Pending<Done>> awaitingSettled = new ArrayList<>();
 
   /**
-   * Creates the engine, and starts probing the agents at an interval derived from {@code maxStale}.
+   * Creates the engine and starts probing the agents at an interval derived from {@code maxStale}.
    */
   LeaseEngine(ServerGroup agents, Duration maxStale) {
     this.agents = agents;
@@ -127,15 +127,20 @@ final class LeaseEngine {
     private final Backoff backoff =
         Backoff.withFullJitter(BACKOFF_FIRST, BACKOFF_LONGEST, agents.random());
 
-    /** The agents that have the instance, or may have it because a response was lost. */
+    /**
+     * The agents that the instance may be registered with, including any whose response was lost.
+     */
     private final Set<ConsulAddress> holders = new LinkedHashSet<>();
 
-    private @Nullable ServiceInstance wanted; // null if it is to be removed
+    // The desired state, or null if the instance should be deregistered.
+    private @Nullable ServiceInstance wanted;
     private ConsulAddress agent = monitor.server();
-    private boolean registered; // whether that agent has the desired state
+    // Whether the desired state is registered with the current agent.
+    private boolean registered;
     private boolean refused;
     private boolean releasing;
-    private @Nullable ServiceInstance sending; // null unless the request is a registration
+    // The instance being registered, or null if no registration is in flight.
+    private @Nullable ServiceInstance sending;
     private Pending<?> request = Pending.done();
 
     Lease(String id) {
@@ -147,7 +152,8 @@ final class LeaseEngine {
         wanted = instance;
         registered = false;
         refused = false;
-        // Never abort a write: the agent could still apply it after the next one.
+        // Let an in-flight write finish. If we aborted it, the agent could still apply it after our
+        // next write.
         if (sending == null && !releasing) {
           next();
         }

@@ -42,10 +42,12 @@ public final class RemoteAgents implements AutoCloseable {
   private boolean hasLeft;
 
   /**
-   * Starts reading, without waiting for an agent. Nothing is registered before {@link #register}.
+   * Starts reading the catalog without waiting for an agent to respond. Nothing is registered until
+   * {@link #register} is called.
    *
-   * @param local the services of this process
-   * @param address the address for instances that have none; empty to use the agent's node address
+   * @param local this process's services
+   * @param address the default address for instances without one, or empty to use the agent's node
+   *     address
    */
   public RemoteAgents(ClientConfig config, Cluster local, String address) {
     this.agents = ServerGroup.of(ServerKind.AGENT, config);
@@ -68,12 +70,12 @@ public final class RemoteAgents implements AutoCloseable {
     }
   }
 
-  /** Returns the agents' catalog, which has only the services that are in use. */
+  /** Returns the catalog read from the agents. It contains only the services in use. */
   public CatalogFront catalog() {
     return catalog;
   }
 
-  /** Keeps the local services registered from now on. Call it once. */
+  /** Registers the local services and keeps them registered. Must be called only once. */
   public void register() {
     active = true;
     local.registry().addAcknowledger(this::acknowledged);
@@ -118,16 +120,17 @@ public final class RemoteAgents implements AutoCloseable {
         Acknowledgements.TIME_LIMIT,
         NOT_ACKNOWLEDGED,
         () -> {
-          update(); // the watch may not have run yet
+          // Pick up any changes that the watch hasn't delivered yet.
+          update();
           return engine == null ? Pending.of(Acknowledgements.NONE) : engine.acknowledged();
         });
   }
 
   /**
-   * Drains the local services, and then removes them from the agent. The catalog remains readable
-   * afterward.
+   * Drains the local services and then deregisters them from the agent. The catalog remains
+   * readable afterward.
    *
-   * @return a future that completes within five seconds, and never fails
+   * @return a future that always completes normally within five seconds
    */
   public CompletableFuture<Void> leave() {
     if (!active) {
@@ -148,8 +151,8 @@ public final class RemoteAgents implements AutoCloseable {
   }
 
   /**
-   * Runs work on the driver thread. The result completes on a shared thread, with the fallback if
-   * the work fails or times out.
+   * Runs {@code work} on the driver thread. The returned future completes on a shared thread, and
+   * yields {@code fallback} if the work fails or times out.
    */
   private <T> CompletableFuture<T> await(Duration limit, T fallback, Supplier<Pending<T>> work) {
     return SharedThreads.completeAfter(limit, agents.submit(work), fallback)

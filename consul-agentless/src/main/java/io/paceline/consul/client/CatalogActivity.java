@@ -5,15 +5,15 @@ import io.paceline.consul.settings.ConsulAddress;
 import java.time.Duration;
 
 /**
- * Reports that a node, a service or a check may have changed, by following the catalog's index.
+ * Watches the catalog index and reports when a node, service or check may have changed.
  *
- * <p>Reading that index is cheap, but the only query that can block on it makes the server scan its
- * whole catalog. The index is therefore polled, and the blocking query is used only while the
- * catalog is quiet. A failure counts as a change.
+ * <p>Reading the index is cheap, but the only query that can block on it makes the server scan the
+ * whole catalog. This class therefore polls, and switches to the blocking query only while the
+ * catalog is idle. A failed request is treated as a change.
  *
- * <p>A server counts an aborted query against its connection limit until the wait is over. An
- * obsolete query is therefore left to end by itself, and the index is polled until then. This class
- * is confined to the driver thread.
+ * <p>An aborted query still counts against the server's connection limit until its wait time
+ * elapses. Obsolete queries are therefore left to finish, and the index is polled in the meantime.
+ * This class is confined to the driver thread.
  */
 public final class CatalogActivity {
   private static final long QUIET_NANOS = Duration.ofSeconds(30).toNanos();
@@ -23,8 +23,9 @@ public final class CatalogActivity {
 
   private Pending<Long> request = Pending.none();
   private Pending<Long> blocking = Pending.none();
-  private boolean quiet; // whether the blocking query replaces the polls
-  private long index; // 0 if it is unknown
+  // True while a blocking query is used instead of polling.
+  private boolean quiet;
+  private long index; // 0 if unknown
   private long changedAt;
 
   CatalogActivity(ServerGroup servers, Runnable onChange) {
@@ -66,7 +67,9 @@ public final class CatalogActivity {
       changeTo(found);
     } else if (servers.nanoTime() - changedAt >= QUIET_NANOS && !blocking.isOpen()) {
       quiet = true;
-      onChange.run(); // a load balancer may have sent the last reads to a server that lagged
+      // Trigger one more refresh, in case a load balancer routed the last reads to a lagging
+      // server.
+      onChange.run();
       block(server);
     }
   }
@@ -90,7 +93,10 @@ public final class CatalogActivity {
     return servers.sendTo(server, read).map(response -> response.headers().index().orElse(0));
   }
 
-  /** Records the index from a probe, in case the blocking query is stuck on a hung server. */
+  /**
+   * Reports a change if a probe saw a different index. The blocking query would miss the change if
+   * its server is hung.
+   */
   void onProbe(long found) {
     if (index != 0 && found != index) {
       changeTo(found);
@@ -104,7 +110,7 @@ public final class CatalogActivity {
     onChange.run();
   }
 
-  /** Forgets the index, and goes back to polling. */
+  /** Clears the index and reverts to polling. */
   void reset() {
     request.cancel();
     quiet = false;

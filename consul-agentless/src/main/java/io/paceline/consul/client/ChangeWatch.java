@@ -12,13 +12,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a stale blocking query in a loop, so that an engine learns of a change without polling. A
- * response is only a hint: it may be outdated or repeat the previous one, and a hung server sends
- * none. The engine must therefore confirm a change before it acts.
+ * Runs a stale-mode blocking query in a loop to notify an engine of changes without polling.
+ * Responses are only hints: they may be outdated or duplicated, and a hung server sends none at
+ * all. The engine must therefore confirm a change before acting on it.
  *
- * <p>The watch has no probe. It uses the same server as this process's other requests, and starts
- * over when they fail over or recover. Each session renewal therefore also tests the watch's
- * server. This class is confined to the driver thread.
+ * <p>The watch does not probe its server. Instead, it uses the same server as this process's other
+ * requests and restarts when they fail over or recover, so session renewals double as its health
+ * check. This class is confined to the driver thread.
  */
 public final class ChangeWatch implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ChangeWatch.class);
@@ -71,7 +71,9 @@ public final class ChangeWatch implements AutoCloseable {
 
   private void startOver() {
     index = 0;
-    if (running.isOpen()) { // any backoff stays in effect, in case every server is failing
+    // Restart only an in-flight query. Don't cut a backoff short, because all servers may be
+    // failing.
+    if (running.isOpen()) {
       running.cancel();
       scheduleNext(0);
     }
@@ -101,7 +103,10 @@ public final class ChangeWatch implements AutoCloseable {
     running.onResult(this::onIndex, e -> onFailure(server, e));
   }
 
-  /** Resets an index that has gone backwards, as Consul's documentation requires. */
+  /**
+   * Stores the index and schedules the next query. If the index went backwards, it is reset to 0,
+   * as the Consul documentation requires.
+   */
   private void onIndex(long received) {
     index = received < index ? 0 : received;
     if (index > 0) {

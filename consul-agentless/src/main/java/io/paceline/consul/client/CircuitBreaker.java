@@ -30,7 +30,8 @@ final class CircuitBreaker {
 
   void onFailure(long nowNanos) {
     if (!allows(nowNanos)) {
-      return; // ignore requests that were in progress when it opened
+      // Already open. Ignore failures of requests that were in flight when the breaker tripped.
+      return;
     }
     failed = true;
     openUntil = nowNanos + backoff.nextNanos();

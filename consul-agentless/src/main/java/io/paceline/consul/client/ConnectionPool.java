@@ -13,21 +13,20 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The connections to one server for one kind of request. An exchange takes the most recently used
- * connection that is available, so that the others time out. If the pool is at its limit, the
- * exchange waits for at most the connect timeout. The pool is confined to the transport's event
- * loop.
+ * A pool of connections to one server for one kind of request. Exchanges take the most recently
+ * used available connection, which lets surplus connections expire. If the pool is exhausted, an
+ * exchange waits up to the connect timeout. Confined to the transport's event loop.
  */
 final class ConnectionPool {
   /**
-   * The idle timeout for spare connections, which count against a limit that other processes may
-   * share. It is longer than the pause between two blocking queries.
+   * The idle timeout for spare connections. It is short because other processes may share the
+   * server's connection limit, but long enough to span the pause between two blocking queries.
    */
   private static final Duration SPARE_IDLE_MAX = Duration.ofSeconds(3);
 
   private record Waiting(Exchange exchange, Future<?> timeout) {}
 
-  /** Whether new connections may pipeline. All pools of a transport share it. */
+  /** Whether new connections may use pipelining. Shared by all of the transport's pools. */
   final AtomicBoolean pipelining;
 
   private final ClientConfig config;

@@ -48,7 +48,7 @@ public record ConsulRequest(
     segments = List.copyOf(segments);
     query = Collections.unmodifiableMap(new LinkedHashMap<>(query));
     if (segments.stream().anyMatch(s -> s.isEmpty() || s.equals(".") || s.equals(".."))) {
-      // A proxy between here and the server would resolve "." and "..".
+      // Reject dot segments, because a proxy could normalize them and change the path.
       throw new IllegalArgumentException("a path segment is empty, \".\" or \"..\": " + segments);
     }
   }
@@ -129,12 +129,14 @@ public record ConsulRequest(
     return new ConsulRequest(method, segments, fewer, body, timeout, token, reuse);
   }
 
-  /** Returns this read with a filter that no node matches, which makes it cheap for a server. */
+  /**
+   * Returns a copy of this request with a filter that matches no nodes, making it cheap to serve.
+   */
   ConsulRequest matchingNoNode() {
     return with("node-meta", "_none:_none");
   }
 
-  /** Returns a cheap stale read of this query's index. */
+  /** Returns a cheap, stale-mode copy of this query that fetches only the index. */
   ConsulRequest indexOnly() {
     return matchingNoNode().with(ReadConsistency.STALE).with(Reuse.PIPELINED);
   }
@@ -151,7 +153,8 @@ public record ConsulRequest(
     if (isBlocking()) {
       return Pool.WATCHES;
     }
-    // Lease renewals also block. Only non-agents send them, so this pool is otherwise unused.
+    // Lease renewals are long polls too. They can borrow the FORWARDED pool, because only
+    // non-agents renew leases and they have no other use for that pool.
     return query.containsKey("wait") ? Pool.FORWARDED : Pool.CONTROL;
   }
 

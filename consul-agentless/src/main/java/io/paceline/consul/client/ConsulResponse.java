@@ -51,11 +51,11 @@ public final class ConsulResponse {
   }
 
   /**
-   * Consul's response headers. A missing or invalid header is treated as absent.
+   * Consul's response headers. Invalid headers are treated as absent.
    *
-   * @param index the index of the response, valid for this server only
-   * @param knownLeader whether the server knew a leader; trust it for stale reads only
-   * @param lastContactMillis how long ago the server heard from the leader
+   * @param index the response index, valid for this server only
+   * @param knownLeader whether the server had a known leader; reliable only for stale reads
+   * @param lastContactMillis the time since the server last heard from the leader
    * @param filteredByAcls whether ACLs filtered the results
    * @param defaultDeny whether the default ACL policy is deny
    */
@@ -113,9 +113,8 @@ public final class ConsulResponse {
   }
 
   /**
-   * Returns the body as a stream, for a response that is too large to be parsed in one piece. The
-   * stream fails if the body exceeds four times the limit for other responses. The caller closes
-   * it.
+   * Opens the body as a stream, for responses too large to parse in one piece. Reads fail once the
+   * body exceeds four times the normal size limit. The caller must close the stream.
    */
   public InputStream open() throws IOException {
     return open(STREAM_FACTOR * bytesMax);
@@ -189,7 +188,7 @@ public final class ConsulResponse {
       case 404 -> Kind.NOT_FOUND;
       case 409 -> Kind.CONFLICT;
       case 429 -> Kind.RATE_LIMITED;
-      // Any other 503 comes from a proxy whose server is down.
+      // A 503 that doesn't mention a rate limit comes from a proxy whose backend is down.
       case 503 -> mentions("rate limit") ? Kind.OVERLOADED : Kind.BAD_RESPONSE;
       case 400, 405, 413 -> Kind.REJECTED;
       default -> status >= 500 ? Kind.SERVER_ERROR : Kind.BAD_RESPONSE;

@@ -17,10 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds a client's requests back until a server has confirmed its datacenter. A process that is
- * configured with the wrong datacenter would report that Consul's services do not exist. With this
- * check, such a process writes nothing, and those services stay unknown. This class is confined to
- * the driver thread.
+ * Delays a client's requests until a server confirms that it is in the expected datacenter. Without
+ * this check, a process configured with the wrong datacenter would report services in Consul as
+ * nonexistent. With it, the process writes nothing and reports those services as unknown. This
+ * class is confined to the driver thread.
  */
 public final class DatacenterCheck {
   private static final Logger log = LoggerFactory.getLogger(DatacenterCheck.class);
@@ -36,7 +36,10 @@ public final class DatacenterCheck {
   private final Consumer<String> onMismatch;
   private boolean done;
 
-  /** Creates a check that passes the error message of each mismatch to the listener. */
+  /**
+   * Creates a check that calls {@code onMismatch} with an error message whenever a server is in the
+   * wrong datacenter.
+   */
   public DatacenterCheck(String expected, Consumer<String> onMismatch) {
     this.expected = expected;
     this.onMismatch = onMismatch;
@@ -72,8 +75,9 @@ public final class DatacenterCheck {
   }
 
   /**
-   * Verifies the server's datacenter, and then sends the next request. If the check is refused but
-   * the request is not, a proxy is blocking the check's path, so the check is skipped from then on.
+   * Verifies the server's datacenter and then sends the {@code next} request. If the check is
+   * refused but the request succeeds, assumes that a proxy is blocking the check's endpoint and
+   * skips the check from then on.
    */
   Pending<ConsulResponse> verifyThen(
       ConsulAddress server,

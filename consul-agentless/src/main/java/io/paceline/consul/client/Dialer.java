@@ -88,8 +88,8 @@ final class Dialer {
   }
 
   /**
-   * Connects to a server. Call it on the event loop, where the future completes too. Canceling the
-   * future closes the socket.
+   * Connects to a server. Must be called on the event loop; the future also completes there.
+   * Canceling the future closes the socket.
    */
   CompletableFuture<Channel> dial(ConsulAddress server) {
     CompletableFuture<Channel> ready = new CompletableFuture<>();
@@ -165,7 +165,8 @@ final class Dialer {
             onFailure.accept(connecting.cause());
           }
         };
-    // If no socket was created, Netty would call a listener on another thread.
+    // Handle an already completed attempt inline. If socket creation failed, Netty would run the
+    // listener on a different thread.
     if (connecting.isDone()) {
       onAttempt.run();
     } else {
@@ -191,7 +192,8 @@ final class Dialer {
     parameters.setEndpointIdentificationAlgorithm("HTTPS");
     engine.setSSLParameters(parameters);
     SslHandler tls = new SslHandler(engine);
-    tls.setHandshakeTimeoutMillis(0); // the deadline of the request applies
+    // Disable the handshake timeout and rely on the request deadline.
+    tls.setHandshakeTimeoutMillis(0);
     channel.pipeline().addFirst(tls);
     tls.handshakeFuture()
         .addListener(
@@ -218,14 +220,14 @@ final class Dialer {
     }
   }
 
-  /** Prepares a socket, and handles its errors until the connection is in use. */
+  /** Configures a new socket and handles its errors until the connection is in use. */
   private static final class Setup extends ChannelInboundHandlerAdapter {
     /**
-     * Enables TCP keepalive: probes start after 10 s and fail after another 5 s. A blocking query
-     * can be idle for minutes. Only keepalive detects that its connection is dead, for example
-     * after this host's address changes, and until then its result is treated as current. The total
-     * must therefore stay below the 20 s allowed for removing a dead instance. Unsupported options
-     * are ignored.
+     * Enables TCP keepalive: probes start after 10 s of inactivity and time out after another 5 s.
+     * A blocking query can be idle for minutes, so keepalive is the only way to detect a dead
+     * connection (for example, after this host's address changes). Until then, the query's last
+     * result is assumed to be current, so detection must take less than the 20 s allowed for
+     * removing a dead instance. Unsupported options are ignored.
      */
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
@@ -241,7 +243,8 @@ final class Dialer {
       if (context.pipeline().last() instanceof ServerConnection) {
         context.fireExceptionCaught(cause);
       } else {
-        context.close(); // the handshake failure reports the cause
+        // Just close the channel. The cause is reported when the handshake fails.
+        context.close();
       }
     }
   }

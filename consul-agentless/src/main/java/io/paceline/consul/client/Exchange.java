@@ -51,7 +51,7 @@ final class Exchange {
     this.receiver = receiver;
   }
 
-  /** Starts the timeout of the whole exchange. The action runs if the exchange times out. */
+  /** Starts the deadline timer. If it expires, the exchange fails and {@code onTimeout} runs. */
   void startDeadline(Runnable onTimeout) {
     deadline =
         after(
@@ -69,7 +69,10 @@ final class Exchange {
     return server + ": no response within " + DisplayText.of(request.deadline());
   }
 
-  /** Cancels the timeout. A streaming receiver does this, because it has timeouts of its own. */
+  /**
+   * Cancels the deadline timer. Streaming receivers call this because they enforce their own
+   * timeouts.
+   */
   void stopDeadline() {
     if (deadline != null) {
       deadline.cancel(false);
@@ -114,7 +117,7 @@ final class Exchange {
     fail(new ConsulException(Kind.CANCELLED, "closed while waiting for " + server));
   }
 
-  /** Ends the exchange because the connection has failed, or could not be opened. */
+  /** Fails the exchange because its connection broke or could not be opened. */
   void failUnreachable(Throwable cause) {
     String what = SocketErrors.describe(cause);
     Throwable marked = connection == null ? new NotSentException(cause) : cause;

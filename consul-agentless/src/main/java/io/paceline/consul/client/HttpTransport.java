@@ -32,14 +32,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An asynchronous HTTP/1.1 client for the Consul servers, on a single Netty event loop (ADR 126).
- * It sends one request to one server. It never retries a failed request, follows a redirect, keeps
- * a cookie, obeys the JVM's proxy settings or logs a header.
+ * An asynchronous HTTP/1.1 client for Consul servers that runs on a single Netty event loop (ADR
+ * 126). Each call sends one request to one server. The client does not retry failed requests,
+ * follow redirects, store cookies, use the JVM's proxy settings or log headers.
  *
- * <p>Each request becomes an {@link Exchange}. The {@link ConnectionPool} of its server gives it a
- * {@link ServerConnection}, which the {@link Dialer} opens if none is available. The connection
- * passes the response to the exchange's receiver. A failure, a timeout or a cancellation closes the
- * connection, because HTTP/1.1 has no other way to abort a request.
+ * <p>Each request is represented by an {@link Exchange}. The server's {@link ConnectionPool}
+ * assigns it a {@link ServerConnection}, using the {@link Dialer} to open one if necessary. The
+ * connection passes the response to the exchange's receiver. A failure, timeout or cancellation
+ * closes the connection, because HTTP/1.1 has no other way to abort a request.
  *
  * <p>Thread-safe; only {@link #close} blocks.
  */
@@ -73,7 +73,8 @@ public final class HttpTransport implements AutoCloseable {
     this(config, IDLE_MAX);
   }
 
-  @SuppressWarnings("deprecation") // Netty 4.2 prefers a class that 4.1 does not have (ADR 106)
+  // NioEventLoopGroup is deprecated in Netty 4.2, but 4.1 lacks its replacement (ADR 106).
+  @SuppressWarnings("deprecation")
   HttpTransport(ClientConfig config, Duration idleMax) {
     this.config = config;
     this.idleMax = idleMax;
@@ -113,7 +114,10 @@ public final class HttpTransport implements AutoCloseable {
     return dialer.resolve(host);
   }
 
-  /** Returns whether nothing was sent before the failure, so that a write can be retried. */
+  /**
+   * Returns whether the request failed before any of it was sent, in which case even a write is
+   * safe to retry.
+   */
   public static boolean wasNotSent(ConsulException e) {
     return e.getCause() instanceof Exchange.NotSentException;
   }
@@ -129,7 +133,7 @@ public final class HttpTransport implements AutoCloseable {
   }
 
   /**
-   * Runs the task on the event loop. Returns false, and drops the task, if the transport is closed.
+   * Runs the task on the event loop. If the transport is closed, drops the task and returns false.
    */
   synchronized boolean onLoop(Runnable task) {
     if (!closed) {
@@ -141,7 +145,8 @@ public final class HttpTransport implements AutoCloseable {
   private void dispatch(Exchange exchange) {
     exchanges.add(exchange);
     exchange.onEnd(() -> exchanges.remove(exchange));
-    // A timeout may mean that this host's address has changed, which breaks idle connections too.
+    // Close all idle connections on a timeout. This host's address may have changed, in which case
+    // they are dead too.
     exchange.startDeadline(() -> List.copyOf(pools.values()).forEach(ConnectionPool::closeIdle));
     pools
         .computeIfAbsent(

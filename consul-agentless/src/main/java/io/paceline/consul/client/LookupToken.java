@@ -16,12 +16,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the ACL token with which a {@link PoolAgent} reads the catalog.
+ * Chooses the ACL token that a {@link PoolAgent} uses to read the catalog.
  *
- * <p>The agent token of a Consul client is often a node identity, which sees no instance on any
- * other node. Consul then uses the DNS, default or anonymous token for lookups. Other installations
- * grant those tokens no permissions. This class therefore picks the first token that can see the
- * servers' own instances. It is confined to the driver thread.
+ * <p>A Consul client's agent token is often a node identity, which cannot see instances on other
+ * nodes. In such installations, lookups use the DNS, default or anonymous token. In others, those
+ * tokens have no permissions. This class therefore tries each token and picks the first that can
+ * see instances of the {@code consul} service. It is confined to the driver thread.
  */
 final class LookupToken {
   private static final Set<String> APIS = Set.of("catalog", "health", "internal", "query");
@@ -41,7 +41,7 @@ final class LookupToken {
         ConsulRequest.get(deadline, "catalog", "service", "consul").with(ReadConsistency.STALE);
   }
 
-  /** Sends a request, with the chosen token if it is a lookup. */
+  /** Sends a request, attaching the chosen token if the request is a catalog lookup. */
   Pending<ConsulResponse> send(
       ConsulRequest request, Function<ConsulRequest, Pending<ConsulResponse>> server) {
     if (!isLookup(request) || (chosen == null && clock.getAsLong() - retryAt < 0)) {
@@ -69,7 +69,7 @@ final class LookupToken {
   private Pending<ConsulToken> firstThatSees(
       Iterator<ConsulToken> tokens, Function<ConsulRequest, Pending<ConsulResponse>> server) {
     if (!tokens.hasNext()) {
-      // Retry later, because an operator may still grant the permissions.
+      // None of the tokens works. Try again later, in case an operator grants the permissions.
       retryAt = clock.getAsLong() + RETRY.toNanos();
       return Pending.of(ConsulToken.NONE);
     }

@@ -15,26 +15,26 @@ import org.slf4j.LoggerFactory;
  * ConsulDriver}. It has one consumer: call one of {@link #then}, {@link #map}, {@link #recover} or
  * {@link #onResult}, once. Use {@link #fork} to share a result. Not thread-safe.
  *
- * <p>Unlike with a {@code CompletableFuture}, canceling the end of a chain aborts the request that
- * is in progress, and none of the remaining steps runs. A failure is always a {@link
- * ConsulException}, which a step may throw. Any other exception from a step is a bug: it is logged,
- * and fails the chain so that the engine retries.
+ * <p>Unlike {@code CompletableFuture}, it propagates cancellation upstream: canceling the last
+ * stage aborts the in-flight request and skips the remaining steps. Failures are always of type
+ * {@link ConsulException}, which steps may throw. Any other exception from a step is a bug; it is
+ * logged and fails the chain so that the engine retries.
  *
- * @param <T> the result
+ * @param <T> the result type
  */
 public final class Pending<T> {
   private static final Logger log = LoggerFactory.getLogger(Pending.class);
 
-  /** The result of work that has no value. */
+  /** A placeholder result for operations that return no value. */
   public enum Done {
     DONE
   }
 
   /**
-   * A step of a chain.
+   * A step in a chain.
    *
-   * @param <A> its input
-   * @param <B> its result
+   * @param <A> the input type
+   * @param <B> the result type
    */
   @FunctionalInterface
   public interface Step<A, B> {
@@ -80,7 +80,7 @@ public final class Pending<T> {
     return result;
   }
 
-  /** Runs the step for each item in turn, and stops at the first failure. */
+  /** Runs the step for each item sequentially, stopping at the first failure. */
   public static <A> Pending<Done> forEach(Iterable<A> items, Step<A, Pending<?>> step) {
     Pending<Done> all = new Pending<>();
     runRemaining(items.iterator(), step, all);
@@ -108,7 +108,7 @@ public final class Pending<T> {
     all.complete(Done.DONE);
   }
 
-  /** Sets the result, unless there is one already or this is canceled. */
+  /** Completes with the given result. Does nothing if already completed or canceled. */
   public void complete(T result) {
     if (isOpen()) {
       value = result;
@@ -116,7 +116,7 @@ public final class Pending<T> {
     }
   }
 
-  /** Sets the failure, unless there is a result already or this is canceled. */
+  /** Fails with the given cause. Does nothing if already completed or canceled. */
   public void fail(ConsulException cause) {
     if (isOpen()) {
       failure = cause;
@@ -129,7 +129,7 @@ public final class Pending<T> {
     abort = action;
   }
 
-  /** Aborts the work. The consumer is not called. Does nothing if there is a result already. */
+  /** Aborts the work without notifying the consumer. Does nothing if already completed. */
   public void cancel() {
     if (isOpen()) {
       cancelled = true;
@@ -137,7 +137,7 @@ public final class Pending<T> {
     }
   }
 
-  /** Returns whether this has no result yet and is not canceled. */
+  /** Returns whether this result is still pending, that is, not completed, failed or canceled. */
   public boolean isOpen() {
     return value == null && failure == null && !cancelled;
   }
@@ -175,7 +175,10 @@ public final class Pending<T> {
         });
   }
 
-  /** Continues after a failure. The step rethrows a failure that it cannot handle. */
+  /**
+   * Chains a fallback to run on failure. The fallback should rethrow any exception it cannot
+   * handle.
+   */
   public Pending<T> recover(Step<ConsulException, Pending<T>> fallback) {
     return handle(Pending::of, fallback);
   }

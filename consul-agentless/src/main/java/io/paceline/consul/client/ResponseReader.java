@@ -14,10 +14,10 @@ public interface ResponseReader<T> {
   /**
    * Reads one response, regardless of its status.
    *
-   * @param headers the headers, keyed by case-insensitive name, without the hop-by-hop headers and
-   *     those for the body's length and encoding
-   * @param body the decompressed body. It is valid until this method returns, and the caller closes
-   *     it
+   * @param headers the headers, keyed by case-insensitive name, excluding hop-by-hop headers,
+   *     Content-Length and Content-Encoding
+   * @param body the decompressed body, which is valid only until this method returns and is closed
+   *     by the caller
    */
   T read(int status, Map<String, String> headers, InputStream body) throws IOException;
 }

@@ -35,10 +35,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP/1.1 connection to a server. It carries one exchange at a time, or several pipelined
- * reads, whose responses arrive in order (RFC 9112, section 9.3.2). Some proxies answer only the
- * first request, so once a connection has failed in the middle of a pipeline, later connections do
- * not pipeline.
+ * An HTTP/1.1 connection to a server. It carries either a single exchange or several pipelined
+ * reads, which are answered in order (RFC 9112, section 9.3.2). Some proxies answer only the first
+ * pipelined request, so if a connection fails mid-pipeline, pipelining is disabled for later
+ * connections.
  */
 final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
   private static final List<String> WITHOUT_BODY = List.of("GET", "TRACE");
@@ -55,9 +55,9 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** The exchanges whose responses are outstanding, including aborted ones. */
   private final Deque<Exchange> exchanges = new ArrayDeque<>();
 
-  private @Nullable Channel channel; // null until it is connected
+  private @Nullable Channel channel; // null until connected
   private @Nullable ScheduledFuture<?> expiry;
-  // Refers to the final response; interim (1xx) responses are skipped.
+  // The status and headers of the response being read. Interim (1xx) responses are skipped.
   private @Nullable HttpResponse head;
   private boolean midPipeline;
   private boolean closed;
@@ -114,8 +114,8 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
   }
 
   /**
-   * Closes the connection if it carries only aborted exchanges. Until then, their responses are
-   * discarded.
+   * Closes the connection if all of its exchanges have been aborted. Otherwise it stays open, and
+   * responses to the aborted exchanges are discarded.
    */
   private void closeIfAbandoned() {
     if (exchanges.stream().allMatch(Exchange::hasEnded)) {
@@ -236,7 +236,7 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
     fail(inner == null ? thrown : inner);
   }
 
-  /** Closes the connection, and fails all of its exchanges. */
+  /** Closes the connection and fails all of its exchanges. */
   void fail(Throwable cause) {
     if (midPipeline) {
       pool.pipelining.set(false);
@@ -272,7 +272,7 @@ final class ServerConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  /** Closes the connection. Pipelined reads that still await a response move to another one. */
+  /** Closes the connection. Unanswered pipelined reads are resent on another connection. */
   void close() {
     if (closed) {
       return;

@@ -36,12 +36,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The client behind {@code ConsulConnection}. The first request goes to a random server, and later
- * requests stick to that server. If a failed request might succeed elsewhere, it fails over to a
- * server that has not failed recently. Retrying after all servers have failed is up to the caller.
+ * The client underlying {@code ConsulConnection}. The first request goes to a random server, and
+ * later requests stick to that server. If a failed request might succeed elsewhere, it fails over
+ * to a server that has not failed recently. Retrying after all servers have failed is up to the
+ * caller.
  *
- * <p>The client reads the time and sends its requests through its {@link ConsulDriver}, on whose
- * thread the engines call {@link #send} and {@link #sendTo}. All other methods are thread-safe.
+ * <p>The client uses its {@link ConsulDriver} to read the clock and send requests. {@link #send}
+ * and {@link #sendTo} must be called on the driver thread. All other methods are thread-safe.
  */
 public final class ServerGroup implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ServerGroup.class);
@@ -50,7 +51,7 @@ public final class ServerGroup implements AutoCloseable {
 
   private final ServerKind kind;
   private final ClientConfig config;
-  // Null in a simulation, which forwards no requests.
+  // Only needed to forward requests, so it is null in simulations.
   private final @Nullable HttpTransport transport;
   private final ConsulDriver driver;
   private final BlockingWait blockingWait;
@@ -71,13 +72,13 @@ public final class ServerGroup implements AutoCloseable {
   private final Map<ConsulAddress, CircuitBreaker> breakers = new LinkedHashMap<>();
 
   /**
-   * The server that {@link #send} tries first. Requests stick to one server, so that few of them
-   * hit a hung server. Such a server would execute them when it resumes, after newer requests have
-   * gone elsewhere. This field is confined to the driver thread.
+   * The server that {@link #send} tries first. Sticking to one server minimizes the number of
+   * requests sent to a hung server, which would apply them when it resumes, after newer requests
+   * have gone elsewhere. Confined to the driver thread.
    */
   private @Nullable ConsulAddress lastUsed;
 
-  /** The JSON fields that this cluster's servers do not support, and that requests omit. */
+  /** JSON fields to omit from requests because this cluster's servers do not support them. */
   private final Set<String> unknownFields = new TreeSet<>();
 
   /** Creates a client with a dedicated thread. Closing it closes the transport. */
@@ -86,7 +87,7 @@ public final class ServerGroup implements AutoCloseable {
     this(ServerKind.CONSUL, config, transport, new ThreadDriver(transport, nanoTime, random));
   }
 
-  /** Creates a client for engines that run on this driver. Closing the client closes the driver. */
+  /** Creates a client that runs on the given driver. Closing the client closes the driver. */
   public ServerGroup(ServerKind kind, ClientConfig config, ConsulDriver driver) {
     this(kind, config, null, driver);
   }
@@ -134,8 +135,9 @@ public final class ServerGroup implements AutoCloseable {
   }
 
   /**
-   * Returns whether ACLs may have removed something from a response. Consul reports that only if
-   * the request has a token.
+   * Returns whether a response may have been filtered by ACLs. Consul reports filtering only for
+   * requests with a token, so anonymous requests are assumed to be filtered if the default policy
+   * is deny.
    */
   public boolean mayHide(ConsulResponse.Headers headers) {
     return headers.filteredByAcls() || (headers.defaultDeny() && !config().token().isPresent());
@@ -172,11 +174,11 @@ public final class ServerGroup implements AutoCloseable {
   }
 
   /**
-   * Starts work on the driver thread, from any other thread. The future completes on the driver
-   * thread, so chained code must not block. The future fails with {@code CANCELLED} if this client
+   * Submits work to the driver thread from any other thread. The returned future completes on the
+   * driver thread, so its callbacks must not block. It fails with {@code CANCELLED} if this client
    * is closed first. Canceling the future cancels the work.
    */
-  @SuppressWarnings("CollectionUndefinedEquality") // a future is equal only to itself
+  @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
   public <T> CompletableFuture<T> submit(Supplier<Pending<T>> work) {
     CompletableFuture<T> result = new CompletableFuture<>();
     submitted.add(result);
@@ -210,7 +212,7 @@ public final class ServerGroup implements AutoCloseable {
         one -> one.completeExceptionally(new ConsulException(Kind.CANCELLED, "closed")));
   }
 
-  /** Returns the driver that runs the engines of this client. */
+  /** Returns the driver that runs this client's engines. */
   public ConsulDriver driver() {
     return driver;
   }
@@ -249,7 +251,7 @@ public final class ServerGroup implements AutoCloseable {
             });
   }
 
-  /** Returns the scheduler for reads that follow the catalog. Use it on the driver thread. */
+  /** Returns the scheduler for catalog watches. It must only be used on the driver thread. */
   public WatchScheduler watches() {
     return watches;
   }
@@ -263,7 +265,7 @@ public final class ServerGroup implements AutoCloseable {
     return requireNonNull(lastUsed);
   }
 
-  /** Makes this server the current one. Call it on the driver thread. */
+  /** Switches to the given server. Must be called on the driver thread. */
   void use(ConsulAddress server) {
     if (!server.equals(lastUsed)) {
       lastUsed = server;
@@ -271,7 +273,7 @@ public final class ServerGroup implements AutoCloseable {
     }
   }
 
-  /** Runs the listener on the driver thread when another server becomes the current one. */
+  /** Registers a listener that runs on the driver thread whenever the current server changes. */
   Subscription onSwitch(Runnable listener) {
     switchListeners.add(listener);
     return () -> switchListeners.remove(listener);
@@ -333,9 +335,9 @@ public final class ServerGroup implements AutoCloseable {
   }
 
   /**
-   * Returns whether a wait has ended early without a new index. A server does that when it restores
-   * a backup, and still sends the old result. Callers see an index that has gone backwards instead,
-   * so they start over.
+   * Returns whether a blocking query returned early with an unchanged index. This happens when the
+   * server restores a backup, and the response still contains the old data. The index in such a
+   * response is reset to 0 so that callers start over.
    */
   private boolean isInterrupted(ConsulRequest request, long sentAt, ConsulResponse response) {
     return kind == ServerKind.CONSUL
@@ -379,7 +381,10 @@ public final class ServerGroup implements AutoCloseable {
     return e;
   }
 
-  /** Returns whether this failure means that every write of this process would fail now. */
+  /**
+   * Returns whether the failure indicates an outage in which all writes from this process would
+   * fail.
+   */
   private synchronized boolean isOutage(ConsulException e) {
     long now = driver.nanoTime();
     String text = String.valueOf(e.getMessage());
@@ -390,8 +395,9 @@ public final class ServerGroup implements AutoCloseable {
   }
 
   /**
-   * Runs the listener when a request succeeds after an outage. In an outage no server is reachable,
-   * there is no leader, or this process's token is unknown. The listener must not block.
+   * Registers a listener that runs when a request succeeds after an outage. An outage means that no
+   * server is reachable, there is no leader, or the servers don't recognize this process's token.
+   * The listener must not block.
    */
   public Subscription onRecovery(Runnable listener) {
     recoveryListeners.add(listener);
@@ -399,10 +405,10 @@ public final class ServerGroup implements AutoCloseable {
   }
 
   /**
-   * Sends a forwarded request to this server only, and blocks while the reader reads the response,
-   * whatever the status code.
+   * Forwards a request to the given server without failover and blocks until {@code reader} has
+   * consumed the response. The reader is called for any status code.
    *
-   * @param cancellation a future whose completion aborts the request
+   * @param cancellation aborts the request when completed
    */
   public <T> T stream(
       ConsulAddress server,
@@ -421,7 +427,9 @@ public final class ServerGroup implements AutoCloseable {
             return reader.read(status, headers, body);
           });
     } catch (ConsulException e) {
-      if (!response.hasHead() && isServersFault(e)) { // later failures may be caused by the reader
+      // Don't blame the server once the headers have arrived, because the reader may have caused
+      // the failure.
+      if (!response.hasHead() && isServersFault(e)) {
         onFailure(server, e);
       }
       throw e;
@@ -434,7 +442,8 @@ public final class ServerGroup implements AutoCloseable {
     // Transactions report an ACL denial as 409.
     boolean denied = response.mentions("Permission denied");
     Kind kind = denied ? Kind.DENIED : response.failure();
-    // Servers built with Go before 1.22 redirect a name such as "a//b", although it is escaped.
+    // Servers built with Go versions before 1.22 redirect names such as "a//b" even when they are
+    // escaped. Treat the redirect as a rejection.
     if (response.status() / 100 == 3
         && request.segments().stream().anyMatch(s -> s.contains("/"))) {
       kind = Kind.REJECTED;
@@ -455,7 +464,10 @@ public final class ServerGroup implements AutoCloseable {
     };
   }
 
-  /** Returns whether the fault lies with the server, and not with its cluster or the request. */
+  /**
+   * Returns whether the failure is specific to one server, rather than caused by the cluster or the
+   * request.
+   */
   private static boolean isServersFault(ConsulException e) {
     return e.kind() == Kind.UNREACHABLE
         || e.kind() == Kind.BAD_RESPONSE
@@ -535,7 +547,7 @@ public final class ServerGroup implements AutoCloseable {
     }
   }
 
-  /** Returns the server with its IP address, if that is known. */
+  /** Returns the server's resolved address, or the given address if its IP is not yet known. */
   ConsulAddress route(ConsulAddress server) {
     ServerName name = names.get(server);
     return name == null ? server : name.route();
@@ -553,8 +565,8 @@ public final class ServerGroup implements AutoCloseable {
   }
 
   /**
-   * Records the field that a failure names as unknown, so that later requests omit it. Consul
-   * rejects a body with an unknown field, and names the field in the error.
+   * Handles an "unknown field" error by omitting that field from later requests. Consul rejects any
+   * request body that contains an unknown field and names the field in the error message.
    *
    * @return whether to retry without the field
    */

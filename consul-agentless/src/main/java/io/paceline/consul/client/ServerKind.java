@@ -9,9 +9,9 @@ public enum ServerKind {
   CONSUL("Consul", "Consul server", "Consul has no leader", "Consul's ACLs deny the read"),
 
   /**
-   * Paceline agents. Each has its own catalog, and each read has its own index. An agent says
-   * whether its response is current, and fails a read instead of reporting an unknown service as
-   * absent.
+   * Paceline agents. Each agent has its own catalog, and each query has its own index. An agent
+   * reports whether its response is up to date. If it doesn't know whether a service exists, it
+   * fails the read instead of reporting the service as absent.
    */
   AGENT("the agent", "agent", "the agent's catalog is not current", "the agent denies the read");
 

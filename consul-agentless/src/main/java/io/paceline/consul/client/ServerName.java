@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A configured address, and the servers behind it: one for each IP address of its host.
+ * Resolves a configured address to a list of servers, one per IP address.
  *
- * <p>Engines select a server before the name is resolved, so the configured address itself stands
- * for one of the IP addresses, which the first lookup picks at random. Only addresses of the JVM's
- * preferred family are used, so that a dual-stack server is not counted twice.
+ * <p>Engines select a server before the name is resolved, so the configured address acts as an
+ * alias for one of the IP addresses, chosen at random on the first lookup. Only addresses in the
+ * JVM's preferred family are used, so that a dual-stack server is not counted twice.
  *
  * <p>This class is confined to the driver thread, but any thread may call {@link #route}.
  */
@@ -37,7 +37,7 @@ final class ServerName {
     return servers;
   }
 
-  /** Returns the server that the configured address stands for. */
+  /** Returns the server that the configured address currently maps to. */
   ConsulAddress route() {
     return route;
   }

@@ -89,7 +89,8 @@ final class StreamedResponse implements AutoCloseable {
 
   private synchronized HttpResponse awaitHead() throws IOException {
     while (head == null) {
-      awaitArrival(Long.MAX_VALUE); // the exchange has a deadline
+      // No timeout is needed here, because the exchange enforces its own deadline.
+      awaitArrival(Long.MAX_VALUE);
     }
     return head;
   }
@@ -115,7 +116,7 @@ final class StreamedResponse implements AutoCloseable {
     return taken;
   }
 
-  @SuppressWarnings("WaitNotInLoop") // the callers loop
+  @SuppressWarnings("WaitNotInLoop") // always called in a loop
   private synchronized void awaitArrival(long nanos) throws IOException {
     if (failure != null) {
       throw new IOException(failure);
@@ -168,7 +169,7 @@ final class StreamedResponse implements AutoCloseable {
     }
   }
 
-  /** Runs on the reader's thread, and takes the body from the queue. */
+  /** Reads the response body from the queue. Used on the reader's thread. */
   private final class Body extends InputStream {
     @Override
     public int read() throws IOException {

@@ -65,7 +65,8 @@ final class ThreadDriver implements ConsulDriver {
         (received, failure) -> {
           if (failure == null) {
             execute(() -> result.complete(received));
-          } else if (failure instanceof ConsulException e) { // otherwise it was cancelled
+            // Any other exception means that the request was canceled.
+          } else if (failure instanceof ConsulException e) {
             execute(() -> result.fail(e));
           }
         });

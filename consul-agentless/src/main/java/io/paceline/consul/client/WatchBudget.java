@@ -16,14 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How many blocking queries on the catalog this process may hold (ADR 125). Each takes a
- * connection, and a server limits the connections from one IP address (Consul: {@code
- * http_max_conns_per_client}), which other processes may share.
+ * Limits how many blocking catalog queries this process keeps open (ADR 125). Each query occupies a
+ * connection, and servers limit connections per client IP address (Consul: {@code
+ * http_max_conns_per_client}). Other processes may be using the same address.
  *
- * <p>By default, a process behind a proxy holds no blocking queries, because all of the proxy's
- * clients share the proxy's address. Other kinds of address sharing, such as NAT, are detected only
- * when a server refuses a connection. The process then stops holding blocking queries, so that
- * registrations and other clients get through.
+ * <p>By default, a process behind a proxy uses no blocking queries, because all of the proxy's
+ * clients share its address. Other kinds of address sharing, such as NAT, are detected only when a
+ * server refuses a connection. The process then stops using blocking queries to free up connections
+ * for registrations and other clients.
  *
  * <p>This class is confined to the driver thread.
  */
@@ -31,14 +31,14 @@ final class WatchBudget {
   private static final Logger log = LoggerFactory.getLogger(WatchBudget.class);
 
   /**
-   * How long a budget decision stays valid. The period is long, because each retry may exhaust the
-   * connection limit for other clients again.
+   * How long to wait before re-evaluating the budget. The interval is long because every attempt to
+   * raise the budget may hit the connection limit again and lock out other clients.
    */
   private static final long VALID_NANOS = Duration.ofHours(1).toNanos();
 
   /**
-   * The trial period of a new budget. It is long enough for several probes, each of which checks
-   * whether the connection limit is exhausted.
+   * How long a newly raised budget is provisional. This leaves time for several probes to detect
+   * whether the connection limit has been reached.
    */
   private static final long TRIAL_NANOS = Duration.ofSeconds(40).toNanos();
 
@@ -51,7 +51,10 @@ final class WatchBudget {
   private long grantedAt;
   private long expiresAt;
 
-  /** Creates a budget, which is fixed unless the servers' connections are {@code limited}. */
+  /**
+   * Creates a budget. If {@code limited} is false, the servers have no connection limit and the
+   * budget is fixed.
+   */
   WatchBudget(ServerGroup servers, boolean limited, Runnable onChange) {
     this.servers = servers;
     this.limited = limited;
@@ -63,12 +66,15 @@ final class WatchBudget {
     return watches;
   }
 
-  /** Returns whether the budget is so new that it may still turn out to exhaust the limit. */
+  /**
+   * Returns whether the budget was raised too recently to tell if it fits within the connection
+   * limit.
+   */
   boolean isOnTrial() {
     return limited && servers.nanoTime() - grantedAt < TRIAL_NANOS;
   }
 
-  /** Decides on the budget, unless the last decision is still valid. */
+  /** Re-evaluates the budget if it has expired. */
   void refresh(ConsulAddress server) {
     if (servers.nanoTime() - expiresAt < 0 || request.isOpen()) {
       return;
@@ -89,7 +95,8 @@ final class WatchBudget {
           }
         },
         e -> {
-          // Only a proxy responds this way.
+          // Consul itself never returns these errors for this endpoint, so we must be behind a
+          // proxy.
           if (e.kind() == Kind.DENIED || e.kind() == Kind.NOT_FOUND) {
             set(0);
           }
@@ -97,8 +104,8 @@ final class WatchBudget {
   }
 
   /**
-   * Returns whether the server is reached directly. That is the case if its address belongs to a
-   * Raft peer, or is a loopback address while the peers have network addresses.
+   * Returns whether the server is reached without a proxy. This is assumed if its IP address
+   * matches a Raft peer, or if it is a loopback address and no peer uses a loopback address.
    */
   static boolean isDirect(ConsulAddress server, JsonArray peers) {
     InetAddress ip = NetUtil.createInetAddressFromIpAddressString(server.destination());
@@ -114,7 +121,7 @@ final class WatchBudget {
             || (ip.isLoopbackAddress() && ips.stream().noneMatch(InetAddress::isLoopbackAddress)));
   }
 
-  /** Releases the budget if a request has failed because of the connection limit. */
+  /** Drops the budget to zero if a request failed because of the connection limit. */
   void onFailure(ConsulException e) {
     if (limited && isOverLimit(e)) {
       if (watches > 0) {
@@ -128,7 +135,8 @@ final class WatchBudget {
   }
 
   private static boolean isOverLimit(ConsulException e) {
-    // Consul also responds with 429 to too many requests, and polling would add to those.
+    // Consul also returns 429 when its request rate limit is exceeded. Ignore that case, because
+    // switching to polling would only send more requests.
     return e.kind() == Kind.RATE_LIMITED
         ? !String.valueOf(e.getMessage()).contains("rate limit exceeded")
         : e.getCause() instanceof Exchange.NotSentException notSent

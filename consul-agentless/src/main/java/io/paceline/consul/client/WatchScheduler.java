@@ -13,15 +13,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs any number of blocking queries on the catalog over few connections (rule A3).
+ * Multiplexes any number of blocking catalog queries over a small number of connections (rule A3).
  *
- * <p>A query is <em>held</em> by its server if the {@link WatchBudget} allows that. Any other query
- * is <em>parked</em> here, and its index is polled after {@link CatalogActivity} has reported a
- * change. The caller sees no difference: it gets a response when the index has changed, or when the
- * wait is over.
+ * <p>If the {@link WatchBudget} allows, a query is <em>held</em> open on the server. Otherwise it
+ * is <em>parked</em> locally, and its index is polled whenever {@link CatalogActivity} reports a
+ * change. Either way, the caller gets a response when the index changes or the wait time elapses.
  *
- * <p>A server counts the connection of an aborted query until that query's wait is over. So queries
- * that may soon be aborted get a short wait, and held queries are rarely displaced.
+ * <p>An aborted query counts against the server's connection limit until its wait time elapses. The
+ * scheduler therefore uses a short wait for queries that may soon be aborted, and rarely evicts
+ * held queries.
  *
  * <p>This class is confined to the driver thread.
  */
@@ -29,24 +29,33 @@ public final class WatchScheduler {
   /** The limit on concurrent pipelined reads, which share a connection. */
   private static final int PIPELINED_MAX = 48;
 
-  /** The limit on other concurrent reads. It leaves connections for the registration. */
+  /**
+   * The limit on concurrent non-pipelined reads, low enough to leave connections free for
+   * registration requests.
+   */
   private static final int UNPIPELINED_MAX = 6;
 
   private static final long TICK_NANOS = Duration.ofSeconds(1).toNanos();
   private static final int POLLS_PER_TICK_MIN = 32;
 
-  /** The delay between a change and the polls. A follower learns of a commit within 100 ms. */
+  /**
+   * How long to wait after a change before polling, so that it can replicate. Followers learn of a
+   * commit within 100 ms.
+   */
   private static final long REPLICATION_NANOS = Duration.ofMillis(250).toNanos();
 
-  /** The minimum time between two displacements of a held query. */
+  /** The minimum interval between evictions of held queries. */
   private static final long DISPLACE_NANOS = Duration.ofSeconds(10).toNanos();
 
-  /** The wait of held queries while the budget is on trial. */
+  /** The wait time for blocking queries while the watch budget is still provisional. */
   private static final Duration TRIAL_WAIT = Duration.ofSeconds(15);
 
   private final ServerGroup servers;
 
-  /** Whether the servers are agents, which have no catalog index and no low connection limit. */
+  /**
+   * Whether the servers are Paceline agents. Unlike Consul servers, agents have neither a
+   * catalog-wide index nor a tight connection limit.
+   */
   private final boolean agents;
 
   private final WatchBudget budget;
@@ -54,13 +63,13 @@ public final class WatchScheduler {
   private final Alarm tick;
   private final Alarm polls;
 
-  // Each is ordered by the time of the last request.
+  // Both sets are ordered by last request time, oldest first.
   private final Set<Read> held = new LinkedHashSet<>();
   private final Set<Read> parked = new LinkedHashSet<>();
 
   /**
-   * The lanes for non-blocking reads. They are separate so that reads waiting for the leader do not
-   * hold up stale reads.
+   * The queues for non-blocking reads, one per reuse mode, so that reads waiting for the leader do
+   * not delay stale reads.
    */
   private final Map<Reuse, Lane> lanes = new EnumMap<>(Reuse.class);
 
@@ -68,7 +77,7 @@ public final class WatchScheduler {
   private @Nullable ConsulAddress probed;
   private Duration round = Duration.ofSeconds(10);
 
-  /** One call of {@link #send}. */
+  /** The state of a single {@link #send} call. */
   private final class Read {
     final ConsulAddress server;
     final ConsulRequest request;
@@ -94,7 +103,7 @@ public final class WatchScheduler {
     }
   }
 
-  /** Limits the concurrent reads that use connections in the same way, and queues the rest. */
+  /** Limits the number of concurrent reads for one connection reuse mode and queues the excess. */
   private final class Lane {
     private final int runningMax;
     private final Set<Read> queued = new LinkedHashSet<>();
@@ -126,7 +135,8 @@ public final class WatchScheduler {
         running++;
         ConsulRequest request = withoutWait(read);
         if (now() - read.queuedAt > request.deadline().toNanos()) {
-          // The read fails, so that its last result does not stay current.
+          // The read timed out in the queue. Fail it so that its previous result is no longer
+          // treated as current.
           ConsulException late = new ConsulException(Kind.OVERLOADED, "too many reads are queued");
           servers.driver().execute(() -> fail(read, late));
         } else {
@@ -163,10 +173,10 @@ public final class WatchScheduler {
   }
 
   /**
-   * Records a successful probe. The catalog's activity is watched at the probed server.
+   * Records a successful probe and uses the probed server to watch for catalog changes.
    *
-   * @param index the catalog's index
-   * @param interval the probe interval, within which all parked queries are polled
+   * @param index the catalog index
+   * @param interval the probe interval; polling is paced to cover all parked queries in this time
    */
   public void onProbe(ConsulAddress server, long index, Duration interval) {
     if (!server.equals(probed)) {
@@ -180,14 +190,17 @@ public final class WatchScheduler {
     }
   }
 
-  /** Returns whether this process could free several connections for other clients. */
+  /**
+   * Returns whether this process has several blocking queries open, tying up connections that other
+   * clients could use.
+   */
   public boolean holdsMany() {
     return !agents && held.size() > 3;
   }
 
   /**
-   * Turns a parked query for this path into a held one if possible, because its result is about to
-   * change.
+   * Signals that the result for this path is about to change. If its query is being polled,
+   * promotes it to a real blocking query when possible.
    */
   public void expectChange(List<String> path) {
     for (Read read : List.copyOf(parked)) {
@@ -197,12 +210,12 @@ public final class WatchScheduler {
     }
   }
 
-  /** Aborts the requests for the catalog's index. They resume if a query is still parked. */
+  /** Stops watching the catalog index. Watching resumes if any query is still parked. */
   public void onCatalogClosed() {
     activity.abort();
   }
 
-  /** Records the failure of a request of any kind. */
+  /** Reports a failed request to the watch budget. Called for all requests, not just watches. */
   void onFailure(ConsulException e) {
     budget.onFailure(e);
   }
@@ -216,7 +229,10 @@ public final class WatchScheduler {
     }
   }
 
-  /** Parks the quietest query if necessary, and returns whether another one can now be held. */
+  /**
+   * Returns whether another blocking query can be held. If no slot is free, first tries to park the
+   * least recently active query.
+   */
   private boolean makeRoom() {
     if (!held.isEmpty()
         && held.size() == budget.watches()
@@ -251,7 +267,8 @@ public final class WatchScheduler {
   private void park(Read read) {
     withdraw(read);
     parked.add(read);
-    read.due = true; // callers pause between their queries
+    // Poll at least once, because the catalog may have changed since the caller's previous query.
+    read.due = true;
     tick.setNoLaterThan(TICK_NANOS);
   }
 
@@ -297,7 +314,8 @@ public final class WatchScheduler {
   private ConsulRequest withoutWait(Read read) {
     ConsulRequest once = read.request.nonBlocking(servers.requestDeadline());
     if (agents) {
-      // An agent may have to load the service first. Index 0 selects the pool for slow requests.
+      // The read may be slow if the agent has to load the service first, so set index=0 to route it
+      // to the blocking query pool.
       return once.with("index", "0");
     }
     if (parked.contains(read)) {
@@ -310,7 +328,9 @@ public final class WatchScheduler {
     if (!parked.contains(read)) {
       complete(read, response);
     } else if (read.hasChanged(response)) {
-      makeRoom(); // for the caller's next query, because a recent change makes another one likely
+      // A result that just changed is likely to change again, so try to free a slot for the
+      // caller's next query.
+      makeRoom();
       withdraw(read);
       enqueue(read);
     } else {

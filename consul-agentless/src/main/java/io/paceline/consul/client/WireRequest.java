@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * An encoded request, ready for the transport. It is either made by this process or forwarded for a
- * client.
+ * An encoded request, ready for the transport. It either originates in this process or is forwarded
+ * on behalf of a client.
  *
  * @param target the escaped path and query
  * @param token the ACL token, or empty to use this process's token
- * @param deadline the timeout of the whole exchange. In {@link Pool#FORWARDED}, it applies
- *     separately to the response's headers and to each read of the body
+ * @param deadline the timeout for the whole exchange. For {@link Pool#FORWARDED}, it applies
+ *     separately to the response headers and to each body read
  */
 public record WireRequest(
     String method,
@@ -25,7 +25,7 @@ public record WireRequest(
     Pool pool,
     Reuse reuse) {
 
-  /** Which connection of its pool a request may use. */
+  /** Controls how a request may reuse pooled connections. */
   public enum Reuse {
     /** Uses a connection that has no other request in flight. */
     IDLE,
@@ -39,8 +39,8 @@ public record WireRequest(
   }
 
   /**
-   * Each kind of request has its own connections, so that no kind starves another. Together they
-   * stay within Consul's default {@code http_max_conns_per_client} of 200.
+   * The connection pools, one per kind of request so that they cannot starve each other. Their
+   * combined size stays within Consul's default {@code http_max_conns_per_client} of 200.
    */
   public enum Pool {
     CONTROL(12),

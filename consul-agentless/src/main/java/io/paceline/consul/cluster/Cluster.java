@@ -9,8 +9,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * The view of the gossip cluster that merging, registering and reaping need. {@code
- * GossipCluster.of(node)} provides it. Thread-safe; no method blocks.
+ * A view of the gossip cluster, used for catalog merging, registration and reaping. Obtain one from
+ * {@code GossipCluster.of(node)}. Thread-safe; no method blocks.
  */
 public interface Cluster {
   /** Returns the name of the local member. */
@@ -22,7 +22,10 @@ public interface Cluster {
   /** Returns the member with the given name, if it is known. */
   Optional<ClusterMember> member(String name);
 
-  /** Calls the listener on the executor: first with each alive member, then with each change. */
+  /**
+   * Registers a listener that runs on the given executor. It is called once for each live member,
+   * and then whenever a member changes.
+   */
   Subscription listen(Consumer<ClusterMember> listener, Executor executor);
 
   /** Returns the catalog of all members' services. */

@@ -5,7 +5,7 @@ import java.util.Map;
 
 /** A snapshot of a gossip member, with the properties that the Consul integration needs. */
 public interface ClusterMember {
-  /** The tag that names the Consul datacenter a member can write to. */
+  /** The tag a member uses to advertise which Consul datacenter it can write to. */
   String ACCESS_TAG = "pl_c";
 
   /** Returns the member's name, which is unique in the cluster. */

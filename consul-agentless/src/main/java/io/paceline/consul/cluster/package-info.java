@@ -1,4 +1,4 @@
-/** The view of the gossip cluster that the merge, the sync and the reaper need. */
+/** A view of the gossip cluster, used for catalog merging, syncing and reaping. */
 @NullMarked
 package io.paceline.consul.cluster;
 

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The client behind {@code ConsulServers}. It owns the requests to the servers of one datacenter,
- * and the catalogs that read from them. Thread-safe.
+ * The implementation of {@code ConsulServers}. It owns the client for one datacenter's servers and
+ * the catalogs that use that client. Thread-safe.
  */
 public final class ConsulConnection implements AutoCloseable {
   private final ServerGroup group;
@@ -55,7 +55,8 @@ public final class ConsulConnection implements AutoCloseable {
   @Override
   public void close() {
     synchronized (this) {
-      closed = true; // from now on, the list of catalogs does not change
+      // No catalogs can be added after this point, so the list is safe to read without the lock.
+      closed = true;
     }
     catalogs.forEach(CatalogFront::close);
     group.close();

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The registration behind {@code AgentlessRegistration}. It passes the desired instances to a
- * {@link RegistrationEngine}, and completes the futures of its callers.
+ * The implementation of {@code AgentlessRegistration}. It passes the desired instances to a {@link
+ * RegistrationEngine} and completes callers' futures as the changes are applied.
  *
  * <p>Thread-safe. Only {@link #leave} and {@link #close} block. Futures complete on shared threads,
  * so chained callbacks may block.
@@ -50,7 +50,8 @@ public final class NodeRegistration implements AutoCloseable {
   private String address;
   private final Map<String, ConsulToken> tokens = new HashMap<>();
   private final List<Waiter> waiters = new ArrayList<>();
-  private boolean changed; // since the last call of tellEngine
+  // Whether there are changes that tellEngine() has not yet passed to the engine.
+  private boolean changed;
   private boolean closed;
   private State state = new State(false, Optional.empty(), 0);
 
@@ -71,7 +72,8 @@ public final class NodeRegistration implements AutoCloseable {
     this.servers = servers;
     this.config = config;
     this.address = config.address();
-    synchronized (this) { // the engine may report before the constructor has ended
+    // Hold the lock, because the engine may call report() before the constructor returns.
+    synchronized (this) {
       this.engine = new RegistrationEngine(servers, config, this::report);
       this.reaper = new DeadPeerReaper(servers, config);
     }
@@ -96,11 +98,11 @@ public final class NodeRegistration implements AutoCloseable {
   }
 
   /**
-   * Registers the node even if it has no service, for example so that it can own lock sessions.
+   * Registers the node even if it has no services, for example so that it can own lock sessions.
    *
-   * @return a future that completes when the node is first alive in the catalog, or fails if this
-   *     registration is closed before then. If the servers reject the node, the write is retried,
-   *     and {@link #state} reports the reason
+   * @return a future that completes once the catalog shows the node as alive, or fails if this
+   *     registration is closed first. If the servers reject the node, the write is retried and
+   *     {@link #state} reports the reason
    */
   public CompletableFuture<Void> registerNode() {
     servers.driver().execute(engine::wantNode);
@@ -113,12 +115,11 @@ public final class NodeRegistration implements AutoCloseable {
   }
 
   /**
-   * Registers an instance with its own ACL token, and otherwise behaves like {@link
-   * #register(ServiceInstance)}. The token needs only {@code service:write}. It is also used to
-   * repair and to remove the instance.
+   * Like {@link #register(ServiceInstance)}, but with a per-instance ACL token. The token needs
+   * only {@code service:write}. It is also used to re-register and deregister the instance.
    *
-   * @param token the instance's token, or {@link ConsulToken#NONE} to use the token of the servers'
-   *     configuration
+   * @param token the instance's token, or {@link ConsulToken#NONE} to use the client's configured
+   *     token
    */
   public CompletableFuture<Void> register(ServiceInstance instance, ConsulToken token) {
     requireNonNull(token, "token");
@@ -158,8 +159,8 @@ public final class NodeRegistration implements AutoCloseable {
   }
 
   /**
-   * Returns a future that completes when no registration or deregistration is pending. It fails if
-   * one of them fails.
+   * Returns a future that completes once all pending registrations and deregistrations are done, or
+   * fails if any of them fails.
    */
   public synchronized CompletableFuture<Void> written() {
     return waiters.isEmpty()
@@ -167,7 +168,9 @@ public final class NodeRegistration implements AutoCloseable {
         : CompletableFuture.allOf(
                 waiters.stream().map(Waiter::done).toArray(CompletableFuture<?>[]::new))
             .thenCompose(
-                settled -> written()); // a superseded write completes before its successor does
+                // Check again, because a superseded write completes while its replacement is still
+                // pending.
+                settled -> written());
   }
 
   private synchronized void await(Waiter waiter) {
@@ -195,16 +198,16 @@ public final class NodeRegistration implements AutoCloseable {
    */
   public synchronized void moveTo(String newAddress) {
     if (!newAddress.equals(address)) {
-      address = config.toBuilder().address(newAddress).build().address(); // validates it
+      // Go through the builder to validate the address.
+      address = config.toBuilder().address(newAddress).build().address();
       servers.driver().execute(() -> engine.wantAddress(newAddress));
     }
   }
 
   /**
-   * Replaces the metadata of the node in the background. The node keeps its services and its
-   * sessions.
+   * Replaces the node metadata in the background. The node keeps its services and sessions.
    *
-   * @throws IllegalArgumentException if Consul's rules forbid the metadata
+   * @throws IllegalArgumentException if the metadata is not valid in Consul
    */
   public void setMeta(Map<String, String> meta) {
     Map<String, String> valid = config.toBuilder().meta(meta).build().meta();
@@ -247,7 +250,8 @@ public final class NodeRegistration implements AutoCloseable {
       SharedThreads.complete(waiter.done(), true);
       return true;
     }
-    // After a change, the rejection that the engine reports may concern the previous token.
+    // Ignore rejections until the engine has seen the latest change, because they may apply to the
+    // previous token.
     Optional<ConsulException> refusal =
         waiter.instance().filter(one -> !changed).flatMap(engine::refusal);
     refusal.ifPresent(reason -> SharedThreads.fail(waiter.done(), reason));
@@ -260,8 +264,9 @@ public final class NodeRegistration implements AutoCloseable {
 
   /**
    * Removes the node and its services from the catalog in one Raft entry, and closes this
-   * registration. Blocks for at most 5 s. If no server is reachable by then, the node is left to
-   * failure detection. A node that belongs to another process is not removed.
+   * registration. Blocks for at most 5 s. If no server is reachable in that time, gives up and
+   * relies on failure detection to clean up the node. A node owned by another process is not
+   * removed.
    *
    * @return whether the node was removed
    */
@@ -287,7 +292,8 @@ public final class NodeRegistration implements AutoCloseable {
   }
 
   /**
-   * Calls {@link #leave}, so it blocks for at most 5 s. Close the servers afterwards. Idempotent.
+   * Calls {@link #leave}, blocking for at most 5 s. Call this before closing the Consul client.
+   * Idempotent.
    */
   @Override
   public void close() {
@@ -295,8 +301,8 @@ public final class NodeRegistration implements AutoCloseable {
   }
 
   /**
-   * Stops without deregistering. The catalog is unchanged until the failure is detected. A later
-   * {@link #close} does nothing.
+   * Stops without deregistering. The catalog is unchanged until this process is detected as failed.
+   * Calling {@link #close} afterward has no effect.
    */
   public void abort() {
     if (stop()) {

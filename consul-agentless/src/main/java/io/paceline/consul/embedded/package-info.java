@@ -1,4 +1,7 @@
-/** The running client and registration, with the operations that only a member needs. */
+/**
+ * The Consul client and registration implementations, including operations needed only by cluster
+ * members.
+ */
 @NullMarked
 package io.paceline.consul.embedded;
 

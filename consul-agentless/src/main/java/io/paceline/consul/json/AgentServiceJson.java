@@ -8,7 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The agent's own view of a registration, under {@code /v1/agent/} (Consul: {@code AgentService}).
+ * A registered service as returned by the {@code /v1/agent/} endpoints (Consul: {@code
+ * AgentService}).
  */
 public record AgentServiceJson(
     @SerializedName("ID") String id,
@@ -33,7 +34,7 @@ public record AgentServiceJson(
     return of(instance, datacenter, null);
   }
 
-  /** Converts an instance, with the given content hash unless that is null. */
+  /** Converts an instance, including the content hash if it is non-null. */
   public static AgentServiceJson of(
       ServiceInstance instance, String datacenter, @Nullable String contentHash) {
     ServiceExtras extras = ServiceExtras.of(instance);

@@ -98,8 +98,8 @@ public record CheckJson(
   }
 
   /**
-   * Returns the normalized definition, or an empty object if it is invalid. A peer's record may
-   * contain any text, which must not break a response.
+   * Returns the normalized definition, or an empty object if it is invalid. Definitions received
+   * from peers can contain arbitrary text and must not corrupt our JSON response.
    */
   private static RawJson validated(String definition) {
     try {
@@ -137,10 +137,9 @@ public record CheckJson(
   }
 
   /**
-   * Returns a node's liveness check, to send to the Consul servers.
+   * Returns a node liveness check to send to the Consul servers.
    *
-   * @param session the name of the session whose state the servers copy to the check, or null if
-   *     there is none
+   * @param session the name of the session that determines the check's status, or null for none
    */
   public static CheckJson forServers(
       String node, String id, String name, HealthStatus status, @Nullable String session) {
@@ -167,8 +166,8 @@ public record CheckJson(
   }
 
   /**
-   * Returns a copy with the given result, for a transaction. It omits the definition and the
-   * response fields that transactions reject.
+   * Returns a copy with the given result, for use in a transaction. Omits the definition and the
+   * response-only fields that transactions reject.
    */
   public CheckJson withResult(HealthStatus result, String text) {
     return new CheckJson(
@@ -200,15 +199,9 @@ public record CheckJson(
     return serviceId.isEmpty();
   }
 
-  /**
-   * The interval and the timeout of a check, as Go durations. Each is empty if the check does not
-   * set it.
-   */
+  /** A check's interval and timeout as Go durations, or empty strings if unset. */
   public record Times(String interval, String timeout) {
-    /**
-     * Returns the interval and the timeout of a check. As in Consul, the default timeout is
-     * omitted.
-     */
+    /** Returns the check's interval and timeout. As in Consul, the default timeout is omitted. */
     static Times of(HealthCheck check) {
       if (check.isTtl() || check.type().equals("alias")) {
         return new Times("", "");
@@ -225,23 +218,26 @@ public record CheckJson(
     }
   }
 
-  /** Returns a {@link CheckReport#definition} with only the interval and the timeout of a check. */
+  /** Returns a {@link CheckReport#definition} containing only the check's interval and timeout. */
   public static String timesAsDefinition(HealthCheck check) {
     return ConsulJson.write(Times.of(check));
   }
 
-  /** Returns a copy with the interval and the timeout of a {@link CheckReport#definition}. */
+  /**
+   * Returns a copy with the interval and timeout taken from the given {@link
+   * CheckReport#definition}.
+   */
   public CheckJson withTimesOf(String given) {
     return with(
         ConsulJson.readResponse(JsonParser.parseString(validated(given).text()), Times.class));
   }
 
-  /** Returns a copy with the interval and the timeout of a local check. */
+  /** Returns a copy with the interval and timeout taken from the given local check. */
   public CheckJson withTimesOf(HealthCheck check) {
     return with(Times.of(check));
   }
 
-  /** Consul renders an unset duration as "0s" for node checks and as "" for service checks. */
+  /** Formats an unset duration as Consul does: "0s" for node checks and "" for service checks. */
   private String timeText(String time) {
     return time.isEmpty() && isOfNode() ? "0s" : time;
   }
@@ -349,9 +345,9 @@ public record CheckJson(
       Map<String, List<String>> header) {
 
     /**
-     * Returns the definition as Consul writes it: without unknown fields and zero values. The
-     * definition is visible to all members and clients, so the headers, the body and any
-     * credentials in the URL are dropped too.
+     * Removes unknown fields and zero values from the definition, as Consul does. Also strips the
+     * headers, body and URL credentials, because the definition is visible to all members and
+     * clients.
      */
     static JsonObject normalize(JsonObject given) {
       JsonObject json = ConsulJson.toTree(ConsulJson.readRequest(given, Definition.class));

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 @Unsupported(
     feature = Feature.TENANCY,
     fields = {"Namespace", "Partition"})
-// We have no ACLs or scripts, and output is always capped at 512 bytes.
+// Ignored because ACLs and scripts are not supported here, and output is always capped at 512
+// bytes.
 @Ignored({"Token", "Shell", "OutputMaxSize"})
 public record CheckTypeJson(
     @SerializedName(value = "CheckID", alternate = "ID") String id,

@@ -24,11 +24,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Binds JSON to records with Gson. A {@code serviceName} component maps to the {@code ServiceName}
- * field. A null component is left out. Thread-safe.
+ * field. Null components are omitted. Thread-safe.
  *
- * <p>Reading follows Go's decoder: in a request, names are case-insensitive and may use snake case.
- * An absent or null field gives null only if its component is {@link Nullable}, and otherwise the
- * zero value: "", 0, false, an empty collection, or a record of those.
+ * <p>Deserialization mimics Go's decoder. In requests, field names are case-insensitive and may use
+ * snake case. A missing or null field is read as null only if its component is {@link Nullable}.
+ * Otherwise it defaults to the zero value: "", 0, false, an empty collection, or a record of zero
+ * values.
  */
 public final class ConsulJson {
   /**
@@ -71,8 +72,8 @@ public final class ConsulJson {
   }
 
   /**
-   * Reads a Consul response from the next value of a stream, which costs half as much as building a
-   * tree first.
+   * Reads the next value in the stream as a Consul response. This is half as expensive as building
+   * a JSON tree first.
    */
   public static <T extends Record> T readResponse(JsonReader in, Class<T> type) throws IOException {
     T read = LENIENT.getAdapter(type).read(in);

@@ -3,8 +3,8 @@ package io.paceline.consul.json;
 import com.google.gson.annotations.SerializedName;
 
 /**
- * The body of {@code PUT /v1/catalog/deregister}. Without a service or a check, the whole node is
- * deregistered.
+ * The body of {@code PUT /v1/catalog/deregister}. If neither a service nor a check is specified,
+ * the whole node is deregistered.
  */
 @Ignored(unknownFields = true)
 public record DeregisterJson(

@@ -5,7 +5,7 @@ import java.util.List;
 
 /** One entry of {@code /v1/health/service} (Consul: {@code CheckServiceNode}). */
 public record HealthEntryJson(NodeJson node, ServiceJson service, List<CheckJson> checks) {
-  /** Returns the entry with all checks that determine its health. */
+  /** Converts a service entry, given all the checks that determine its health. */
   public static HealthEntryJson of(ServiceEntry entry, List<CheckJson> checks) {
     return new HealthEntryJson(NodeJson.of(entry.node()), ServiceJson.of(entry.instance()), checks);
   }

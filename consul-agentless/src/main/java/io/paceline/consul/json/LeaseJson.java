@@ -5,11 +5,11 @@ import io.paceline.catalog.ServiceInstance;
 import java.util.List;
 
 /**
- * The body of {@code PUT /v1/paceline/lease}: an instance, and the results of the checks that its
- * own process runs.
+ * The body of {@code PUT /v1/paceline/lease}. Contains an instance and the results of its
+ * in-process health checks.
  */
 public record LeaseJson(ServiceJson service, List<CheckJson> checks) {
-  /** Returns the description of an instance with its checks. */
+  /** Returns the JSON representation of an instance and its checks. */
   public static LeaseJson of(ServiceInstance instance) {
     return new LeaseJson(
         ServiceJson.of(instance),

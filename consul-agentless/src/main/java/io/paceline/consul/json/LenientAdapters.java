@@ -19,9 +19,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lenient Gson adapters for responses: a value of the wrong type counts as absent, and an absent
- * one is zero unless it is {@link Nullable}. They read from the stream, because an agent decodes
- * the whole catalog up to once a second, and building a tree would double the cost.
+ * Lenient Gson adapters for responses. A value of the wrong type is treated as missing, and a
+ * missing value defaults to the zero value unless its component is {@link Nullable}. The adapters
+ * read directly from the stream, because an agent decodes the whole catalog up to once a second and
+ * building a tree would double the cost.
  */
 final class LenientAdapters implements TypeAdapterFactory {
   private interface Reading {
@@ -54,7 +55,8 @@ final class LenientAdapters implements TypeAdapterFactory {
       JsonToken expected, Reading reading, @Nullable Object absent) {
     return new TypeAdapter<>() {
       @Override
-      // create() picked the reader for T, and Gson expects null.
+      // The cast is safe because create() chose a reader that matches T. Gson allows adapters to
+      // return null.
       @SuppressWarnings({"unchecked", "NullAway"})
       public T read(JsonReader in) throws IOException {
         Object value = null;
@@ -82,8 +84,8 @@ final class LenientAdapters implements TypeAdapterFactory {
   }
 
   /**
-   * Reads a number, clamped to the range of an {@code int}. Go's int has 64 bits, so a larger
-   * number is valid.
+   * Reads a number and clamps it to the {@code int} range. Consul can legitimately send larger
+   * values, because Go's int is 64 bits wide.
    */
   private static @Nullable Integer nextInt(JsonReader in) throws IOException {
     Long number = nextLong(in);
@@ -92,7 +94,10 @@ final class LenientAdapters implements TypeAdapterFactory {
         : (int) Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, number));
   }
 
-  /** Lets Gson bind a record, and replaces each null that the record does not allow. */
+  /**
+   * Deserializes a record with Gson, then replaces nulls in non-nullable components with zero
+   * values.
+   */
   private static final class Completed implements Reading {
     private final Gson gson;
     private final TypeAdapter<?> binding;
@@ -128,7 +133,8 @@ final class LenientAdapters implements TypeAdapterFactory {
       }
     }
 
-    @SuppressWarnings("unchecked") // each element is replaced by one of its own type
+    // Safe because each element is replaced with a value of the same type.
+    @SuppressWarnings("unchecked")
     private @Nullable Object completed(@Nullable Object value, Shape shape) {
       if (value == null) {
         return shape.nullable() ? null : gson.fromJson(Normalizer.zero(shape.type()), shape.type());

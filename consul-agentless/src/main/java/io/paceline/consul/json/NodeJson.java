@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A node of the catalog (Consul: {@code Node}). */
+/** A catalog node (Consul: {@code Node}). */
 public record NodeJson(
     @SerializedName("ID") String id,
     String node,
@@ -33,8 +33,8 @@ public record NodeJson(
   }
 
   /**
-   * Returns a node's tagged addresses. As with a Consul agent, the address of a Paceline member is
-   * its LAN and WAN address.
+   * Returns a node's tagged addresses. For a Paceline member, the LAN and WAN addresses default to
+   * the node address, as they do for a Consul agent.
    */
   public static Map<String, String> taggedAddresses(NodeEntry node) {
     if (!node.taggedAddresses().isEmpty() || !MemberNode.isMember(node)) {

@@ -25,10 +25,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rewrites a request into the canonical form that Gson binds to a record: exact names, exact types,
- * and no missing value. Gson alone matches names exactly, drops unknown fields, and converts "80"
- * to 80. Wrong types and unknown fields are rejected, and the error uses the client's spelling of
- * the name.
+ * Normalizes a request before Gson binds it to a record, so that names and types match exactly and
+ * no values are missing. This is needed because Gson matches names case-sensitively, silently drops
+ * unknown fields, and coerces "80" to 80. Wrong types and unknown fields are rejected with an error
+ * that spells the field name as the client did.
  */
 final class Normalizer {
   private static final ClassValue<Schema> SCHEMAS =
@@ -180,7 +180,7 @@ final class Normalizer {
     }
   }
 
-  /** Returns an exception whose message has the same prefix as Consul's. */
+  /** Returns an exception with the same message prefix as Consul's decoding errors. */
   static IllegalArgumentException invalid(String what) {
     return new IllegalArgumentException("Request decode failed: " + what);
   }

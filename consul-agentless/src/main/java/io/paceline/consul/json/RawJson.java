@@ -14,11 +14,13 @@ public record RawJson(String text) {
   /** An explicit JSON {@code null}. */
   public static final RawJson NULL = new RawJson("null");
 
-  /** An object without fields. */
+  /** An empty JSON object. */
   public static final RawJson EMPTY_OBJECT = new RawJson("{}");
 
   static final class Adapter extends TypeAdapter<RawJson> {
-    /** Unlike {@code JsonParser}, this adapter propagates I/O errors without wrapping them. */
+    /**
+     * Used instead of {@code JsonParser} because it propagates I/O errors without wrapping them.
+     */
     private static final TypeAdapter<JsonElement> TREE = new Gson().getAdapter(JsonElement.class);
 
     @Override

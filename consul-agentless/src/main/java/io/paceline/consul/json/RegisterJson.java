@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 @Unsupported(
     feature = Feature.TENANCY,
     fields = {"Namespace", "Partition", "PeerName"})
-@Ignored({"Locality", "WriteRequest", "Token"}) // for the mesh and for ACLs
+// These fields only matter for Consul's service mesh and ACLs.
+@Ignored({"Locality", "WriteRequest", "Token"})
 public record RegisterJson(
     @SerializedName("ID") @Nullable String id,
     String node,
@@ -32,7 +33,10 @@ public record RegisterJson(
     List<CheckJson> checks,
     boolean skipNodeUpdate) {
 
-  /** Converts the node in this request, using the catalog's spelling of its name. */
+  /**
+   * Converts this request's node to a catalog entry. {@code name} is the node name as spelled in
+   * the catalog.
+   */
   public NodeEntry toEntry(String name, String ownDatacenter) {
     return NodeEntry.builder(name, address, ownDatacenter)
         .id(requireNonNullElse(id, ""))
@@ -41,7 +45,7 @@ public record RegisterJson(
         .build();
   }
 
-  /** Returns {@code Check}, followed by {@code Checks}. */
+  /** Returns the {@code Check} field, if set, followed by the elements of {@code Checks}. */
   public List<CheckJson> allChecks() {
     return Stream.concat(Stream.ofNullable(check), checks.stream()).toList();
   }

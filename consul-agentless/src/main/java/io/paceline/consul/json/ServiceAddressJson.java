@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** One of the {@code TaggedAddresses} of a service (Consul: {@code ServiceAddress}). */
+/** An entry in a service's {@code TaggedAddresses} (Consul: {@code ServiceAddress}). */
 public record ServiceAddressJson(String address, int port) {
   private static final int PORT_MAX = 65_535;
 
@@ -21,8 +21,8 @@ public record ServiceAddressJson(String address, int port) {
   }
 
   /**
-   * Returns the registered tagged addresses and those that a Consul agent derives from an IP
-   * address, or null if there are none.
+   * Returns the instance's tagged addresses, including the defaults a Consul agent would derive
+   * from its IP address. Returns null if there are none.
    */
   static @Nullable Map<String, ServiceAddressJson> shown(ServiceInstance instance) {
     Map<String, ServiceAddressJson> all = registered(instance);

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 @Unsupported(
     feature = Feature.TENANCY,
     fields = {"Namespace", "Partition"})
-@Ignored("Token") // for Consul's ACLs
+@Ignored("Token") // only used by Consul's ACLs
 public record ServiceDefinitionJson(
     @SerializedName("ID") String id,
     String name,
@@ -82,7 +82,7 @@ public record ServiceDefinitionJson(
     return addExtras(instance).build();
   }
 
-  /** Sets the fields that Paceline adds. */
+  /** Copies the Paceline extension fields to the builder. */
   ServiceInstance.Builder addExtras(ServiceInstance.Builder instance) {
     instance
         .transport(transport == null ? Transport.TCP : parseTransport(transport))
@@ -97,9 +97,11 @@ public record ServiceDefinitionJson(
   }
 
   /**
-   * Returns the non-empty checks. Consul numbers {@code Check} before {@code Checks}.
+   * Returns the non-empty checks, with {@code Check} before {@code Checks} to match Consul's
+   * numbering.
    *
-   * @throws IllegalArgumentException as {@link ConsulJson#readRequest(JsonObject, Class)} does
+   * @throws IllegalArgumentException if a check is invalid; see {@link
+   *     ConsulJson#readRequest(JsonObject, Class)}
    */
   public List<CheckTypeJson> checkTypes() {
     return Stream.concat(Stream.of(check), checks.stream())

@@ -9,10 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The values of the fields that Paceline adds to a service. A field that has its default value is
- * null.
- */
+/** Paceline's extension fields for a service. Fields left at their defaults are null. */
 public record ServiceExtras(
     @Nullable Map<String, @Nullable String> attributes,
     @Nullable String transport,
@@ -21,8 +18,8 @@ public record ServiceExtras(
     @Nullable String drainingUntil) {
 
   /**
-   * Returns the extra fields of an instance. An attribute without {@code =} has no value (RFC 6763
-   * section 6.4).
+   * Extracts an instance's extension fields. A TXT attribute without {@code =} maps to a null value
+   * (RFC 6763 section 6.4).
    */
   public static ServiceExtras of(ServiceInstance instance) {
     Map<String, @Nullable String> attributes = new LinkedHashMap<>();

@@ -60,7 +60,8 @@ public record ServiceJson(
   }
 
   /**
-   * Returns the HTTP API representation of the instance. Consul omits port 0 only in this format.
+   * Returns the HTTP API representation of the instance. As in Consul, only this format omits a
+   * port of 0.
    */
   public static ServiceJson of(ServiceInstance instance) {
     ServiceExtras extras = ServiceExtras.of(instance);
@@ -123,14 +124,15 @@ public record ServiceJson(
   }
 
   /**
-   * Returns the registry ID for a service on an external node. Service IDs are unique only per
-   * node, but registry IDs must be unique across the member.
+   * Returns the registry ID for a service on an external node. The ID is prefixed with the node
+   * name, because service IDs are unique only per node but must be unique within the member's
+   * registry.
    */
   public static String externalId(String node, String id) {
     return node + "/" + id;
   }
 
-  /** Returns a service's ID at its node: the inverse of {@link #externalId}. */
+  /** Returns the service ID without its node prefix. This is the inverse of {@link #externalId}. */
   public static String idAtNode(ServiceInstance instance) {
     if (instance.externalNode().isEmpty()) {
       return instance.id(); // fast path: this runs for each instance in each response
@@ -160,9 +162,10 @@ public record ServiceJson(
   }
 
   /**
-   * Like {@link #toInstance}, but includes the fields that Paceline adds. It reverses {@link #of}.
+   * Like {@link #toInstance}, but includes the Paceline extension fields. This is the inverse of
+   * {@link #of}.
    *
-   * @throws IllegalArgumentException if one of those fields is invalid
+   * @throws IllegalArgumentException if an extension field is invalid
    */
   public ServiceInstance.Builder toInstanceWithExtras() {
     ServiceInstance.Builder instance = toDefinition().addExtras(toInstance());

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** An instance in the flat form of {@code /v1/catalog/service} (Consul: {@code ServiceNode}). */
+/**
+ * An instance in the flattened format returned by {@code /v1/catalog/service} (Consul: {@code
+ * ServiceNode}).
+ */
 public record ServiceNodeJson(
     @SerializedName("ID") String id,
     String node,

@@ -8,14 +8,14 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Lists request fields that require a feature Paceline does not support. They are rejected unless
- * they are empty, because the client would otherwise rely on the feature.
+ * Lists request fields that require a feature Paceline does not support. Non-empty values are
+ * rejected rather than ignored, so that clients don't assume the feature is in effect.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 @Repeatable(Unsupported.All.class)
 public @interface Unsupported {
-  /** Returns the feature that the fields ask for. */
+  /** Returns the feature that these fields require. */
   Feature feature();
 
   /** Returns the names of the unsupported fields. */
@@ -25,7 +25,7 @@ public @interface Unsupported {
   @Retention(RetentionPolicy.RUNTIME)
   @Target(ElementType.TYPE)
   @interface All {
-    /** Returns the annotations in the order of their declaration. */
+    /** Returns the annotations in declaration order. */
     Unsupported[] value();
   }
 
@@ -53,7 +53,7 @@ public @interface Unsupported {
       return switch (this) {
         case SERVICE_KIND -> !Normalizer.string(field, value).equals("typical") && set;
         case TENANCY -> !Normalizer.string(field, value).equals("default") && set;
-        // An empty SidecarService asks for a proxy with default settings.
+        // Even an empty SidecarService counts, because it requests a proxy with default settings.
         case SIDECAR ->
             set
                 || Normalizer.object(field, value).asMap().values().stream()

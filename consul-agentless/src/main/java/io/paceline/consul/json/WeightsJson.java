@@ -15,8 +15,8 @@ public record WeightsJson(@Nullable Integer passing, @Nullable Integer warning) 
   }
 
   /**
-   * Converts the weights in a response. They are clamped to the range of an SRV record, because
-   * Consul accepts any weight.
+   * Converts weights from a response. Consul accepts any weight, so they are clamped to the valid
+   * range for SRV records.
    */
   Weights clamped() {
     return Weights.of(clamp(passing), clamp(warning));
@@ -27,7 +27,8 @@ public record WeightsJson(@Nullable Integer passing, @Nullable Integer warning) 
   }
 
   /**
-   * Converts the weights in a request. A weight that is too low is rejected with Consul's message.
+   * Converts weights from a request. Weights below the minimum are rejected with the same error
+   * message as in Consul.
    */
   Weights validated() {
     return Weights.of(atLeast(1, "Passing", passing), atLeast(0, "Warning", warning));

@@ -27,18 +27,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decodes the instances in a response of {@code /v1/health/service/:name}, without their indexes.
+ * Decodes the instances in a {@code /v1/health/service/:name} response, discarding their Raft
+ * indexes.
  */
 public final class HealthResponse {
   private static final Logger log = LoggerFactory.getLogger(HealthResponse.class);
 
-  /** The limit on the instances in a response. It is more than DNS or a load balancer can use. */
+  /**
+   * The maximum number of instances per response. This is more than DNS or a load balancer could
+   * use.
+   */
   public static final int INSTANCES_MAX = 100_000;
 
   private HealthResponse() {}
 
   /**
-   * Parses the response of a Consul server, which has Paceline's extra properties in the service
+   * Parses a response from a Consul server, reading Paceline's extra properties from the service
    * metadata.
    */
   public static List<ServiceEntry> parse(String body) throws ConsulException {
@@ -46,10 +50,11 @@ public final class HealthResponse {
   }
 
   /**
-   * Parses the response of an agent, which has Paceline's extra properties in separate fields.
+   * Parses a response from a Paceline agent, reading Paceline's extra properties from their
+   * dedicated fields.
    *
-   * @param onNotCurrent receives each service that the agent marks as not current. The marker is an
-   *     entry that has no node
+   * @param onNotCurrent called for each service that the agent flags as not up to date. The agent
+   *     flags a service by sending an entry with no node
    */
   public static List<ServiceEntry> parseOfAgent(String body, Consumer<String> onNotCurrent)
       throws ConsulException {
@@ -86,8 +91,8 @@ public final class HealthResponse {
   }
 
   /**
-   * Adds the entry unless it is invalid. Consul validates little, and one invalid instance must not
-   * hide the others.
+   * Adds the entry, or skips it if it is invalid. Consul does little validation, and one bad
+   * instance should not fail the whole response.
    */
   public static void addIfValid(HealthEntryJson json, List<ServiceEntry> entries) {
     addIfValid(json, ServiceMeta::toInstance, entries);
@@ -111,9 +116,9 @@ public final class HealthResponse {
   }
 
   /**
-   * Places an instance from Consul's catalog on its node. The instance's {@link Origin} is trusted
-   * only on a member's node, because on other nodes any client of a Consul agent can write the
-   * metadata.
+   * Combines a Consul instance with its checks and node. The instance's {@link Origin} is kept only
+   * if a member registered the node, because on other nodes any client of the Consul agent could
+   * forge that metadata.
    */
   public static ServiceEntry entry(
       ServiceInstance.Builder described, List<CheckReport> checks, NodeEntry node) {

@@ -10,19 +10,19 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * The node of Consul's catalog that represents one process. The node's name and ID are derived from
- * the member's name, so a restarted process reclaims its node and peers can compute both values.
- * Consul does not protect either value, so another node with the same name would be silently
- * overwritten.
+ * Identifies the Consul catalog node that represents a process. The name and ID are derived from
+ * the member name, so a restarted process reclaims its node and peers can compute both values.
+ * Consul does not guard against collisions, so an existing node with the same name would be
+ * silently overwritten.
  *
- * @param name a DNS label, so that {@code NAME.node.consul} works
- * @param id a UUID; by default the version 5 UUID (RFC 9562) of the name
+ * @param name the node name, which is a valid DNS label so that {@code NAME.node.consul} resolves
+ * @param id the node ID; by default, a version 5 UUID (RFC 9562) derived from the name
  */
 public record NodeIdentity(String name, String id) {
   /** The prefix of every node name, which ACL rules can match on. */
   public static final String PREFIX = "paceline";
 
-  /** The check that servers keep for a member of their LAN pool. */
+  /** The ID of the check that Consul servers maintain for each LAN pool member. */
   public static final String SERF_HEALTH = "serfHealth";
 
   private static final UUID NAMESPACE = UUID.fromString("8c0b9f62-3f0e-5d0b-9a35-6f1d2a54c7de");

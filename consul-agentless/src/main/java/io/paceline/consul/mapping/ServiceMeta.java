@@ -102,11 +102,11 @@ public final class ServiceMeta {
   }
 
   /**
-   * Converts a service in a server's response, including the properties in its metadata. The
-   * builder still lacks the node and the checks.
+   * Converts a service from a server response, including the properties encoded in its metadata.
+   * The node and checks are left unset.
    *
-   * @throws IllegalArgumentException if the service is not a valid instance. The builder may throw
-   *     it too
+   * @throws IllegalArgumentException if the service is not a valid instance. The returned builder
+   *     may also throw this exception
    */
   public static ServiceInstance.Builder toInstance(ServiceJson service) {
     ServiceInstance.Builder instance = service.toInstance();
@@ -114,7 +114,7 @@ public final class ServiceMeta {
     return instance;
   }
 
-  /** Parses what {@link #write} wrote. Invalid values are ignored. */
+  /** Decodes metadata produced by {@link #write}, ignoring invalid values. */
   static void read(Map<String, String> meta, ServiceInstance.Builder into) {
     Map<String, String> plain = new LinkedHashMap<>();
     Map<Integer, String> strings = new TreeMap<>();

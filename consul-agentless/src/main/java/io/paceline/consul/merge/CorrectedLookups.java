@@ -9,9 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Removes outdated copies from the results of prepared queries, as the merge does for the catalog
- * (rule A2). The other lookups are forwarded unchanged, because they ask for a node, or for a
- * datacenter that gossip does not know.
+ * Removes instances from prepared query results when gossip shows them to be outdated, as the
+ * merged catalog does (rule A2). Other lookups pass through unchanged, because they query either a
+ * node or a datacenter that gossip doesn't cover.
  */
 final class CorrectedLookups implements ForwardedLookups {
   private final ForwardedLookups consul;

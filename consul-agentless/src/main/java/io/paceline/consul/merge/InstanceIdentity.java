@@ -8,12 +8,12 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Identifies an instance in both catalogs, so that Consul's copy of a member's instance can be
- * matched with its original in gossip.
+ * Identifies an instance across the Consul and gossip catalogs, so that the copy in Consul can be
+ * matched to its original in gossip.
  *
- * @param member the member that owns the instance; absent if no member of this cluster does
- * @param key a value that is equal for a copy and its original, and different for all other
- *     instances
+ * @param member the owning member, or empty if the instance does not belong to a member of this
+ *     cluster
+ * @param key a key that is unique to the instance and shared by the copy and the original
  */
 public record InstanceIdentity(Optional<String> member, String key) {
   /** Returns the identity of an entry in the gossip catalog. */
@@ -40,7 +40,10 @@ public record InstanceIdentity(Optional<String> member, String key) {
         : new InstanceIdentity(Optional.empty(), "consul:" + node + ":" + entry.instance().id());
   }
 
-  /** Returns the member of this cluster that has registered a node in Consul. */
+  /**
+   * Returns the member that registered the given Consul node, or empty if it was not registered
+   * from this cluster.
+   */
   static Optional<String> registrant(NodeEntry node, String cluster) {
     Map<String, String> meta = node.meta();
     return "paceline".equals(meta.get("agentless")) && cluster.equals(meta.get("gossip"))
@@ -53,7 +56,7 @@ public record InstanceIdentity(Optional<String> member, String key) {
         Optional.of(member), "gossip:" + member + ":" + entry.instance().id());
   }
 
-  /** Returns whether the member's tags mark it as an agent or a server of Consul's LAN pool. */
+  /** Returns whether the member's tags identify it as an agent or server in Consul's LAN pool. */
   public static boolean isInLanPool(ClusterMember member) {
     String role = member.tags().getOrDefault("role", "");
     return role.equals("node") || role.equals("consul");

@@ -28,15 +28,15 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Compares Consul's copies of the members' instances with the originals in gossip, at one moment
- * (rule A2). A copy lags behind for as long as its owner cannot write to Consul. Gossip can only
- * remove instances from Consul's result and never adds one, because Consul's ACLs decide which
- * instances a service may have. Thread-safe.
+ * Compares members' instances as registered in Consul (the copies) with a snapshot of the same
+ * instances in gossip (the originals). See rule A2. A copy stays out of date for as long as its
+ * owner cannot write to Consul. Gossip is only used to remove instances from Consul's results,
+ * never to add them, because that would bypass Consul's ACLs. Thread-safe.
  */
 final class MemberCopies {
   /**
-   * The freshness of a prepared query result after gossip has ruled out all its instances. The
-   * result is unknown rather than absent, because Consul might have failed over had it known that
+   * The freshness to report when gossip rules out every instance returned by a prepared query. The
+   * result is unknown rather than empty, because Consul might have failed over had it known that
    * the instances were gone.
    */
   private static final Freshness ALL_ENDED =
@@ -62,7 +62,10 @@ final class MemberCopies {
   private final String cluster;
   private final MemberHistory history;
 
-  /** Creates a comparison. The name of the cluster identifies its nodes in Consul. */
+  /**
+   * Creates a comparison. {@code cluster} is the cluster name, used to recognize this cluster's
+   * nodes in Consul.
+   */
   MemberCopies(
       CatalogSnapshot gossip,
       Function<String, Optional<ClusterMember>> members,
@@ -74,13 +77,13 @@ final class MemberCopies {
     this.history = history;
   }
 
-  /** Returns the identity of an entry of Consul's catalog. */
+  /** Returns the identity of a Consul catalog entry. */
   InstanceIdentity identityOf(ServiceEntry copy) {
     return InstanceIdentity.ofConsul(
         copy, cluster, name -> isMember(name, InstanceIdentity::isInLanPool));
   }
 
-  /** Returns the members whose state may matter for the comparison of these two views. */
+  /** Returns the names of all members that may own an instance in either view. */
   Set<String> owners(ServiceView originals, ServiceView copies) {
     Set<String> owners = new HashSet<>();
     originals.entries().forEach(original -> owners.add(original.node().name()));
@@ -92,11 +95,11 @@ final class MemberCopies {
   }
 
   /**
-   * Returns Consul's entries of a service, corrected by gossip. An {@linkplain #outdated outdated}
-   * copy turns critical or drains if its original does, and is omitted otherwise. A critical copy
-   * is kept, so that monitoring sees it.
+   * Returns Consul's view of a service, corrected using gossip. An {@linkplain #outdated outdated}
+   * entry is marked critical or draining if gossip shows the instance in that state, and is dropped
+   * otherwise. Entries that are already critical are kept so that they stay visible to monitoring.
    *
-   * @return the same view if no copy is outdated
+   * @return the corrected view, or the same view if no entry is outdated
    */
   ServiceView corrected(ServiceView copies) {
     if (copies.isEmpty()) {
@@ -133,9 +136,9 @@ final class MemberCopies {
   }
 
   /**
-   * Returns the identities of the healthy originals whose copies differ in a property that callers
-   * select by. A missing copy counts only if no other copy accepts traffic, because ACLs may reject
-   * it permanently.
+   * Returns the keys of healthy gossip instances whose health, draining state or tags differ in
+   * Consul. An instance that is missing from Consul is included only if Consul has no other usable
+   * instance, because ACLs may reject it permanently.
    *
    * @param copies Consul's view of the service, already {@linkplain #corrected(ServiceView)
    *     corrected}
@@ -172,8 +175,8 @@ final class MemberCopies {
   }
 
   /**
-   * Returns a predicate for Consul's entries of this service that, according to gossip, accept no
-   * traffic. A copy that drains like its original is not outdated.
+   * Returns a predicate that matches a Consul entry if gossip shows that the instance no longer
+   * accepts traffic. An entry that is draining in both catalogs does not match.
    */
   Predicate<ServiceEntry> outdated(String service) {
     Predicate<ServiceEntry> ownerIsGone = this::hasGoneOwner;
@@ -183,8 +186,9 @@ final class MemberCopies {
   }
 
   /**
-   * Returns a predicate for the copies that their owner has withdrawn. The owner is in gossip, but
-   * the original is gone, accepts no traffic, or has moved to another address or port.
+   * Returns a predicate that matches Consul entries for withdrawn instances. An instance is
+   * withdrawn if its owner is still in the gossip catalog but the instance is gone, no longer
+   * accepts traffic, or has changed its address or port.
    */
   private Predicate<ServiceEntry> withdrawn(String service) {
     ServiceView originals = gossip.service(service);
@@ -205,8 +209,8 @@ final class MemberCopies {
   }
 
   /**
-   * Returns whether Consul lists no usable instance, although a member that registers in Consul has
-   * one.
+   * Returns whether Consul lists no usable instance even though gossip shows one that should be
+   * registered there.
    */
   boolean lacksExpectedInstance(ServiceView copies) {
     return hasNoUsableInstance(copies) && areExpected(copies.service());
@@ -218,7 +222,8 @@ final class MemberCopies {
   }
 
   /**
-   * Returns whether a member has a healthy instance of this service, and registers it in Consul.
+   * Returns whether gossip shows a usable instance of this service that its owner should have
+   * registered in Consul.
    */
   boolean areExpected(String service) {
     return gossip.service(service).entries().stream()
@@ -232,10 +237,10 @@ final class MemberCopies {
   }
 
   /**
-   * Returns the freshness of the correction that gossip applies to Consul's view. It depends on
-   * gossip's freshness in three cases. A member that seems to have crashed may still refute that.
-   * While gossip is stale, a member's healthy copy is still shown, although its instance may be
-   * gone. Finally, a view without a healthy instance {@linkplain #freshnessOfAbsence may be
+   * Returns the freshness of the gossip-based correction to Consul's view. Outdated gossip matters
+   * in only three cases. First, an instance's owner appears to have crashed but may still refute
+   * the suspicion. Second, gossip is stale, so an instance is still shown as healthy even though it
+   * may be gone. Third, the view has no healthy instance and {@linkplain #freshnessOfAbsence may be
    * incomplete}.
    */
   Freshness freshnessOfCorrection(ServiceView copies) {
@@ -244,7 +249,9 @@ final class MemberCopies {
       return originals;
     }
     Predicate<ServiceEntry> uncertain = this::hasCrashedOwner;
-    if (originals.isStale()) { // if it is unknown, the originals may not have arrived yet
+    // Skip this if the freshness is unknown, because the gossip entries may just not have arrived
+    // yet.
+    if (originals.isStale()) {
       Predicate<ServiceEntry> contradicted =
           withdrawn(copies.service()).or(this::hasUnreachableOwner);
       uncertain = uncertain.or(contradicted.and(MemberCopies::isHealthy));
@@ -258,16 +265,17 @@ final class MemberCopies {
   }
 
   /**
-   * Returns the freshness of a negative result, meaning that no member has an instance missing from
-   * Consul. A member that has not found its cluster relies on Consul alone, because it may never
-   * find the cluster.
+   * Returns the freshness to report when gossip shows no instances beyond those in Consul. If this
+   * member has not found its cluster, it trusts Consul alone and reports the result as current,
+   * because it may never find the cluster.
    */
   static Freshness freshnessOfAbsence(Freshness originals) {
     return originals.isStale() || Cause.LOADING.explains(originals) ? originals : Freshness.CURRENT;
   }
 
   /**
-   * Returns the corrected result of a prepared query, which covers one service in one datacenter.
+   * Removes outdated instances from a prepared query result. All entries in a result belong to the
+   * same service and datacenter.
    */
   PreparedQueryResult corrected(PreparedQueryResult result) {
     if (result.entries().isEmpty() || !isInThisDatacenter(result.entries().get(0))) {
@@ -295,8 +303,9 @@ final class MemberCopies {
   }
 
   /**
-   * Returns whether a copy's owner has failed, or the local member is partitioned from it. A member
-   * detects that it is isolated long before it has declared each of its peers dead.
+   * Returns whether the entry's owner has failed or is partitioned from the local member. Isolation
+   * is checked separately because a member detects it long before it declares all of its peers
+   * dead.
    */
   private boolean hasUnreachableOwner(ServiceEntry copy) {
     boolean isolated = Cause.UNAVAILABLE.explains(gossip.freshness());
@@ -310,9 +319,9 @@ final class MemberCopies {
   }
 
   /**
-   * Returns whether the member has left or failed. A failure counts only while the gossip catalog
-   * is current, because otherwise the local network may be at fault. The snapshot must show the
-   * failure too, because it may be older than the member list.
+   * Returns whether the member has left or failed. A failure is trusted only while the gossip
+   * catalog is current, because otherwise the local network may be at fault. The catalog snapshot
+   * can lag behind the member list, so both must show the failure.
    */
   private boolean isGone(ClusterMember member) {
     return member.status() == Status.LEFT

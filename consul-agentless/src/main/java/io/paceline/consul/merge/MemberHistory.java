@@ -9,16 +9,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Remembers the earlier address of each member, and whether it has ever registered in Consul.
- * Either can mean that the member's node in Consul is outdated. One thread updates the history, and
- * any thread may read it.
+ * Tracks each member's previous address and whether it has ever registered in Consul. Both are used
+ * to detect outdated nodes in Consul. Updated by a single thread and readable from any thread.
  */
 final class MemberHistory {
   private final Map<String, String> address = new HashMap<>();
   private final Map<String, String> formerAddress = new ConcurrentHashMap<>();
   private final Set<String> haveRegistered = ConcurrentHashMap.newKeySet();
 
-  /** Records the address of a member's node in gossip. */
+  /** Records a member's current address from the gossip catalog. */
   void update(NodeEntry node) {
     String before = address.put(node.name(), node.address());
     if (before != null && !before.equals(node.address())) {
@@ -45,8 +44,8 @@ final class MemberHistory {
   }
 
   /**
-   * Returns whether the member has moved away from the given address. If the member's node in
-   * Consul has any other address, the difference may be intentional.
+   * Returns whether {@code candidate} is the member's previous address. Other mismatches don't
+   * count, because a member may deliberately register a different address in Consul.
    */
   boolean hasLeft(String member, String candidate) {
     return candidate.equals(formerAddress.get(member));

@@ -29,22 +29,24 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the gossip catalog with Consul's (rule A2).
+ * Merges the gossip and Consul catalogs (rule A2).
  *
- * <p>{@link Ownership} says which catalog is authoritative for a service. A member's instance of
- * one of Consul's services exists twice: the <em>original</em> in gossip, and the <em>copy</em>
- * that the member has written to Consul. Gossip knows of a change first, but only Consul has ACLs.
- * So <b>gossip may take an instance out of Consul's result, but never put one in; where the two
- * differ in any other way for longer than a write takes, the result is not current</b>. {@link
- * MemberCopies} compares the two, and docs/reference/consul.md has the table of all cases.
+ * <p>{@link Ownership} decides which catalog is authoritative for a service. When a member runs an
+ * instance of a Consul-owned service, the instance exists twice: the <em>original</em> in gossip,
+ * and the <em>copy</em> that the member registered in Consul. Gossip sees changes first, but only
+ * Consul enforces ACLs. Therefore, <b>gossip can remove an instance from Consul's result but never
+ * add one. If any other difference lasts longer than a normal write, the result is marked as not
+ * current</b>. {@link MemberCopies} does the comparison, and docs/reference/consul.md lists all
+ * cases.
  *
- * <p>When a source is unreachable, only the names that it could own become stale or unknown.
+ * <p>When a source is unreachable, only the services that it might own become stale or unknown.
  *
- * <p>A merge visits only the services that have changed in a source, and those of the members that
- * have changed. It visits all of them only when the freshness of a whole source changes.
+ * <p>Merging is incremental: a service is recomputed only if it changed in either source or a
+ * member hosting it changed. All services are recomputed only when a source's overall freshness
+ * changes.
  *
- * <p>The engine has no clock and no thread. It is confined to the thread of a {@link ConsulDriver},
- * except for the methods that say otherwise.
+ * <p>The engine has no clock or thread of its own. Except where noted, it is confined to the {@link
+ * ConsulDriver} thread.
  */
 final class MergeEngine {
   private static final Freshness OWNER_UNKNOWN =
@@ -72,10 +74,10 @@ final class MergeEngine {
   /** The services that are unknown until an in-flight write reaches Consul. Thread-safe. */
   private final Set<String> awaited = new ConcurrentSkipListSet<>(Names.ORDER);
 
-  /** The services that the next merge has to visit. */
+  /** The services to recompute in the next merge. */
   private final Set<String> changed = new TreeSet<>(Names.ORDER);
 
-  /** The builder's current view of each service that has instances in either source. */
+  /** The view last written to the builder for each service with instances in either source. */
   private final Map<String, ServiceView> shown = new TreeMap<>(Names.ORDER);
 
   /** The services that exist in gossip but are not known to exist in Consul. */
@@ -89,11 +91,12 @@ final class MergeEngine {
   private CatalogSnapshot inConsul = EMPTY;
   private boolean closed;
 
-  /** The sum of the versions of both catalogs in the published snapshot. */
+  /** The sum of the gossip and Consul snapshot versions as of the last merge. */
   private volatile long mergedVersions = -1;
 
   /**
-   * Creates the engine on any thread, and publishes an empty snapshot whose freshness is unknown.
+   * Creates the engine and publishes an empty snapshot with unknown freshness. May be called from
+   * any thread.
    */
   MergeEngine(
       Cluster peers,
@@ -122,7 +125,7 @@ final class MergeEngine {
     }
   }
 
-  /** Records that the service may have changed in the next Consul snapshot. */
+  /** Marks a service for the next merge because its Consul entries may have changed. */
   void onCopiesChanged(String service) {
     changed.add(service);
   }
@@ -152,17 +155,19 @@ final class MergeEngine {
     return isAboutToChange() || awaited.contains(service);
   }
 
-  /** Returns whether a merge or Consul's service names are pending. Thread-safe. */
+  /**
+   * Returns whether a merge is pending or Consul's service names are still loading. Thread-safe.
+   */
   boolean isAboutToChange() {
     return awaitsNames || isBehind();
   }
 
-  /** Returns a comparison against the current gossip state. Thread-safe. */
+  /** Returns a helper that compares Consul entries with the current gossip state. Thread-safe. */
   MemberCopies copies() {
     return new MemberCopies(gossip.snapshot(), peers::member, cluster, history);
   }
 
-  /** Merges what has changed, and publishes the result. */
+  /** Merges pending changes and publishes the result. */
   void merge() {
     if (closed) {
       return;
@@ -199,8 +204,8 @@ final class MergeEngine {
   }
 
   /**
-   * Turns an unknown gossip catalog into a partial one, unless it is still loading. A member that
-   * cannot find its cluster can still serve Consul's part of the catalog.
+   * Converts unknown gossip freshness to partial, unless the gossip catalog is still loading. This
+   * lets a member that cannot find its cluster still serve Consul's part of the catalog.
    */
   private Freshness unknownAsPartial(Freshness ofGossip) {
     return ofGossip.isUnknown() && !Cause.LOADING.explains(ofGossip)
@@ -208,7 +213,7 @@ final class MergeEngine {
         : ofGossip;
   }
 
-  /** Reads both sources, and notes the services that their changes may affect. */
+  /** Takes a snapshot of both sources and marks the services that need to be recomputed. */
   private void takeSnapshots() {
     CatalogSnapshot gossipBefore = originals;
     CatalogSnapshot consulBefore = inConsul;
@@ -250,7 +255,8 @@ final class MergeEngine {
     ServiceView gossipView = originals.service(service);
     ServiceView consulView = inConsul.service(service);
     if (nameList != null && !consulView.isEmpty()) {
-      nameList.add(service); // without waiting for the next list of names
+      // Record the name as Consul's now instead of waiting for the next name list refresh.
+      nameList.add(service);
     }
     Owner owner = ownership.of(service);
     boolean compared = owner == Owner.CONSUL || owner == Owner.BOTH;
@@ -281,7 +287,10 @@ final class MergeEngine {
     }
   }
 
-  /** Returns whether Consul is unreachable, in which case missing names cannot be rechecked. */
+  /**
+   * Returns whether Consul is unreachable. If so, we cannot verify that a service is still absent
+   * from it.
+   */
   private boolean isConsulUnreachable() {
     Freshness contact = inConsul.sourceFreshness();
     return !contact.isCurrent() && !Cause.NOT_LOADED.explains(contact);
@@ -310,11 +319,12 @@ final class MergeEngine {
   }
 
   /**
-   * Returns Consul's view, corrected by gossip. The view is stale if a write is overdue.
+   * Returns Consul's view, corrected using gossip. The view is marked stale if a member's write to
+   * Consul is overdue.
    *
-   * <p>If no copy accepts traffic although a member has an instance that does, the service is
-   * unknown at once. The exception is a service that was correctly reported as having no instance
-   * until now. Its first instance gets the usual time to reach Consul.
+   * <p>If gossip has a usable instance but Consul has none, the service is marked unknown
+   * immediately. The exception is a service that really had no usable instances until now; its
+   * first instance gets the normal grace period to reach Consul.
    */
   private ServiceView corrected(ServiceView consulView, MemberCopies copies) {
     String service = consulView.service();

@@ -13,12 +13,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Lists the nodes of both catalogs. If Consul has a node, Consul's entry is used, even if a member
- * has the same name. A member that has registered in Consul is listed only under its Consul node
+ * Merges the node lists of both catalogs. If a Consul node and a member have the same name, the
+ * Consul node wins. A member that has registered in Consul is listed only under its Consul node
  * name. Not thread-safe.
  */
 final class MergedNodes {
-  private final Map<String, NodeEntry> registered = new HashMap<>(); // by member
+  private final Map<String, NodeEntry> registered = new HashMap<>(); // keyed by member name
   private Collection<NodeEntry> inGossip = List.of();
   private Collection<NodeEntry> inConsul = List.of();
 

@@ -13,11 +13,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The merged services and nodes. A negative result takes its freshness from the sources that could
- * own the name.
+ * A snapshot of the merged services and nodes. A "not found" result is only as fresh as the sources
+ * that might own the name.
  *
- * @param freshness the freshness of the lists of services and nodes
- * @param self the name of the local member
+ * @param freshness the freshness of the service and node lists
+ * @param self the local member's name
  */
 record MergedSnapshot(
     long version,
@@ -30,8 +30,8 @@ record MergedSnapshot(
     String self)
     implements CatalogSnapshot {
   /**
-   * Returns the freshness of a node. Until Consul's node list is loaded, Consul may have a
-   * different node under a member's name.
+   * Returns the freshness of a node. A peer found only in gossip is not current until Consul's node
+   * list has loaded, because Consul may have a different node with the same name.
    */
   @Override
   public Freshness nodeFreshness(String name) {

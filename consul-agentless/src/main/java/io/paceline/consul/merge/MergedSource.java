@@ -125,8 +125,9 @@ public final class MergedSource implements CatalogSource {
   }
 
   /**
-   * Requests a service, and returns whether an answer is pending. The conditions are read in the
-   * order in which a response passes through them, so that an in-flight response is never missed.
+   * Requests a service and returns whether the answer is still pending. The checks follow the path
+   * of a response (source, merge engine, published snapshot), so that a response arriving
+   * concurrently is never missed.
    */
   @Override
   public boolean request(String service) {
@@ -170,7 +171,10 @@ public final class MergedSource implements CatalogSource {
     return consul.forwardedLookups().map(lookups -> new CorrectedLookups(lookups, engine::copies));
   }
 
-  /** Probes the member behind the entry. In Consul, its node may have a different name. */
+  /**
+   * Probes the member that owns the entry. The member name may differ from the entry's Consul node
+   * name.
+   */
   @Override
   public void requestProbe(ServiceEntry entry) {
     String member = engine.copies().identityOf(entry).member().orElse(entry.node().name());

@@ -11,7 +11,7 @@ import io.paceline.consul.read.ConsulNames;
  * @param showsGossip whether any service comes from gossip
  */
 record Ownership(boolean showsGossip, SharedServices shared, ConsulNames names) {
-  /** The catalog that has the instances of a service. */
+  /** The catalog that is authoritative for a service. */
   enum Owner {
     BOTH,
     CONSUL,
@@ -24,7 +24,8 @@ record Ownership(boolean showsGossip, SharedServices shared, ConsulNames names) 
     if (shared.contains(service)) {
       return Owner.BOTH;
     }
-    // Read this flag first, because the name list may arrive between the two reads.
+    // Call isComplete() before contains(). Otherwise, if the name list arrived between the two
+    // calls, a Consul service would be attributed to gossip.
     boolean complete = names.isComplete();
     if (!showsGossip || names.contains(service)) {
       return Owner.CONSUL;
@@ -33,8 +34,8 @@ record Ownership(boolean showsGossip, SharedServices shared, ConsulNames names) 
   }
 
   /**
-   * Allows failover only for services that gossip may supply, because any member can link another
-   * datacenter without passing Consul's ACLs.
+   * Allows failover only for services that can be served from gossip. Any member can link another
+   * datacenter, so failing over a Consul-owned service would bypass Consul's ACLs.
    */
   Failover.Permission failover(String service) {
     return switch (of(service)) {

@@ -11,28 +11,31 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Tracks the members' instances whose latest change has not reached Consul, and how long each
- * change has been pending. A short delay is normal. A long one means that the owner cannot write,
- * and Consul's view is stale (rule A2).
+ * Tracks instance changes that are visible in gossip but have not reached Consul, and how long each
+ * has been pending. A short delay is normal. A long one means that the owner cannot write to
+ * Consul, so Consul's view is stale (rule A2).
  *
  * <p>The caller supplies the time. Not thread-safe.
  */
 final class PendingWrites {
-  /** The longest normal delay. A blocking query may wait a second, and a write may need a retry. */
+  /**
+   * How long a write can be pending before it is overdue. This allows for a one-second delay in the
+   * blocking query and for a write retry.
+   */
   static final Duration USUAL_MAX = Duration.ofSeconds(5);
 
   private static final String OVERDUE = "a member's change has not reached Consul";
 
   /**
-   * The start times, keyed by service and identity. Each instance has its own start time, because a
-   * busy service may always have some write pending.
+   * When each write became pending, keyed by service and instance identity. Times are tracked per
+   * instance because a busy service may always have some write pending.
    */
   private final Map<String, Map<String, Long>> since = new TreeMap<>(Names.ORDER);
 
   /**
-   * Sets the pending instances of a service.
+   * Records which of a service's instances have pending writes.
    *
-   * @return the freshness of Consul's view of the service
+   * @return the resulting freshness of the service in Consul
    */
   Freshness update(String service, Set<String> identities, long nowNanos) {
     if (identities.isEmpty()) {
@@ -48,7 +51,7 @@ final class PendingWrites {
         .reduce(Freshness.CURRENT, Freshness::and);
   }
 
-  /** Returns the services that have a pending instance. */
+  /** Returns the services with pending writes. */
   Set<String> services() {
     return since.keySet();
   }

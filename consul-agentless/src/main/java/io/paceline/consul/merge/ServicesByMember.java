@@ -7,7 +7,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Finds the services that a change to a member may affect. Not thread-safe. */
+/**
+ * An index from members to their services, used to find the services affected when a member
+ * changes. Not thread-safe.
+ */
 final class ServicesByMember {
   private final Map<String, Set<String>> services = new HashMap<>();
   private final Map<String, Set<String>> members = new TreeMap<>(Names.ORDER);

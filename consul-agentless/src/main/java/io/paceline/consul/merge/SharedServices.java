@@ -4,12 +4,12 @@ import io.paceline.common.validation.Names;
 import java.util.List;
 
 /**
- * The names of the services that gossip and Consul share. Their instances are merged into one view.
- * Every other name that Consul knows is served only from Consul. Consul's ACLs decide which
- * instances there are, and no member of the gossip cluster can add, change or hide one.
+ * The services whose gossip and Consul instances are merged into one view. Any other service known
+ * to Consul is served only from Consul, so Consul's ACLs control its instances and gossip members
+ * cannot add, change or hide them.
  *
- * <p>Each entry is either an exact name or a prefix that ends in {@code *}; {@code *} alone means
- * every service. Names are case-insensitive, as in Consul and in DNS. The {@code consul} service is
+ * <p>Each entry is either an exact name or a prefix ending in {@code *}; {@code *} alone matches
+ * every service. Names are case-insensitive, as in Consul and DNS. The {@code consul} service is
  * never shared, because clients use it to find the Consul servers.
  */
 public final class SharedServices {
@@ -49,7 +49,8 @@ public final class SharedServices {
 
   /** Returns whether the service with the given name is shared. */
   public boolean contains(String service) {
-    for (int i = 0; i < names.size(); i++) { // lookups call this, and a stream would allocate
+    // Use an indexed loop to avoid allocating on the lookup path.
+    for (int i = 0; i < names.size(); i++) {
       if (Names.matches(names.get(i), service)) {
         return !Names.equal(service, SERVERS);
       }

@@ -1,4 +1,4 @@
-/** Merges gossip's catalog with Consul's, and corrects Consul's copies of members' instances. */
+/** Merges the gossip and Consul catalogs, using gossip to correct outdated Consul entries. */
 @NullMarked
 package io.paceline.consul.merge;
 

@@ -30,12 +30,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the servers what a token may do (Consul: {@code ACLResolver}). Consul evaluates its own
- * rules, at {@code /v1/internal/acl/authorize}. Thread-safe; no method blocks.
+ * Checks a token's permissions against the Consul servers (Consul: {@code ACLResolver}). The ACL
+ * rules are evaluated server-side by {@code /v1/internal/acl/authorize}. Thread-safe; no method
+ * blocks.
  *
- * <p>As with the defaults of a Consul agent, a decision is cached for 30 s ({@code token_ttl}), and
- * is kept beyond that for as long as no server responds ({@code down_policy = "extend-cache"}). The
- * cache holds hashes of the tokens.
+ * <p>Caching matches a Consul agent's defaults: decisions are cached for 30 s ({@code token_ttl})
+ * and extended for as long as no server responds ({@code down_policy = "extend-cache"}). Only token
+ * hashes are stored in the cache.
  */
 public final class AclAuthorizer implements AutoCloseable {
   private static final long TTL_NANOS = Duration.ofSeconds(30).toNanos();
@@ -49,14 +50,14 @@ public final class AclAuthorizer implements AutoCloseable {
   private static final int WAITING_MAX = 1_024;
 
   /**
-   * The number of threads. They use at most half of the connections, which the registration also
-   * needs.
+   * The number of worker threads. Kept low so that at least half of the connections remain
+   * available for registration.
    */
   private static final int THREADS = 4;
 
-  /** One kind of access to one named resource (Consul: {@code ACLAuthorizationRequest}). */
+  /** A permission to access a named resource (Consul: {@code ACLAuthorizationRequest}). */
   public record AclPermission(String resource, String segment, String access) {
-    /** Formats the permission as a rule of an ACL policy. */
+    /** Formats the permission as an ACL policy rule. */
     @Override
     public String toString() {
       if (resource.equals("operator")) {
@@ -76,8 +77,8 @@ public final class AclAuthorizer implements AutoCloseable {
       Caffeine.newBuilder().maximumSize(DECISIONS_MAX).executor(Runnable::run).build();
 
   /**
-   * Maps each token hash to the time the servers began accepting it. Older decisions are ignored,
-   * so rejecting a bogus token does not require scanning the decision cache.
+   * When the servers first accepted each token, keyed by token hash. Cached decisions older than
+   * this are ignored, so a rejected token can be invalidated without scanning the decision cache.
    */
   private final Cache<String, Long> acceptedAtNanos =
       Caffeine.newBuilder().maximumSize(TOKENS_MAX).executor(Runnable::run).build();
@@ -97,22 +98,24 @@ public final class AclAuthorizer implements AutoCloseable {
     threads.allowCoreThreadTimeOut(true);
   }
 
-  /** Returns the token of this process. */
+  /** Returns this process's token. */
   public ConsulToken ownToken() {
     return servers.config().token();
   }
 
   /**
-   * Returns the permissions that a token lacks. The set is empty if the servers have no ACLs.
+   * Returns the subset of {@code wanted} that the token is not granted. The set is empty if ACLs
+   * are disabled.
    *
-   * @param token the token; {@link ConsulToken#NONE} stands for the anonymous token
-   * @return a future that fails with {@link ConsulException} if a decision is neither cached nor
-   *     available. Its kind is {@code DENIED} if the servers do not know the token, and {@code
-   *     RATE_LIMITED} if too many requests are waiting
+   * @param token the token, or {@link ConsulToken#NONE} for the anonymous token
+   * @return a future that fails with {@link ConsulException} if a decision is not cached and cannot
+   *     be fetched. The exception's kind is {@code DENIED} if the servers do not recognize the
+   *     token, or {@code RATE_LIMITED} if too many requests are queued
    */
   public CompletableFuture<Set<AclPermission>> denied(
       ConsulToken token, Collection<AclPermission> wanted) {
-    String secret = token.secret(); // read once, because the token may be rotated meanwhile
+    // Read the secret only once, because the token may be rotated concurrently.
+    String secret = token.secret();
     ConsulToken fixed = secret.isEmpty() ? ConsulToken.ANONYMOUS : ConsulToken.of(secret);
     String hash = sha256(secret);
     Set<AclPermission> denied = new HashSet<>();
@@ -168,7 +171,8 @@ public final class AclAuthorizer implements AutoCloseable {
 
   private void decide(ConsulToken token, List<Key> keys, Set<AclPermission> denied)
       throws ConsulException {
-    List<Key> open = undecided(keys, denied); // an earlier caller may have asked
+    // Check the cache again, in case another request populated it while this one was queued.
+    List<Key> open = undecided(keys, denied);
     for (int from = 0; from < open.size(); from += BATCH_MAX) {
       List<Key> batch = open.subList(from, Math.min(from + BATCH_MAX, open.size()));
       try {
@@ -209,7 +213,10 @@ public final class AclAuthorizer implements AutoCloseable {
     }
   }
 
-  /** Extends the cached decisions while the servers fail, unless the token has been deleted. */
+  /**
+   * Falls back to cached decisions after a failed request and renews their TTL. Rethrows the
+   * failure if the token has been deleted or a decision is not cached.
+   */
   private void extend(List<Key> keys, ConsulException failure, Set<AclPermission> denied)
       throws ConsulException {
     if (failure.kind() == Kind.DENIED) {
@@ -241,7 +248,10 @@ public final class AclAuthorizer implements AutoCloseable {
     }
   }
 
-  /** Rejects new requests. In-flight requests end when the server group is closed. */
+  /**
+   * Stops accepting new requests. In-flight requests are aborted only when the server group is
+   * closed.
+   */
   @Override
   public void close() {
     threads.shutdown();

@@ -32,7 +32,7 @@ public final class ConsulProxy implements AutoCloseable {
    */
   static final int BLOCKING_MAX = 100;
 
-  /** The limit on other concurrent requests. Further ones wait in a queue. */
+  /** The limit on concurrent non-blocking requests. Excess requests are queued. */
   static final int RUNNING_MAX = WireRequest.Pool.FORWARDED.connections() - BLOCKING_MAX;
 
   static final int QUEUED_MAX = 1_024;
@@ -62,16 +62,16 @@ public final class ConsulProxy implements AutoCloseable {
   /**
    * Sends a request. Canceling the future aborts it.
    *
-   * @param reader reads the response. It is called at most once, on a thread of the proxy
-   * @return a future with the reader's result. It fails with {@link ConsulException} if there is no
-   *     complete response. The exception's kind is {@code RATE_LIMITED} if the limit of 100
+   * @param reader reads the response; called at most once, on a proxy thread
+   * @return a future for the reader's result. It fails with {@link ConsulException} if no complete
+   *     response is received. The exception's kind is {@code RATE_LIMITED} if the limit of 100
    *     blocking queries or 1,024 queued requests is exceeded
    */
   public <T> CompletableFuture<T> send(ForwardedRequest request, ResponseReader<T> reader) {
     Forwarding<T> forwarding = new Forwarding<>(request, reader);
     try {
       (request.isBlocking() ? blocking : others).execute(forwarding);
-      // A canceled request would keep its body in memory and its place in the queue.
+      // Dequeue the request if it is canceled, to release its body and its queue slot.
       forwarding.result.whenComplete((value, failure) -> others.remove(forwarding));
       return forwarding.result;
     } catch (RejectedExecutionException e) {
@@ -82,14 +82,17 @@ public final class ConsulProxy implements AutoCloseable {
     }
   }
 
-  /** Rejects new requests. In-flight requests end when the server group is closed. */
+  /**
+   * Stops accepting new requests. In-flight requests are aborted only when the server group is
+   * closed.
+   */
   @Override
   public void close() {
     others.shutdown();
     blocking.shutdown();
   }
 
-  /** One request, which is sent to each server in turn until one handles it. */
+  /** Forwards a single request, trying each server in turn until one handles it. */
   private final class Forwarding<T> implements Runnable {
     private final ForwardedRequest request;
     private final ResponseReader<T> reader;

@@ -31,7 +31,7 @@ public record ForwardedRequest(
     ConsulToken token,
     Bytes body,
     Duration blockingFor) {
-  /** The client's headers that affect the result. */
+  /** The request headers to forward, because they affect the result. */
   private static final List<String> HEADERS =
       List.of("Cache-Control", "X-Consul-Namespace", "X-Consul-Partition");
 
@@ -63,7 +63,8 @@ public record ForwardedRequest(
 
   private static String escapePath(String path) {
     List<String> segments = List.of(path.split("/", -1));
-    // A proxy in front of the server would resolve dots, and reach an API that is not forwarded.
+    // Reject dot segments. A proxy in front of the server could normalize them, giving the client
+    // access to APIs that we don't forward.
     if (!path.startsWith("/v1/") || segments.contains(".") || segments.contains("..")) {
       throw new IllegalArgumentException(
           "the path must begin with /v1/ and have no . or .. segment");

@@ -12,11 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads the instances of one service, or of all services, from a Paceline agent.
+ * Reads the instances of one service or all services from a Paceline agent.
  *
- * @param name a service, or {@link Interest#ALL}
- * @param watcher identifies this query, so that the agent can tell when the query has received a
- *     drain
+ * @param name the service name, or {@link Interest#ALL}
+ * @param watcher an ID for this query, which the agent uses to track whether the query has seen
+ *     that an instance is draining
  */
 record AgentPart(String name, String watcher, ServerGroup agents) implements CatalogPart {
   @Override

@@ -14,7 +14,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 
-/** All nodes and the instances of all services, from one query for Consul's node dump (rule A3). */
+/**
+ * Reads all nodes and service instances with a single query to Consul's node dump endpoint (rule
+ * A3).
+ */
 final class AllServices implements CatalogPart {
   private final ServerGroup servers;
   private String datacenter = "";
@@ -48,14 +51,15 @@ final class AllServices implements CatalogPart {
     } catch (IOException | IllegalStateException | JsonParseException e) {
       throw new ConsulException(Kind.BAD_RESPONSE, "not a list of nodes: " + e.getMessage(), e);
     }
-    if (dump.entries().isEmpty()) { // every datacenter has the "consul" service
+    // The "consul" service always exists, so an empty result means that ACLs hid everything.
+    if (dump.entries().isEmpty()) {
       throw new ConsulException(Kind.DENIED, "the token cannot read any service");
     }
     previous = dump.entries();
     return new Result(response.headers(), dump.entries(), dump.nodes());
   }
 
-  /** Finds the datacenter's name, which the dump lacks. */
+  /** Looks up the datacenter name, which is not included in the node dump. */
   private Pending<String> findDatacenter(ConsulAddress server) {
     if (!datacenter.isEmpty()) {
       return Pending.of(datacenter);

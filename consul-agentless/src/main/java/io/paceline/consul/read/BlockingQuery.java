@@ -25,39 +25,39 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state and the rules of one blocking query, without I/O. The caller supplies the time.
+ * The state machine for one blocking query. It performs no I/O, and the caller supplies the time.
  *
- * <p>The rules are:
+ * <p>It follows these rules:
  *
  * <ol>
- *   <li>An index belongs to one server. With another server, and after every failure, the query
- *       starts over at 0 and its content decides whether anything changed.
- *   <li>A response need not mean a change: servers wake up for unrelated changes and when the wait
- *       expires. The query therefore compares contents and ignores check indexes, which do not
- *       change when a session ends (seen on a live 1.22.7).
- *   <li>A token bucket limits requests: 1/s with a burst of 2, and 1 per 15 s once more than 10
- *       responses within a minute had neither a new index nor new content.
+ *   <li>An index is valid only on the server that issued it. After a server switch or a failure,
+ *       the query restarts at index 0 and detects changes by comparing content.
+ *   <li>A response does not imply a change, because servers also respond on unrelated changes and
+ *       when the wait expires. The query therefore compares content. It ignores health check
+ *       indexes, which do not change when a session ends (observed on Consul 1.22.7).
+ *   <li>A token bucket limits requests to 1 per second with a burst of 2. The limit drops to 1 per
+ *       15 s if more than 10 responses in a minute have neither a new index nor new content.
  *   <li>The last result is kept when a request fails. A list that suddenly becomes empty is
- *       accepted only if the next request, a consistent read, confirms it. A list that ACLs have
- *       emptied is an error.
- *   <li>A result with a lower index than the known one is confirmed in the same way: the server may
- *       be behind.
- *   <li>No result is current until one has come from a server that has passed the {@link
- *       CatchUpCheck}, or from the leader. Until then, its instances are shown as stale.
- *   <li>Data may have been lost if the leader confirms a lower index, or confirms that a service
- *       has vanished during a failure. The result is then stale until the owners have had time to
- *       register again.
- *   <li>The result is as current as its server was at the last response or probe. It is stale if
- *       that was more than {@code maxStale} ago, or if the server had no leader.
- *   <li>A blocking request is always a stale read, so that the probed server holds it. A server
- *       forwards any other read, which then hangs for up to 40 s if the leader is partitioned,
- *       while the probes report the new leader. In the other consistency modes, each change is
- *       therefore read again from the leader before it counts.
+ *       accepted only after a consistent read confirms it. A list that is empty because of ACL
+ *       filtering is treated as an error.
+ *   <li>A result whose index went backwards also needs a consistent read, because the server may be
+ *       lagging.
+ *   <li>Results are marked stale until one arrives from the leader or from a server that has passed
+ *       the {@link CatchUpCheck}.
+ *   <li>If the leader confirms a lower index, or confirms that a service disappeared while requests
+ *       were failing, data may have been lost. The result is then marked stale until the owners
+ *       have had time to re-register.
+ *   <li>Freshness is based on the server's state at the last response or probe. The result is stale
+ *       if that was more than {@code maxStale} ago or the server had no leader.
+ *   <li>Blocking requests always use stale mode, so that they block on the server being probed. In
+ *       other modes they would be forwarded to the leader, and if it were partitioned they would
+ *       hang for up to 40 s while probes reported a new leader. If a stronger mode is configured,
+ *       each change is re-read from the leader before it is accepted.
  * </ol>
  *
- * <p>An agent has no replication lag, so none of its results needs a confirmation. It can still
- * lose data when it restarts without its leases and peers. An agent allows 20 requests a second,
- * because a drain waits until the query has been reissued.
+ * <p>Paceline agents have no replication lag, so their results need no confirmation. An agent can
+ * still lose data if it restarts without its leases and peers. Queries to an agent are allowed 20
+ * requests per second, because draining an instance waits for the query to be reissued.
  */
 final class BlockingQuery {
   static final Freshness DENIED = Cause.UNAVAILABLE.unknown(ServerKind.CONSUL.denied());
@@ -73,8 +73,8 @@ final class BlockingQuery {
   private static final long REFILL_NANOS = Duration.ofSeconds(20).toNanos();
 
   /**
-   * How long an agent needs to get its data back after a restart. An application retries its lease
-   * within 2 s, and a member dials its seed about every 5 s.
+   * How long an agent needs to repopulate its catalog after a restart. Applications retry their
+   * leases within 2 s, and members reconnect to their seed about every 5 s.
    */
   private static final long AGENT_REFILL_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -95,17 +95,20 @@ final class BlockingQuery {
   private ConsulIndex index = ConsulIndex.START;
   private long sentAt;
   private boolean blocking;
-  private boolean serverCaughtUp; // when the current request was sent
+  // Whether the server had caught up with the leader when the current request was sent.
+  private boolean serverCaughtUp;
   private boolean needsConfirmation;
 
   private @Nullable List<ServiceEntry> entries;
   private long entriesIndex;
-  private @Nullable LeaderContact contact; // null while there are no entries
-  private boolean unconfirmed; // until a result has come from an up-to-date server
+  private @Nullable LeaderContact contact; // null until the first result arrives
+  // True until a result arrives from an up-to-date server.
+  private boolean unconfirmed;
   private @Nullable LeaderContact lastProbe;
   private @Nullable Kind failure;
   private String lastError = "";
-  private boolean unknownToAgent; // since the last result
+  // Whether the agent has reported that it doesn't know the answer. Reset by the next result.
+  private boolean unknownToAgent;
   private OptionalLong dataLostAt = OptionalLong.empty();
 
   /** Creates a query that reads the wait time from the supplier before each blocking request. */
@@ -133,7 +136,9 @@ final class BlockingQuery {
   /** Reserves a request under the rate limit, and returns how long to wait before sending it. */
   long reserve(long nowNanos) {
     if (needsConfirmation) {
-      return 0; // the original request was already counted
+      // Confirmation reads skip the rate limit, because the original request already counted
+      // against it.
+      return 0;
     }
     if (nowNanos - idleSince >= MINUTE) {
       idleSince = nowNanos;
@@ -165,12 +170,17 @@ final class BlockingQuery {
     return blocking && kind == ServerKind.CONSUL ? ReadConsistency.STALE : consistency;
   }
 
-  /** Returns whether the next result can be current only if its server has caught up. */
+  /**
+   * Returns whether the server must have caught up with the leader for the next result to count as
+   * current.
+   */
   boolean dependsOnCatchUp() {
     return unconfirmed && !needsConfirmation;
   }
 
-  /** Sets whether the server of the next request is known to have caught up with the leader. */
+  /**
+   * Records whether the server that will receive the next request has caught up with the leader.
+   */
   void setServerCaughtUp(boolean value) {
     serverCaughtUp = value;
   }
@@ -183,8 +193,7 @@ final class BlockingQuery {
   /**
    * Processes a response.
    *
-   * @return true if its entries are now the result, or false if the leader has to confirm them
-   *     first
+   * @return true if the entries were accepted, or false if the leader must confirm them first
    * @throws ConsulException if ACLs filtered out all results
    */
   boolean onResponse(long nowNanos, ConsulResponse.Headers headers, List<ServiceEntry> found)
@@ -197,12 +206,16 @@ final class BlockingQuery {
     boolean confirmed = mode == ReadConsistency.CONSISTENT;
     boolean changed = !found.equals(entries);
     long foundIndex = headers.index().orElse(entriesIndex);
-    if (!needsConfirmation) { // this server may lag behind the index of a confirmation
+    // Don't adopt the index from a confirmation read. It comes from the leader, and this server may
+    // not have reached it yet.
+    if (!needsConfirmation) {
       index = index.next(headers.index());
-    } else if (foundIndex < index.value()) { // the index predates a data loss
+      // The leader's index is lower than ours, so data was lost. Start over.
+    } else if (foundIndex < index.value()) {
       index = ConsulIndex.START;
     }
-    // A server fills in the headers before it blocks, and again only after a change.
+    // The server sets the headers before it blocks and refreshes them only on a change. If nothing
+    // changed, they date from when the request was sent.
     long sampledAt = blocking && foundIndex == entriesIndex ? sentAt : nowNanos;
     LeaderContact sample = LeaderContact.of(requireNonNull(server), sampledAt, headers, mode);
     boolean mayBeReplaying = unconfirmed && !serverCaughtUp && sample.leaderKnown();
@@ -230,9 +243,9 @@ final class BlockingQuery {
   }
 
   /**
-   * Returns whether a service has disappeared while requests were failing. With Consul, only an
-   * empty result counts, because the index reveals a loss in the list of all services. An agent has
-   * no such index.
+   * Returns whether a service disappeared while requests were failing. For Consul, only a
+   * completely empty result counts, because partial data loss in the full catalog is detected from
+   * the index. Agents have no such index, so any missing service counts.
    */
   private boolean hasVanishedUnseen(List<ServiceEntry> found) {
     return isFailing()
@@ -255,26 +268,28 @@ final class BlockingQuery {
     lastError = ServerMonitor.detail(e);
     unknownToAgent |= isUnknownToAgent(failure);
     if (e.kind() != Kind.OVERLOADED || needsConfirmation) {
-      index = ConsulIndex.START; // the index is meaningless on another server, or after a restore
+      // Reset the index, because the retry may go to another server or follow a backup restore.
+      index = ConsulIndex.START;
     }
     needsConfirmation = false;
     long delayNanos = backoff.nextNanos();
-    // Cap the backoff: probes cannot detect that a token works again, and a 403 is cheap.
+    // Cap the backoff after a 403. Probes can't tell us when the token works again, and denied
+    // requests are cheap to retry.
     return e.kind() == Kind.DENIED
         ? Math.min(delayNanos, ServerMonitor.interval(maxStale).toNanos())
         : delayNanos;
   }
 
   /**
-   * Lets a probe confirm that the result is still current. A probe counts only while the query uses
-   * the probed server.
+   * Uses a successful probe as evidence that the result is still current. Probes of a different
+   * server are ignored.
    *
-   * <p>In two cases, an idle query does not prove that nothing has changed. If a probe was missed,
-   * the network was partitioned, and TCP backoff may delay the response by as long as the partition
-   * lasted. If the server's index has gone backwards, the query is waiting for an index that is far
-   * in the future.
+   * <p>The query is restarted in two cases where it could miss a change. First, a missed probe
+   * indicates a network partition, after which TCP backoff can delay the response for as long as
+   * the partition lasted. Second, if the server's index went backwards, the query is waiting for an
+   * index far in the future.
    *
-   * @return whether the request must be sent again
+   * @return whether the request must be resent
    */
   boolean onProbe(LeaderContact probed) {
     boolean wentBack = lastProbe != null && probed.hasGoneBack(lastProbe);
@@ -339,7 +354,7 @@ final class BlockingQuery {
     return isUnknownToAgent(failure) ? kind.notCurrent() : kind.noResponse();
   }
 
-  /** Returns whether a failure only means that a working agent does not know the answer. */
+  /** Returns whether the failure came from a working agent that just doesn't know the answer. */
   boolean isUnknownToAgent(@Nullable Kind failed) {
     return kind == ServerKind.AGENT && failed == Kind.SERVER_ERROR;
   }
@@ -350,9 +365,9 @@ final class BlockingQuery {
   }
 
   /**
-   * The index for the next blocking query to one server. The rules are Consul's own ("Blocking
-   * Queries" in its API documentation): an index that has gone backwards is reset, and 0, which
-   * would not block, becomes 1.
+   * The index to send in the next blocking query to a server. Follows the "Blocking Queries"
+   * section of Consul's API documentation: the index is reset if it goes backwards, and a returned
+   * index of 0 is raised to 1 so that the query still blocks.
    *
    * @param value the index, or 0 to start over with a query that returns immediately
    */

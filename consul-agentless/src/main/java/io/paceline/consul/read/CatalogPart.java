@@ -10,7 +10,10 @@ import java.util.List;
 
 /** The part of the catalog that a blocking query watches: one service or all services. */
 interface CatalogPart {
-  /** A decoded response: instances, their nodes, and the services that it marks as not current. */
+  /**
+   * A decoded response, with its instances, their nodes, and any services flagged as not up to
+   * date.
+   */
   record Result(
       ConsulResponse.Headers headers,
       List<ServiceEntry> entries,

@@ -12,17 +12,18 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Checks that the selected server has reached the leader's catalog index (rule A5), because a
- * restarted server knows a leader before it has replayed its log. A passed check stays valid until
- * a server fails or another one is selected. This class is confined to the driver thread.
+ * Checks that the selected server has caught up with the leader's catalog index (rule A5). This is
+ * needed because a restarted server reports a known leader before it has finished replaying its
+ * log. A successful check remains valid until a server fails or another is selected. This class is
+ * confined to the driver thread.
  */
 final class CatchUpCheck {
-  // Once the server has responded, a check may take this long plus a few of its round trips.
-  // Without a leader, the server would hold the consistent read for 7 s.
+  // After the server first responds, the check times out after this delay plus a few round trips.
+  // Otherwise the consistent read would block for 7 s when there is no leader.
   private static final long TIMEOUT_NANOS = Duration.ofMillis(500).toNanos();
   private static final int TIMEOUT_ROUND_TRIPS = 4;
 
-  /** The pause between reads of the server's index. A follower learns of a commit in that time. */
+  /** The interval for polling the server's index, long enough for a commit to reach a follower. */
   private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
 
   enum Status {

@@ -6,23 +6,25 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The service names that belong to Consul: all names seen there since startup. A name stays when
- * its last instance is deregistered. Otherwise any member of the gossip cluster could take the name
- * over at that moment.
+ * Tracks the service names owned by Consul, meaning all names seen there since startup. A name is
+ * retained after its last instance is deregistered, so that a gossip member cannot hijack it.
  *
- * <p>Until the list of services has been read, any name may belong to Consul. The list that a
- * previous run stored is used in the meantime, so that a Consul outage at startup does not hide
+ * <p>Until the service list has been read, any name might belong to Consul. The list saved by the
+ * previous run is used in the meantime, so that a Consul outage at startup does not hide
  * gossip-only services.
  *
- * <p>The driver thread changes the names, and any thread may read them.
+ * <p>Updated on the driver thread and readable from any thread.
  */
 public final class ConsulNames {
-  /** The limit on names without instances. Some clusters generate a name for each job. */
+  /**
+   * The maximum number of names to retain for services that no longer exist. The limit is needed
+   * because some clusters generate a new name for every job.
+   */
   static final int PAST_MAX = 10_000;
 
   private final ServiceNameStore store;
 
-  // In lower case, because Consul compares names case-insensitively.
+  // Stored in lowercase, because Consul compares names case-insensitively.
   private final Set<String> names = ConcurrentHashMap.newKeySet();
 
   /** The last complete list, plus later additions. */
@@ -40,7 +42,7 @@ public final class ConsulNames {
     this.complete = !stored.isEmpty();
   }
 
-  /** Returns whether Consul is known to have this name now, or to have had it earlier. */
+  /** Returns whether this service name has been seen in Consul, now or in the past. */
   public boolean contains(String service) {
     return names.contains(Names.lowerCase(service));
   }
@@ -51,9 +53,9 @@ public final class ConsulNames {
   }
 
   /**
-   * Records that Consul has a service of this name.
+   * Records that the service exists in Consul.
    *
-   * @return whether there is something new to {@link #save}
+   * @return whether there is a change to {@link #save}
    */
   boolean add(String service) {
     String name = Names.lowerCase(service);
@@ -61,7 +63,10 @@ public final class ConsulNames {
     return complete && present.add(name);
   }
 
-  /** Records the lower-case names that a server has listed. ACLs may have hidden other names. */
+  /**
+   * Records the lowercase service names returned by a server. The list may be incomplete because of
+   * ACL filtering.
+   */
   void onList(Set<String> listed) {
     names.addAll(listed);
     if (names.size() > listed.size() + PAST_MAX) {
@@ -69,7 +74,7 @@ public final class ConsulNames {
     }
   }
 
-  /** Records a list like {@link #onList}, when ACLs are known to have hidden nothing. */
+  /** Like {@link #onList}, but for a list that is known not to be filtered by ACLs. */
   void onWholeList(Set<String> listed) {
     onList(listed);
     present.clear();

@@ -25,18 +25,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consul's catalog. It follows the services that are configured, retained or recently requested.
- * Any other service is unknown.
+ * A catalog source backed by Consul. It tracks services that are configured, retained or recently
+ * requested, and reports all others as unknown.
  *
- * <p>This class is the thread-safe facade for the {@link ReadEngine}, and runs each call to the
- * engine on the driver thread.
+ * <p>This class is a thread-safe facade that dispatches calls to the {@link ReadEngine} on the
+ * driver thread.
  */
 public final class ConsulSource implements CatalogSource {
   private final ServerGroup servers;
   private final MemorySource published = new MemorySource();
   private final Interest interest;
   private final ServerLookups lookups;
-  private final Consumer<String> onWanted = this::follow; // lookups must not allocate
+  // Cached to avoid allocating a method reference on every lookup.
+  private final Consumer<String> onWanted = this::follow;
   private volatile Supplier<CompletableFuture<Void>> overlayCaughtUp = () -> Futures.DONE;
   private volatile boolean closed;
 
@@ -57,33 +58,40 @@ public final class ConsulSource implements CatalogSource {
   }
 
   /**
-   * Overlays Consul's copies with the current instances of this process. Passing null removes the
+   * Overlays this process's current instances on their entries in Consul. Passing null removes the
    * overlay.
    */
   public void overlay(@Nullable OwnInstances own) {
     withEngine(started -> started.overlay(own));
   }
 
-  /** Makes {@link #caughtUp} wait for the thread that calls {@link #overlay}. */
+  /**
+   * Sets a hook that {@link #caughtUp} uses to wait for pending {@link #overlay} calls from another
+   * thread.
+   */
   public void awaitOverlay(Supplier<CompletableFuture<Void>> caughtUp) {
     overlayCaughtUp = caughtUp;
   }
 
   /**
-   * Sets the predicate for nodes whose member is known to be running, regardless of its session.
+   * Sets a predicate that identifies nodes whose member is known to be running. These nodes are
+   * treated as alive regardless of session state.
    */
   public void trust(Predicate<NodeEntry> nodes) {
     withEngine(started -> started.sessions().trust(nodes));
   }
 
-  /** Refreshes an in-use service immediately, because gossip has announced a change to it. */
+  /**
+   * Refreshes the service immediately if it is in use. Called when gossip reports that the service
+   * has changed.
+   */
   public void expectChange(String service) {
     withEngine(started -> started.onChangeExpected(Names.lowerCase(service)));
   }
 
   /**
-   * Tells the listener which services may differ in the next snapshot. A change of the whole
-   * catalog's freshness is not reported. The listener is called on the driver thread.
+   * Registers a listener that is called on the driver thread for each service that may change in
+   * the next snapshot. Catalog-wide freshness changes are not reported.
    */
   public Subscription onServiceChange(Consumer<String> listener) {
     withEngine(started -> started.publisher().serviceListeners().add(listener));
@@ -91,8 +99,8 @@ public final class ConsulSource implements CatalogSource {
   }
 
   /**
-   * Runs a task on the driver thread. The result completes on another thread after the task, or
-   * when the client is closed. It never fails.
+   * Runs a task on the driver thread. The returned future completes on another thread once the task
+   * finishes or the client is closed. It never fails.
    */
   public CompletableFuture<Void> run(Runnable task) {
     return closed
@@ -138,7 +146,8 @@ public final class ConsulSource implements CatalogSource {
       return false;
     }
     CatalogSnapshot shown = snapshot();
-    // The full-catalog query may be about to stop before this service's query has a result.
+    // Also keep waiting if the answer came from a full-catalog query that is no longer wanted,
+    // because that query may stop before this service's own query has a result.
     return shown.service(name).freshness().isUnknown()
         || (!shown.freshness().isUnknown() && !interest.contains(Interest.ALL));
   }
@@ -179,7 +188,8 @@ public final class ConsulSource implements CatalogSource {
 
   @Override
   public Failover.Permission failover(String service) {
-    return Failover.Permission.DENIED; // imported instances would bypass Consul's ACLs
+    // Failing over to imported instances would bypass Consul's ACLs.
+    return Failover.Permission.DENIED;
   }
 
   @Override
@@ -188,7 +198,8 @@ public final class ConsulSource implements CatalogSource {
   }
 
   @Override
-  public void requestProbe(ServiceEntry entry) {} // only gossip has probes
+  // No-op, because only gossip can probe members.
+  public void requestProbe(ServiceEntry entry) {}
 
   @Override
   public void close() {

@@ -14,12 +14,12 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * The services that clients want: those that are watched, and those that were looked up recently.
- * Names are in lower case. Thread-safe.
+ * Tracks the services that clients are watching or have recently looked up. Names are lowercase.
+ * Thread-safe.
  */
 final class Interest {
   /**
-   * The key of the query for all services. {@link ConsulSource} never accepts it as a service name.
+   * The key for the full-catalog query. {@link ConsulSource} never accepts it as a service name.
    */
   static final String ALL = "*";
 
@@ -45,9 +45,9 @@ final class Interest {
   }
 
   /**
-   * Records a lookup, and returns whether the name's first response is pending.
+   * Records a lookup and returns whether the first response for this name is still pending.
    *
-   * @param onFirst receives the name if it was not looked up recently
+   * @param onFirst called with the name if it has not been looked up recently
    */
   boolean onLookup(String name, Consumer<String> onFirst) {
     AtomicBoolean known = lookups.getIfPresent(name);
@@ -66,8 +66,8 @@ final class Interest {
   }
 
   /**
-   * Forgets the lookups of the matching names that have been idle for the given time. Watches are
-   * kept.
+   * Evicts matching names that have not been looked up within the given time. Watches are
+   * unaffected.
    */
   void forget(Predicate<String> names, Duration idle) {
     FixedExpiration<String, ?> expiry = lookups.policy().expireAfterAccess().orElseThrow();
@@ -82,7 +82,10 @@ final class Interest {
     return name.equals(ALL) || OneService.canRead(name);
   }
 
-  /** Returns whether the name is wanted. This call does not count as a lookup. */
+  /**
+   * Returns whether the name is being watched or was recently looked up. This call does not count
+   * as a lookup.
+   */
   boolean contains(String name) {
     return watches.containsKey(name) || lookups.policy().getIfPresentQuietly(name) != null;
   }
@@ -95,7 +98,7 @@ final class Interest {
     watches.computeIfPresent(name, (key, count) -> count == 1 ? null : count - 1);
   }
 
-  /** Returns a copy of the wanted names, which may include {@link #ALL}. */
+  /** Returns a snapshot of all tracked names, possibly including {@link #ALL}. */
   Set<String> names() {
     Set<String> names = new TreeSet<>(watches.keySet());
     names.addAll(lookups.asMap().keySet());
@@ -103,7 +106,8 @@ final class Interest {
   }
 
   /**
-   * Records that lookups of a name need not wait any longer. This call does not count as a lookup.
+   * Marks a name as no longer pending, so that lookups stop waiting for it. This call does not
+   * count as a lookup.
    *
    * @return whether a lookup may be waiting
    */

@@ -9,11 +9,11 @@ import io.paceline.consul.settings.ConsulAddress;
 import java.time.Duration;
 
 /**
- * How far a server was behind the leader at one moment.
+ * A sample of how far a server lags behind the leader.
  *
  * @param lag the time since the server last heard from a leader (Consul: {@code
  *     X-Consul-LastContact})
- * @param index the index of the response, or 0 (Consul: {@code X-Consul-Index})
+ * @param index the response index, or 0 if absent (Consul: {@code X-Consul-Index})
  */
 record LeaderContact(
     ConsulAddress server, long atNanos, boolean leaderKnown, Duration lag, long index) {
@@ -25,7 +25,8 @@ record LeaderContact(
   private static final long LAG_MILLIS_MAX = Duration.ofDays(3_650).toMillis();
 
   /**
-   * Reads the headers of a response. Only a stale read reports reliably that there is no leader.
+   * Creates a sample from response headers. The known-leader header is reliable only for stale
+   * reads, so other modes assume that there is a leader.
    */
   static LeaderContact of(
       ConsulAddress server,
@@ -41,23 +42,24 @@ record LeaderContact(
   }
 
   /**
-   * Returns the freshness of data that was last confirmed by this contact.
+   * Returns the freshness of data that was last confirmed when this sample was taken.
    *
-   * @param silenceReason the reason to report if this contact is too old
+   * @param silenceReason the reason to report if this sample is too old
    */
   Freshness freshness(long nowNanos, Duration maxStale, ServerKind kind, String silenceReason) {
     long currentAt = atNanos - lag.toNanos();
     if (leaderKnown && nowNanos - currentAt <= maxStale.toNanos()) {
       return Freshness.CURRENT;
     }
-    // Round to seconds, or the small timing differences between probes would replace every view.
+    // Round down to whole seconds. Otherwise timing jitter would change the freshness on every
+    // probe and force all views to be rebuilt.
     long since = currentAt - Math.floorMod(currentAt, SECOND);
     return Cause.UNAVAILABLE.stale(since, leaderKnown ? silenceReason : kind.notCurrent());
   }
 
   /**
-   * Returns whether the server has lost its data or restarted since an earlier response to the same
-   * read.
+   * Returns whether the server's index has gone backwards since an earlier response to the same
+   * query, indicating a restart or data loss.
    */
   boolean hasGoneBack(LeaderContact earlier) {
     return server.equals(earlier.server) && index < earlier.index;

@@ -20,11 +20,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the names of Consul's services, for {@link ConsulNames}.
+ * Periodically fetches Consul's service names for {@link ConsulNames}.
  *
- * <p>Listing them costs a server as much as dozens of other requests, and a blocking query would
- * return the whole list whenever any service changes. The list is therefore read once a minute only
- * while gossip has a service that Consul is not known to have, and otherwise about every half hour.
+ * <p>Listing services is as expensive for a server as dozens of other requests, and a blocking
+ * query would return the whole list whenever any service changes. The list is therefore polled
+ * about every 30 minutes, or every minute while gossip has a service that has not been seen in
+ * Consul.
  *
  * <p>This class is confined to the driver thread.
  */
@@ -60,8 +61,8 @@ public final class NameList {
   }
 
   /**
-   * Records that Consul has a service of this name, which the last list may lack. The name is
-   * stored at once, because Consul may be down from now until after the next restart.
+   * Records a Consul service that may be missing from the last list. The name is persisted
+   * immediately, in case Consul goes down and is still unreachable when this process next restarts.
    */
   public void add(String service) {
     if (names.add(service)) {
@@ -69,7 +70,10 @@ public final class NameList {
     }
   }
 
-  /** Sets whether gossip has a service that Consul is not known to have. */
+  /**
+   * Sets whether gossip has a service that has not been seen in Consul. If so, the list is polled
+   * more often.
+   */
   public void setContested(boolean value) {
     if (contested != value) {
       contested = value;
@@ -79,12 +83,12 @@ public final class NameList {
     }
   }
 
-  /** Returns whether a server has sent the list, even one that ACLs have filtered. */
+  /** Returns whether a service list has been received, even if it was filtered by ACLs. */
   public boolean hasResponse() {
     return hasResponse;
   }
 
-  /** Returns whether the first request has neither succeeded nor failed yet. */
+  /** Returns whether the first request is still pending. */
   public boolean isFirstRead() {
     return !hasResponse && !failing;
   }
@@ -94,7 +98,8 @@ public final class NameList {
         contested
             ? SHORT_INTERVAL_NANOS
             : servers.random().nextLong(LONG_INTERVAL_NANOS * 3 / 4, LONG_INTERVAL_NANOS * 5 / 4);
-    // Add jitter: gossip is slightly ahead of Consul, and all members see a new service at once.
+    // Add a random delay. A new service appears in gossip slightly before it reaches Consul, and
+    // all members would otherwise fetch the list at the same time.
     long spread = servers.random().nextLong(BACKOFF_LONGEST.toNanos());
     next.set(Math.max(readAt + interval - servers.nanoTime(), spread));
   }
@@ -134,7 +139,9 @@ public final class NameList {
     Set<String> listed = all.keySet().stream().map(Names::lowerCase).collect(toSet());
     names.onList(listed);
     if (mode == ReadConsistency.STALE && names.isComplete() && !names.isKeptBy(listed)) {
-      return fetch(ReadConsistency.CONSISTENT); // the server may still be applying its log
+      // Some names have disappeared. Confirm with the leader, because this server may still be
+      // replaying its log.
+      return fetch(ReadConsistency.CONSISTENT);
     }
     if (servers.config().token().isPresent()) {
       onChecked(listed, response.headers().filteredByAcls());
@@ -142,7 +149,9 @@ public final class NameList {
       warn("ACLs deny by default and may hide services; configure a token");
     } else if (names.isKeptBy(listed)) {
       onChecked(listed, false);
-    } else { // Consul reports filtering by ACLs only if the request has a token
+      // Retry with an explicit anonymous token, because Consul reports ACL filtering only for
+      // requests that carry a token.
+    } else {
       return servers
           .send(list(mode).with(ConsulToken.ANONYMOUS))
           .then(

@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decodes one response of {@code /v1/internal/ui/nodes}: every node with its services and checks.
- * The response is parsed as a stream. Not thread-safe.
+ * A streaming decoder for a {@code /v1/internal/ui/nodes} response, which lists every node with its
+ * services and checks. Not thread-safe.
  */
 final class NodeDump {
   private static final Logger log = LoggerFactory.getLogger(NodeDump.class);
@@ -49,8 +49,8 @@ final class NodeDump {
   private final List<NodeEntry> nodes = new ArrayList<>();
 
   /**
-   * Creates a decoder that reuses the unchanged entries of the previous response, so that the
-   * catalog is in memory only once.
+   * Creates a decoder that reuses unchanged entries from the previous response, to avoid keeping
+   * two copies of the catalog in memory.
    */
   NodeDump(String datacenter, List<ServiceEntry> previous) {
     this.datacenter = datacenter;
@@ -62,8 +62,8 @@ final class NodeDump {
   }
 
   /**
-   * Returns all nodes. A node without instances carries its checks. The checks of any other node
-   * are on its instances.
+   * Returns all nodes. Node checks are attached to the node's instances, or to the node itself if
+   * it has no instances.
    */
   List<NodeEntry> nodes() {
     return nodes;
@@ -99,7 +99,10 @@ final class NodeDump {
     in.endArray();
   }
 
-  /** Skips an invalid instance, which must not hide the others. */
+  /**
+   * Runs a decoding step and ignores invalid data, so that one bad instance does not fail the whole
+   * response.
+   */
   private static void skipIfInvalid(Runnable decoding) {
     try {
       decoding.run();
@@ -108,7 +111,7 @@ final class NodeDump {
     }
   }
 
-  /** The parts of one node, which may arrive in any order. */
+  /** Accumulates one node's fields, services and checks, which may appear in any order. */
   private final class Node {
     private final JsonObject fields = new JsonObject();
     private final Map<String, ServiceInstance.Builder> instances = new LinkedHashMap<>();
@@ -150,7 +153,8 @@ final class NodeDump {
       try {
         checks.computeIfAbsent(id, absent -> new ArrayList<>()).add(check.toReport());
       } catch (IllegalArgumentException e) {
-        withInvalidCheck.add(id); // without the check the instance might look healthy
+        // Drop the whole instance, because it might look healthy without this check.
+        withInvalidCheck.add(id);
       }
     }
 

@@ -14,7 +14,7 @@ import io.paceline.consul.status.ConsulException;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The instances of one service, from {@code /v1/health/service/:name}. */
+/** Reads one service's instances from {@code /v1/health/service/:name}. */
 record OneService(String name, ServerGroup servers) implements CatalogPart {
   private static final String NO_NODE = "_none";
 
@@ -63,14 +63,14 @@ record OneService(String name, ServerGroup servers) implements CatalogPart {
   }
 
   private Pending<Result> send(ConsulAddress server, ConsulRequest request) {
-    // The "near" parameter keeps a server from using its streaming backend. That backend may get
-    // its data from another server, never reports a leader, and does not say what ACLs have
-    // filtered.
+    // Set "near" to stop the server from using its streaming backend, which may get its data from
+    // another server and reports neither leader status nor ACL filtering.
     return servers.watches().send(server, request.with("near", NO_NODE)).map(this::decode);
   }
 
   private Result decode(ConsulResponse response) throws ConsulException {
-    // Unlike Paceline, Consul also matches non-ASCII letters case-insensitively.
+    // Filter by name again, because Consul ignores case for non-ASCII letters too and Paceline does
+    // not.
     List<ServiceEntry> entries =
         HealthResponse.parse(response.body()).stream()
             .filter(entry -> Names.equal(entry.instance().service(), name))

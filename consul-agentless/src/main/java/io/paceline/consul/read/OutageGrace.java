@@ -6,9 +6,9 @@ import io.paceline.consul.client.ServerKind;
 import java.time.Duration;
 
 /**
- * Keeps a catalog stale after a long Consul outage, until the owners of its instances have written
- * what changed meanwhile. An owner needs up to one probe interval to notice that the outage is
- * over, and gets another interval for its writes. The caller supplies the time.
+ * Keeps the catalog marked stale for a grace period after a long Consul outage, so that instance
+ * owners can write the changes made during the outage. The period is two probe intervals: one for
+ * an owner to notice the recovery and one for its writes. The caller supplies the time.
  */
 final class OutageGrace {
   private final ServerKind kind;
@@ -26,7 +26,7 @@ final class OutageGrace {
     this.lengthNanos = 2 * ServerMonitor.interval(maxStale).toNanos();
   }
 
-  /** Records that a probe has found that Consul had a leader at the given time. */
+  /** Records that Consul had a leader at the given time, as reported by a probe. */
   void onLeader(long atNanos) {
     if (!hadLeader) {
       caughtUpAtNanos = atNanos;
@@ -41,14 +41,15 @@ final class OutageGrace {
   }
 
   /**
-   * Downgrades the freshness that a server reports from current to stale, while Consul may still
-   * lack changes.
+   * Downgrades the reported freshness from current to stale while Consul may still be missing
+   * changes.
    */
   Freshness apply(Freshness reported, long nowNanos) {
     if (!hadLeader || !reported.isCurrent()) {
       return reported;
     }
-    if (isLongOutage(nowNanos)) { // a query has succeeded since the last probe
+    // A query has succeeded, but no probe has confirmed the recovery yet.
+    if (isLongOutage(nowNanos)) {
       return Cause.UNAVAILABLE.stale(leaderAtNanos, kind.noResponse());
     }
     return nowNanos - caughtUpAtNanos < 0

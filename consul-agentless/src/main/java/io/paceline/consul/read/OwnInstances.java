@@ -16,14 +16,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The instances that this process wants on its node in Consul. They update or hide Consul's copies,
- * which are a round trip behind. They never add an instance, because Consul's ACLs may reject it
- * (rule A1).
+ * The desired instances for this process's Consul node. They override or hide the corresponding
+ * Consul entries, which lag by a round trip. An instance that is not yet in Consul is never added,
+ * because Consul's ACLs may reject it (rule A1).
  *
- * @param address the address of the node
+ * @param address the node address
  */
 public record OwnInstances(OwnNode node, String address, NodeEntries wanted) {
-  /** Returns a node of Consul's catalog as it will be after the pending writes. */
+  /** Returns the given Consul node with this process's pending writes applied. */
   NodeEntry update(NodeEntry copy) {
     return isOurs(copy) ? copy.toBuilder().address(address).build() : copy;
   }
@@ -33,8 +33,8 @@ public record OwnInstances(OwnNode node, String address, NodeEntries wanted) {
   }
 
   /**
-   * Returns an entry of Consul's catalog as it will be after the pending writes, or empty if those
-   * writes remove the entry.
+   * Returns the given Consul entry with this process's pending writes applied, or empty if the
+   * entry is being removed.
    */
   Optional<ServiceEntry> update(ServiceEntry copy) {
     if (!isOurs(copy.node())) {
@@ -58,8 +58,8 @@ public record OwnInstances(OwnNode node, String address, NodeEntries wanted) {
   }
 
   /**
-   * Shows this process's liveness check as passing. In Consul it is critical until the session
-   * exists, and after a false failure.
+   * Forces this process's liveness check to passing. Consul reports it as critical before the
+   * session is created and after the process is wrongly declared dead.
    */
   private static CheckReport alive(CheckReport liveness) {
     return liveness.toBuilder().status(HealthStatus.PASSING).build();
@@ -70,7 +70,9 @@ public record OwnInstances(OwnNode node, String address, NodeEntries wanted) {
       return ServiceMeta.toInstance(node.service(local))
           .tags(local.enableTagOverride() ? copy.instance().tags() : local.tags());
     } catch (IllegalArgumentException e) {
-      return copy.instance().toBuilder(); // invalid for Consul, which RegistrySync logs
+      // The local instance is not valid in Consul, so keep Consul's version. RegistrySync logs the
+      // error.
+      return copy.instance().toBuilder();
     }
   }
 

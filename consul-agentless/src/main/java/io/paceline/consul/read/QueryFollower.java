@@ -17,13 +17,13 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Runs one {@link BlockingQuery} in a loop and keeps its result. After each response it pauses for
- * as long as the query's rules require. It is confined to the driver thread.
+ * Runs a {@link BlockingQuery} in a loop and holds its latest result. Pauses between requests to
+ * honor the query's rate limit and backoff. Confined to the driver thread.
  */
 final class QueryFollower {
   private static final Logger log = LoggerFactory.getLogger(QueryFollower.class);
 
-  /** The collaborators that all followers of a catalog share. */
+  /** Dependencies shared by all of a catalog's query followers. */
   record Context(
       ServerKind kind,
       ConsulDriver driver,
@@ -40,7 +40,7 @@ final class QueryFollower {
   private Pending<CatalogPart.Result> request = Pending.none();
   private Pending<?> check = Pending.none();
   private long failedAt;
-  private int failures; // since the last result
+  private int failures; // consecutive failures
   private boolean failsEverywhere;
   private boolean backingOff;
   private boolean warned;
@@ -58,7 +58,8 @@ final class QueryFollower {
   void start() {
     LeaderContact probed = context.monitor().contact();
     if (probed != null) {
-      query.onProbe(probed); // the next probe is compared with it
+      // Record a baseline for comparison with the next probe.
+      query.onProbe(probed);
     }
     pause.set(query.reserve(now()));
   }
@@ -89,14 +90,15 @@ final class QueryFollower {
     }
   }
 
-  /** Aborts the request, or ends the pause, and prepares a new request. */
+  /** Cancels the current request or pause and schedules a new request. */
   private void startOver() {
     backingOff = false;
     endRequest(query.reserve(now()));
   }
 
   /**
-   * Switches to the newly selected server. A backoff continues, in case every server is failing.
+   * Switches to the newly selected server. Any backoff in progress is not cut short, because all
+   * servers may be failing.
    */
   void leaveServer() {
     if (!pause.isSet()) {
@@ -105,9 +107,10 @@ final class QueryFollower {
   }
 
   /**
-   * Cancels the backoff once a probe shows that the server has recovered. A request sent during an
-   * outage may time out after the first successful probe. Rate-limit waits are not canceled: each
-   * restart would reserve a later slot, and the request would never be sent.
+   * Ends the backoff early when a probe shows that the server has recovered. This applies to every
+   * successful probe, because a request sent during an outage may time out after the first one.
+   * Rate-limit waits are left alone, because each restart would reserve a later slot and the
+   * request would never be sent.
    */
   void onServerResponds(boolean afterOutage) {
     if (backingOff
@@ -118,8 +121,8 @@ final class QueryFollower {
   }
 
   /**
-   * Returns whether half a probe interval has passed since the failure. This minimum keeps the
-   * first retries spread out, because a server's restart breaks all queries at once.
+   * Returns whether half a probe interval has passed since the failure. A server restart breaks all
+   * queries at once, so ending their backoffs any sooner would make them all retry together.
    */
   private boolean hasWaitedForAProbe() {
     return now() - failedAt >= context.monitor().interval().toNanos() / 2;

@@ -26,22 +26,23 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a copy of the part of Consul's catalog that the clients use (rule A3).
+ * Maintains a local copy of the parts of Consul's catalog that clients are using (rule A3).
  *
  * <p>Each service in the clients' {@link Interest} has a {@link QueryFollower}. While a client
  * needs the service and node lists, a single full-catalog query replaces the per-service queries.
- * The {@link ServerMonitor} selects the server and finds out how current it is, and the {@link
- * WatchScheduler} shares the connections. A result goes to the {@link SnapshotPublisher} as soon as
- * the {@link SessionWatch} knows whether the owners of its instances are still running.
+ * The {@link ServerMonitor} selects the server and tracks its staleness, and the {@link
+ * WatchScheduler} multiplexes queries over the available connections. Each result is passed to the
+ * {@link SnapshotPublisher} once the {@link SessionWatch} has determined whether the instances'
+ * owners are still running.
  *
- * <p>A response causes work only for its own query. Once a second, the engine also ends the queries
- * that have become idle and updates the freshness of the results. The engine has no clock or thread
- * of its own, and is confined to the thread of a {@code ConsulDriver}.
+ * <p>A response only updates the query it belongs to. Once a second, the engine also stops idle
+ * queries and recomputes freshness. The engine has no clock or thread of its own and is confined to
+ * the {@code ConsulDriver} thread.
  */
 final class ReadEngine {
   /**
-   * How long a nonexistent service stays watched after its last lookup, once some services have to
-   * be polled.
+   * How long to keep watching a nonexistent service after its last lookup. Applies only once the
+   * blocking query limit has been reached.
    */
   private static final Duration ABSENT_IDLE = Duration.ofSeconds(30);
 
@@ -50,8 +51,8 @@ final class ReadEngine {
   private static final Duration BACKOFF_LONGEST = Duration.ofSeconds(30);
 
   /**
-   * The longest backoff for reads from an agent. It is short, because an agent fails the read of an
-   * unknown service, and that service may come back at any time.
+   * The maximum backoff for reads from an agent. It is short because agents return an error for a
+   * service whose state is unknown, and the service may come back at any time.
    */
   private static final Duration AGENT_BACKOFF_LONGEST = Duration.ofSeconds(1);
 
@@ -71,9 +72,10 @@ final class ReadEngine {
   private ConsulAddress server;
   private boolean wasInContact;
   private boolean everythingWanted;
-  private boolean started; // with followAll, false until the whole catalog has loaded
+  // If followAll is set, this stays false until the whole catalog has loaded.
+  private boolean started;
 
-  /** Creates the engine, and starts it. */
+  /** Creates and starts the engine. */
   ReadEngine(
       ServerGroup servers, ConsulCatalogConfig config, Interest interest, MemorySource published) {
     this.servers = servers;
@@ -101,7 +103,7 @@ final class ReadEngine {
     tick.set(0);
   }
 
-  /** Starts following a name that a client has just asked for, unless it is followed already. */
+  /** Starts tracking a service that a client has requested, unless it is already tracked. */
   void onWanted(String name) {
     if (!running.containsKey(name) && !isCovered(name)) {
       update.setNoLaterThan(0);
@@ -110,7 +112,10 @@ final class ReadEngine {
     }
   }
 
-  /** Reads a polled service soon, because it is about to change. */
+  /**
+   * Signals that a service is about to change, so that it is read promptly even if it is normally
+   * polled.
+   */
   void onChangeExpected(String name) {
     servers.watches().expectChange(partFor(name).path());
   }
@@ -175,7 +180,8 @@ final class ReadEngine {
     boolean first = publisher.result(name) == null;
     show(name, query);
     if (name.equals(ALL)) {
-      update(); // it may replace other queries
+      // The full-catalog result may make per-service queries redundant.
+      update();
       return;
     }
     if (first && running.containsKey(ALL)) {
@@ -217,12 +223,14 @@ final class ReadEngine {
 
   private Set<String> wanted() {
     if (running.size() >= ClientConfig.WATCHES_MAX) {
-      // Typos and search-domain lookups must not take connections away from real services.
+      // Evict nonexistent services early, so that typos and DNS search-domain lookups don't take
+      // connections away from real services.
       CatalogSnapshot shown = published.snapshot();
       interest.forget(name -> !name.equals(ALL) && shown.service(name).isAbsent(), ABSENT_IDLE);
     }
     Set<String> names = interest.names();
-    if (monitor.isOutage()) { // a service that expired now could not be read again
+    // Don't expire services during an outage, because they couldn't be reloaded.
+    if (monitor.isOutage()) {
       running.keySet().stream().filter(this::hasInstances).forEach(names::add);
     }
     everythingWanted = names.contains(ALL);
@@ -235,8 +243,9 @@ final class ReadEngine {
   }
 
   /**
-   * Returns the queries that must run. The full-catalog query ends only when the queries that
-   * replace it have results, so that no wanted service becomes unknown.
+   * Returns the queries that should be running. The full-catalog query is kept until the
+   * per-service queries replacing it have results, so that no service in use becomes unknown during
+   * the handover.
    */
   private Set<String> neededQueries(Set<String> wanted) {
     Set<String> needed = new LinkedHashSet<>(wanted);
@@ -249,8 +258,9 @@ final class ReadEngine {
   }
 
   /**
-   * Returns whether the full-catalog query can replace a service's own query. It cannot if ACLs may
-   * have hidden the service, or if only the full-catalog query is failing.
+   * Returns whether the full-catalog query makes a dedicated query for this service unnecessary.
+   * Returns false if ACLs may have hidden the service, or if the full-catalog query is failing
+   * while the server is otherwise healthy.
    */
   private boolean isCovered(String name) {
     QueryFollower all = running.get(ALL);
@@ -301,7 +311,8 @@ final class ReadEngine {
     }
   }
 
-  @SuppressWarnings("ReferenceEquality") // each response is a new object
+  // Reference equality detects new results, because each response is a new object.
+  @SuppressWarnings("ReferenceEquality")
   private void show(String name, QueryFollower query) {
     Result result = query.result();
     if (result == null && hasResult(ALL)) {
@@ -314,7 +325,8 @@ final class ReadEngine {
   }
 
   /**
-   * Releases the lookups waiting for a name, once its result has arrived or is unlikely to arrive.
+   * Marks a name as no longer pending if its result has arrived or is unlikely to. Returns whether
+   * waiting lookups need to be notified.
    */
   private boolean settle(String name) {
     return (hasResult(name) || isCovered(name) || isUnavailable(name)) && interest.settle(name);
@@ -322,7 +334,8 @@ final class ReadEngine {
 
   private boolean isUnavailable(String name) {
     QueryFollower query = running.getOrDefault(name, running.get(ALL));
-    // Keep waiting after one failure: the query is retried, on another server if possible.
+    // Outside an outage, don't give up on the first failure, because the retry may succeed on
+    // another server.
     int retries = monitor.isOutage() ? 0 : servers.addresses().size();
     return monitor.isUnreachable() || (query != null && query.hasFailed(retries));
   }

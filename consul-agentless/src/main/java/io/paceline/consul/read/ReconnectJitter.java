@@ -17,7 +17,7 @@ final class ReconnectJitter {
     this.random = random;
   }
 
-  /** Records a broken watch, and returns the extra delay before it reconnects. */
+  /** Records a failed watch and returns the extra delay before it reconnects. */
   long onBroken(long nowNanos) {
     if (broken == 0 || nowNanos - windowStart > WINDOW_NANOS) {
       windowStart = nowNanos;

@@ -40,13 +40,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends each of the {@link ForwardedLookups} to a server, at most once a second (rule A9). */
+/**
+ * Implements {@link ForwardedLookups} by querying a server. Results are cached, so each distinct
+ * lookup is sent at most once a second (rule A9).
+ */
 final class ServerLookups implements ForwardedLookups {
   private static final Logger log = LoggerFactory.getLogger(ServerLookups.class);
 
   /**
-   * The limit on concurrent lookups. They use at most half of the connections, which registrations
-   * and probes also need.
+   * The maximum number of concurrent lookups. Kept low so that at least half of the connections
+   * remain available for registrations and probes.
    */
   private static final int RUNNING_MAX = 4;
 
@@ -77,8 +80,8 @@ final class ServerLookups implements ForwardedLookups {
   private volatile @Nullable List<String> lastDatacenters;
 
   /**
-   * Creates the forwarder. Lookups time out too quickly to count as server failures, so they cannot
-   * detect a hung server. They therefore use the server that the catalog probes.
+   * Creates an instance that prefers the server being probed by the catalog. Lookups can't detect a
+   * hung server on their own, because their timeout is too short to count as a server failure.
    */
   ServerLookups(
       ServerGroup servers,
@@ -205,7 +208,8 @@ final class ServerLookups implements ForwardedLookups {
 
   private <T> CompletableFuture<T> submit(Supplier<Pending<T>> read) {
     Lookup<T> lookup = new Lookup<>(read);
-    open.add(lookup); // added before the check, so that a concurrent close sees it
+    // Add the lookup before checking the closed flag, so that a concurrent close() can't miss it.
+    open.add(lookup);
     if (closed) {
       lookup.abandon();
     } else {
@@ -214,19 +218,23 @@ final class ServerLookups implements ForwardedLookups {
     return lookup.result;
   }
 
-  /** Fails all lookups, including later ones. */
+  /** Fails all pending and future lookups. */
   void close() {
     closed = true;
     open.forEach(Lookup::abandon);
   }
 
-  /** One lookup. Its result completes on a shared thread, because callers chain code to it. */
+  /**
+   * A single lookup. Its future completes on a shared thread to keep callers' callbacks off the
+   * driver thread.
+   */
   private final class Lookup<T> {
     private final Supplier<Pending<T>> read;
     private final CompletableFuture<T> result = new CompletableFuture<>();
 
     /**
-     * Cancels the request, so that a slow remote datacenter does not count as a server's failure.
+     * The lookup timeout. It cancels the request, so that a slow remote datacenter is not counted
+     * as a server failure.
      */
     private final Alarm timeout =
         new Alarm(servers.driver(), () -> fail(new TimeoutException("no response in time")));

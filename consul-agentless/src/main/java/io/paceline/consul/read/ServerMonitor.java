@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Selects the server for all blocking queries of a catalog, and probes it (rule A4). A blocking
- * query may be silent because nothing has changed, or because its server is hung or partitioned
- * from the leader. A probe tells these cases apart. This class is confined to the driver thread.
+ * Selects and probes the server used for all of a catalog's blocking queries (rule A4). When a
+ * blocking query doesn't return, either nothing has changed or the server is hung or partitioned
+ * from the leader. Probes distinguish these cases. This class is confined to the driver thread.
  */
 public final class ServerMonitor {
   private static final Logger log = LoggerFactory.getLogger(ServerMonitor.class);
@@ -50,7 +50,7 @@ public final class ServerMonitor {
    */
   private final Duration interval;
 
-  /** The servers that have failed since the last response to a probe. */
+  /** The servers that have failed since the last successful probe. */
   private final Set<ConsulAddress> failing = new HashSet<>();
 
   private final OutageGrace grace;
@@ -62,12 +62,15 @@ public final class ServerMonitor {
   private @Nullable LeaderContact contact;
   private boolean inContact;
   private boolean outage;
-  private boolean denied; // in the latest round
+  // Whether a probe was denied in the latest round.
+  private boolean denied;
   private int failures;
   private String failureReason;
   private String lastError = "";
 
-  /** Selects a server. The listener is called after each round of probes. */
+  /**
+   * Creates a monitor and selects an initial server. The listener is called after each probe round.
+   */
   public ServerMonitor(ServerGroup servers, Duration maxStale, Runnable onProbed) {
     this.servers = servers;
     this.onProbed = onProbed;
@@ -97,7 +100,7 @@ public final class ServerMonitor {
     return contact;
   }
 
-  /** Returns whether the last round of probes found a server that follows a leader. */
+  /** Returns whether the last probe round found a server in contact with a leader. */
   boolean isInContact() {
     return inContact;
   }
@@ -110,12 +113,18 @@ public final class ServerMonitor {
     return outage;
   }
 
-  /** Returns whether all servers have failed, so that not even a stale read can be expected. */
+  /**
+   * Returns whether all servers have failed, in which case even stale reads are unlikely to
+   * succeed.
+   */
   boolean isUnreachable() {
     return failing.containsAll(servers.addresses());
   }
 
-  /** Returns why no server is known to be current. Servers deny a probe with an invalid token. */
+  /**
+   * Returns the reason to report when no server is known to be up to date: either the servers did
+   * not respond, or they denied the probe because the token is invalid.
+   */
   String failureReason() {
     return failureReason;
   }
@@ -126,8 +135,8 @@ public final class ServerMonitor {
   }
 
   /**
-   * Formats an error for appending to a freshness reason. ACL errors are omitted, because they
-   * describe the token and DNS clients can read the reason.
+   * Formats an error as a suffix for a freshness reason. ACL errors are omitted, because the reason
+   * is visible to DNS clients and would leak details about the token.
    */
   static String detail(ConsulException e) {
     return e.kind() == ConsulException.Kind.DENIED
@@ -140,20 +149,25 @@ public final class ServerMonitor {
   }
 
   /**
-   * Returns the freshness that a server reports, or stale while owners catch up after an outage.
+   * Returns the reported freshness, downgraded to stale during the grace period after an outage.
    */
   Freshness corrected(Freshness reported) {
     return grace.apply(reported, servers.nanoTime());
   }
 
-  /** Records a query failure that might not occur on another server. */
+  /**
+   * Records a query failure that may be specific to this server, and switches to another server if
+   * possible.
+   */
   public void onFailure(ConsulAddress failed) {
     failures++;
     ConsulAddress other = servers.pick(failed);
     if (selected.equals(failed) && !other.equals(failed)) {
       selected = other;
       failing.add(failed);
-      if (!outage) { // during an outage, rounds already follow closely and try every server
+      // Probe the new server right away. This is unnecessary during an outage, when all servers are
+      // already probed frequently.
+      if (!outage) {
         round.cancel();
         nextRound.set(0);
       }
@@ -163,7 +177,8 @@ public final class ServerMonitor {
   /** Starts a round of probes. Each round schedules the next one. */
   public void probe() {
     denied = false;
-    if (!servers.addresses().contains(selected)) { // its DNS record has changed
+    // The selected server is no longer in DNS, so pick another.
+    if (!servers.addresses().contains(selected)) {
       selected = servers.pick(null);
     }
     round = probeOrReplace(selected);
@@ -188,9 +203,9 @@ public final class ServerMonitor {
   }
 
   /**
-   * Probes a server that is excluded after a failure, because it may be the only one with a leader.
-   * A response makes the server available to the next round, but that round does not wait for the
-   * response.
+   * Probes a random server that was excluded after a failure, in case it is the only one with a
+   * leader. The probe runs in the background. If it succeeds, the server becomes available to later
+   * rounds.
    */
   private void tryExcludedServer() {
     List<ConsulAddress> excluded = new ArrayList<>(servers.addresses());
@@ -201,8 +216,8 @@ public final class ServerMonitor {
   }
 
   /**
-   * Probes the selected server, and replaces it only with a better one, because a switch restarts
-   * every query.
+   * Probes the selected server and looks for a replacement if it is unreachable or lagging.
+   * Switches only if another server is healthy, because switching restarts every query.
    */
   private Pending<Boolean> probeOrReplace(ConsulAddress current) {
     return probe(current)
@@ -252,7 +267,8 @@ public final class ServerMonitor {
         servers.kind() == ServerKind.AGENT
             ? ConsulRequest.get(timeout, "health", "service", "_probe").with(ReadConsistency.STALE)
             : CatalogActivity.indexRequest(timeout);
-    // A server at its connection limit still serves the open ones, so only a new one reveals that.
+    // If we hold many connections, probe on a new one to detect whether the server has hit its
+    // connection limit. Existing connections keep working even at the limit.
     boolean testsLimit = servers.watches().holdsMany();
     return read.with(testsLimit ? Reuse.NEVER : Reuse.PIPELINED);
   }

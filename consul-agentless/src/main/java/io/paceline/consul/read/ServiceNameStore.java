@@ -4,8 +4,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Persists the names of Consul's services across restarts. A process that starts while no server is
- * reachable then knows which services belong to Consul. Used by one thread at a time.
+ * Persists Consul's service names across restarts, so that a process knows which services belong to
+ * Consul even if no server is reachable at startup. Used by one thread at a time.
  */
 public interface ServiceNameStore {
   /** A store that keeps nothing. */

@@ -38,24 +38,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the Paceline nodes that Consul shows as passing although their session has ended.
+ * Finds the Paceline nodes that Consul still shows as passing after their session has ended.
  *
- * <p>Older servers change no check when a session ends, and there may be no process that marks the
- * node critical. While the catalog shows such a node, one blocking query follows the list of
- * sessions. If that list lacks the node's session, the watch confirms that by reading the node's
- * own sessions, because the list may be older than the node, and ACLs may have hidden the session.
- * Consul says whether it has hidden anything, so the token needs no permission to read sessions.
+ * <p>Older servers do not update any check when a session ends, and there may be no process left to
+ * mark the node critical. As long as the catalog has a node that could be affected, a single
+ * blocking query watches the session list. If a node's session is missing from the list, the watch
+ * double-checks by reading that node's sessions, because the list may predate the node or be
+ * filtered by ACLs. Consul reports whether it filtered a response, so the token does not need
+ * permission to read sessions.
  *
- * <p>A node counts as alive if Consul cannot be queried. This class is confined to the driver
- * thread.
+ * <p>A node is assumed to be alive if Consul cannot be queried. This class is confined to the
+ * driver thread.
  */
 final class SessionWatch {
   private static final Logger log = LoggerFactory.getLogger(SessionWatch.class);
 
-  /** The pause between two reads of the list, which changes with every lock in the datacenter. */
+  /**
+   * The delay between reads of the session list. Every lock in the datacenter changes that list.
+   */
   private static final long PAUSE_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /** How much longer the pause becomes for each node whose sessions had to be read. */
+  /** The extra delay for each node whose sessions must be read individually. */
   private static final long PAUSE_PER_NODE_NANOS = Duration.ofMillis(50).toNanos();
 
   private enum Verdict {
@@ -101,16 +104,17 @@ final class SessionWatch {
   private Pending<ConsulResponse> listRead = Pending.none();
   private Pending<Boolean> nodeRead = Pending.none();
 
-  /** The sessions in the last list. It is null until the first request has ended. */
+  /** The sessions in the most recent list, or null until the first request completes. */
   private @Nullable Set<Key> listed;
 
   private BlockingQuery.ConsulIndex index = BlockingQuery.ConsulIndex.START;
   private ServerMonitor.Epoch epoch;
 
   /**
-   * Creates a watch that sends no request until it is needed.
+   * Creates a watch, which stays idle until it is needed.
    *
-   * @param onVerdict receives the name of each query that must be shown again, or may now be shown
+   * @param onVerdict called with a query's name when its result is ready to publish or must be
+   *     republished
    */
   SessionWatch(
       ServerGroup servers,
@@ -127,13 +131,13 @@ final class SessionWatch {
     this.nextList = new Alarm(servers.driver(), this::readList);
   }
 
-  /** Sets the predicate for nodes whose member is known to be running. */
+  /** Sets the predicate that tests whether a node's member is known to be running. */
   void trust(Predicate<NodeEntry> nodes) {
     hasLiveMember = nodes;
   }
 
   /**
-   * Sets the instances that a query has found.
+   * Tracks the sessions of the instances that a query returned.
    *
    * @param resultIndex the Consul index of the query's result, or 0 if there is none
    * @return true if the state of every instance's session is known
@@ -177,7 +181,7 @@ final class SessionWatch {
     return ServiceEntry.of(entry.instance().toBuilder().putCheck(ended).build(), entry.node());
   }
 
-  /** Returns the liveness check of a Paceline node, if it passes and no session backs it. */
+  /** Returns a Paceline node's liveness check if it is passing but is not backed by a session. */
   private static Optional<CheckReport> unbackedLiveness(ServiceEntry entry) {
     return MemberNode.registrant(entry.node())
         .map(NodeIdentity::livenessId)
@@ -341,15 +345,15 @@ final class SessionWatch {
   }
 
   /**
-   * Returns a GET request, with the anonymous token if this process has none. Consul reports
-   * filtering by ACLs only if the request has a token.
+   * Builds a GET request. Falls back to the anonymous token if none is configured, because Consul
+   * only reports ACL filtering for requests that carry a token.
    */
   private ConsulRequest get(String... path) {
     ConsulRequest request = ConsulRequest.get(servers.requestDeadline(), path);
     return servers.config().token().isPresent() ? request : request.with(ConsulToken.ANONYMOUS);
   }
 
-  /** Cancels all requests. They start again if another node needs them. */
+  /** Cancels all requests. The watch restarts if another node needs it. */
   void close() {
     listRead.cancel();
     nodeRead.cancel();

@@ -28,9 +28,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the results of the queries into snapshots. The work for a result is proportional to its
- * size, regardless of the catalog's size. A service's own query takes precedence over the
- * full-catalog query. Names are in lower case.
+ * Turns query results into snapshots. The cost of applying a result is proportional to the result's
+ * size, not the catalog's. A per-service query takes precedence over the full-catalog query. Names
+ * are lowercase.
  *
  * <p>This class is confined to the driver thread.
  */
@@ -44,12 +44,12 @@ final class SnapshotPublisher {
   private final Map<String, Freshness> freshness = new HashMap<>();
 
   /**
-   * The services that the full-catalog query marks as not current, each with the time when it was
-   * first marked.
+   * Maps each service that the full-catalog query reports as not current to the time it was first
+   * reported.
    */
   private Map<String, Long> notCurrentSince = Map.of();
 
-  /** For each node, how many times it occurs in the results. */
+  /** The number of times each node appears in the results. */
   private final Map<String, Integer> nodeUses = new HashMap<>();
 
   private final List<Consumer<String>> serviceListeners = new ArrayList<>();
@@ -57,7 +57,7 @@ final class SnapshotPublisher {
   private AsciiTrie<String> withOwnQuery = AsciiTrie.empty();
   private @Nullable OwnInstances own;
 
-  /** Creates a publisher that applies the correction to each of Consul's entries. */
+  /** Creates a publisher that applies {@code correction} to every entry read from Consul. */
   SnapshotPublisher(
       ServerGroup servers, MemorySource published, UnaryOperator<ServiceEntry> correction) {
     this.servers = servers;
@@ -71,21 +71,19 @@ final class SnapshotPublisher {
     return Cause.NOT_LOADED.unknown("not yet read from " + kind.source());
   }
 
-  /** Returns the snapshot of a catalog that has read nothing. */
+  /** Returns the snapshot to use before anything has been read. */
   static CatalogSnapshot initial(ServerKind kind) {
     SnapshotBuilder empty = new SnapshotBuilder();
     empty.freshness(notRead(kind));
     return new Snapshot(0, empty.snapshot(), notRead(kind), false, AsciiTrie.empty());
   }
 
-  /**
-   * Returns the listeners that are notified of each service that may change in the next snapshot.
-   */
+  /** Returns the listeners to notify when a service may change in the next snapshot. */
   List<Consumer<String>> serviceListeners() {
     return serviceListeners;
   }
 
-  /** Returns the result that is shown for a query, or null if there is none. */
+  /** Returns the query's current result, or null if there is none. */
   @Nullable Result result(String query) {
     return results.get(query);
   }
@@ -101,7 +99,7 @@ final class SnapshotPublisher {
   }
 
   /** Applies a query's result and freshness. The result is null before the first response. */
-  // Comparing the contents would cost as much as applying them.
+  // Results are compared by identity because a deep comparison costs as much as applying them.
   @SuppressWarnings("ReferenceEquality")
   void show(String query, @Nullable Result result, Freshness now) {
     if (!now.equals(freshness.put(query, now))) {
@@ -180,7 +178,10 @@ final class SnapshotPublisher {
     notCurrentSince.keySet().forEach(this::showNotCurrent);
   }
 
-  /** Sets the freshness of a service, unless it has its own query. */
+  /**
+   * Updates a service's freshness from the full-catalog query, unless the service has its own
+   * query.
+   */
   private void showNotCurrent(String name) {
     if (freshness.containsKey(name)) {
       return;
@@ -198,7 +199,7 @@ final class SnapshotPublisher {
     builder.freshness(name, staleness.and(freshness.getOrDefault(ALL, notFollowed)));
   }
 
-  /** Applies the correction to the result of a query again. */
+  /** Reapplies the correction to a query's result. */
   void refresh(String query) {
     if (query.equals(ALL)) {
       everything.keySet().forEach(this::showService);
@@ -253,10 +254,10 @@ final class SnapshotPublisher {
   }
 
   /**
-   * The data that was read from Consul, with its freshness.
+   * The data read from Consul, with its freshness.
    *
-   * @param filtered whether ACLs have filtered the lists, so that a missing service is not known to
-   *     be absent
+   * @param filtered whether ACLs filtered the lists, in which case an unlisted service may still
+   *     exist
    */
   private record Snapshot(
       long version,

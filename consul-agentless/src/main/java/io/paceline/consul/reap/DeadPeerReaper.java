@@ -29,29 +29,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The engine that cleans up after processes which have stopped without removing their nodes from
- * Consul (Consul: the leader's {@code reconcile}). Every registration runs one. It is confined to
- * the driver thread; only {@link #follow} and {@link #counts} are for other threads.
+ * Cleans up after processes that stopped without removing their nodes from Consul (Consul: the
+ * leader's {@code reconcile}). Every registration runs a reaper. This class is confined to the
+ * driver thread, except for {@link #follow} and {@link #counts}.
  *
- * <p>A node whose process may have stopped is an orphan. The reaper reads an orphan from the
+ * <p>An orphan is a node whose process may have stopped. The reaper reads the orphan from the
  * leader, marks it critical, and removes it ten minutes later. Both writes use compare-and-set. The
- * reaper acts on either of two kinds of evidence:
+ * reaper acts in two cases:
  *
  * <ol>
- *   <li>Gossip has reported that the member has failed, has left or no longer uses Consul, and the
- *       node has not been registered again since. This takes seconds: five members act in turn, 3 s
- *       apart. A report of a failure counts only while the local gossip catalog is current.
- *   <li>The node has no session. This needs no history, so it covers every other case: no gossip,
- *       missed events, a mass failure, a member that the local one never knew. A process that runs
- *       outside this cluster, or is partitioned from it, renews its session and is not touched.
+ *   <li>Gossip reports that the member has failed, left or stopped using Consul, and the node has
+ *       not been re-registered since. The reaper reacts within seconds; five members act in turn, 3
+ *       s apart. Failure reports are trusted only while the local gossip catalog is current.
+ *   <li>The node has no session. This check does not rely on past events, so it covers all other
+ *       cases: running without gossip, missed events, mass failures, and members that the local
+ *       member never saw. A process that runs outside this cluster or is partitioned from it keeps
+ *       renewing its session, so it is left alone.
  * </ol>
  *
- * <p>A sweep finds the orphans of the second kind, using stale reads of the node and session lists.
- * The process of rank r sweeps every 30 s · (r + 1)². Every process therefore sweeps eventually,
- * but a cluster of any size sweeps less than twice per 30 s (rule A8). The rank comes from the
- * gossip membership. A process without peers in gossip takes its rank from the {@link
- * SessionQueue}, which also starts a sweep as soon as a session ends. With gossip, the first
- * process uses the queue's watch while a node depends on its session alone.
+ * <p>A periodic sweep finds nodes without a session, using stale reads of the node and session
+ * lists. A process with rank r sweeps every 30 s · (r + 1)², so every process sweeps eventually,
+ * but a cluster of any size averages fewer than two sweeps per 30 s (rule A8). The rank is derived
+ * from gossip membership. A process without gossip peers takes its rank from the {@link
+ * SessionQueue}, which also triggers a sweep as soon as a session ends. With gossip, the top-ranked
+ * process uses the queue's watch as long as some node's liveness depends solely on its session.
  */
 public final class DeadPeerReaper implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DeadPeerReaper.class);
@@ -64,31 +65,34 @@ public final class DeadPeerReaper implements AutoCloseable {
   /** How long a critical node stays in the catalog, on average. */
   private static final long REMOVE_AFTER = 10 * MINUTE;
 
-  /** How long the reaper stops looking for ended sessions if its token may not read sessions. */
+  /** How long to suspend session checks if the token lacks permission to read sessions. */
   private static final long HIDDEN_SESSIONS_PAUSE = 5 * MINUTE;
 
-  /** Caps the rank. This rank's interval is about a year, and higher ranks would overflow. */
+  /**
+   * Caps the rank so that the sweep interval cannot overflow. At this rank, the interval is about a
+   * year.
+   */
   private static final int SWEEP_RANK_MAX = 1_000;
 
-  /** Limits a reaper to ten inspections, and so to ten writes, per second. */
+  /** Limits a reaper to ten inspections per second, and therefore to ten writes per second. */
   private static final long STEP_GAP = SECOND / 10;
 
-  /** Limits the orphans that are tracked at once. A later sweep finds the rest. */
+  /** The maximum number of orphans to track at once. A later sweep finds the rest. */
   private static final int ORPHANS_MAX = 10_000;
 
   /**
-   * The first retry delay. It is short, because the leader may have failed together with the
-   * member, and an election takes only seconds.
+   * The initial retry delay. It is short because the leader may have failed along with the member,
+   * and electing a new one takes only seconds.
    */
   private static final Duration RETRY_FIRST = Duration.ofSeconds(1);
 
   private static final Duration RETRY_LONGEST = Duration.ofSeconds(10);
 
   /**
-   * The counters of a reaper.
+   * Reaper statistics.
    *
-   * @param markedCritical the number of dead members whose services it marked critical
-   * @param removed the number of dead members whose nodes it removed
+   * @param markedCritical the number of dead members whose services were marked critical
+   * @param removed the number of dead members whose nodes were removed
    */
   public record Counts(int markedCritical, int removed) {}
 
@@ -147,15 +151,17 @@ public final class DeadPeerReaper implements AutoCloseable {
   private long steppedAt;
   private long sweptAt;
 
-  /** The longest time from sweptAt to the next sweep, whatever the rank. */
+  /** An upper bound on the time from {@code sweptAt} to the next sweep, regardless of rank. */
   private long sweepWithin = Long.MAX_VALUE;
 
-  private long pausedUntil; // set after an ACL denial, which the next orphan would probably get too
+  // The reaper pauses after an ACL denial, because the request for the next orphan would probably
+  // be denied too.
+  private long pausedUntil;
   private boolean denialLogged;
   private boolean closed;
   private volatile Counts counts = new Counts(0, 0);
 
-  /** Starts a reaper for the peers of this registration. It may be called on any thread. */
+  /** Starts a reaper for this registration's peers. May be called from any thread. */
   public DeadPeerReaper(ServerGroup servers, RegistrationConfig own) {
     this.servers = servers;
     this.own = own;
@@ -165,12 +171,16 @@ public final class DeadPeerReaper implements AutoCloseable {
     servers.driver().execute(this::start);
   }
 
-  /** Schedules the first sweep, late enough to join the cluster and to open the session first. */
+  /**
+   * Schedules the first sweep, leaving time for this process to join the cluster and open its
+   * session.
+   */
   private void start() {
     steppedAt = now() - STEP_GAP;
     pausedUntil = now();
     sweptAt = now() - servers.random().nextLong(SWEEP_INTERVAL * 2 / 3);
-    closed |= own.lanPoolNode().isPresent(); // in their LAN pool, the servers detect failures
+    // A LAN pool member needs no reaper, because the Consul servers detect failures in their pool.
+    closed |= own.lanPoolNode().isPresent();
     scheduleStep();
   }
 
@@ -226,11 +236,13 @@ public final class DeadPeerReaper implements AutoCloseable {
         guard.onDeath(now(), name);
         onGone(name, Report.FAILED);
       }
-      case LEFT -> onGone(name, Report.LEFT); // its deregistration may have failed
+      // A member that left gracefully may still have failed to deregister.
+      case LEFT -> onGone(name, Report.LEFT);
       case REAPED -> members.remove(name);
     }
     if (!closed && !step.isOpen()) {
-      nextStep.setNoLaterThan(STEP_GAP); // a burst of events computes the rank once
+      // Defer the step so that the rank is computed only once for a burst of events.
+      nextStep.setNoLaterThan(STEP_GAP);
     }
   }
 
@@ -296,7 +308,7 @@ public final class DeadPeerReaper implements AutoCloseable {
     return Math.max(sweptAt + interval - now(), pausedUntil - now());
   }
 
-  /** Runs the next sweep or inspection. A member that gossip has reported goes first. */
+  /** Runs the next sweep or inspection. Orphans reported by gossip take priority. */
   private void step() {
     steppedAt = now();
     Optional<Orphan> due =
@@ -346,7 +358,7 @@ public final class DeadPeerReaper implements AutoCloseable {
           Orphan known = orphans.get(member);
           if (known == null && !running.contains(member)) {
             adopt(new Orphan(member, Report.NONE, rank));
-          } else if (known != null && known.version != version) { // it has registered again
+          } else if (known != null && known.version != version) { // the node was re-registered
             known.inspectAt = now() + Math.min(known.inspectAt - now(), SWEEP_INTERVAL / 2);
           }
         });
@@ -354,8 +366,8 @@ public final class DeadPeerReaper implements AutoCloseable {
   }
 
   /**
-   * Schedules another inspection of the orphans that are no longer marked critical. Restoring a
-   * backup removes the mark without changing the node's version.
+   * Schedules another inspection for orphans that are no longer marked critical. Restoring a backup
+   * can undo the critical status without changing the node's version.
    */
   private Pending<Done> verifyMarks(Set<String> listed) {
     List<String> marked =
@@ -381,7 +393,8 @@ public final class DeadPeerReaper implements AutoCloseable {
 
   private void onSweepFailure(ConsulException e) {
     log.debug("could not list the nodes in Consul; retrying later: {}", e.getMessage());
-    if (!hasGossipPeers() && !queue.isWatching()) { // nothing else would start a sweep soon
+    // Retry early, because no gossip peer or session watch will trigger a sweep soon.
+    if (!hasGossipPeers() && !queue.isWatching()) {
       sweepWithin = SWEEP_INTERVAL / 3 + servers.random().nextLong(SWEEP_INTERVAL / 3);
     }
     scheduleStep();
@@ -438,13 +451,13 @@ public final class DeadPeerReaper implements AutoCloseable {
   }
 
   /**
-   * Records a version of the node that is new to the reaper, and schedules another inspection.
-   * Nothing is written yet, because the member may refute its failure or be about to open its
-   * session.
+   * Records a newly seen node version and schedules another inspection. Nothing is written yet,
+   * because the member may still refute the failure or open its session.
    */
   private void onRegistration(Orphan orphan, long version) {
     if (orphan.version >= 0) {
-      orphan.report = Report.NONE; // the process has registered since, so it was running
+      // Discard the gossip report, because the process has re-registered since then.
+      orphan.report = Report.NONE;
     }
     orphan.version = version;
     orphan.inspectAt =

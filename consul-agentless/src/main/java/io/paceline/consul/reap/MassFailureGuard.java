@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Distrusts gossip when many members fail at once (Eureka: self-preservation). It is then more
- * likely that this member is partitioned than that its peers are dead. Not thread-safe.
+ * Stops trusting gossip when many members fail at once (Eureka: self-preservation), because the
+ * likelier explanation is that the local member is partitioned. Not thread-safe.
  */
 final class MassFailureGuard {
   private static final long WINDOW_NANOS = Duration.ofSeconds(60).toNanos();
@@ -14,7 +14,7 @@ final class MassFailureGuard {
   private static final int DEATHS_PERCENT = 30;
   private static final int REMEMBERED_MAX = 10_000;
 
-  private final Map<String, Long> deaths = new LinkedHashMap<>(); // the oldest first
+  private final Map<String, Long> deaths = new LinkedHashMap<>(); // oldest first
 
   void onDeath(long nowNanos, String member) {
     deaths.put(member, nowNanos);

@@ -26,14 +26,14 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The nodes of this process's cluster in Consul's catalog, and the fenced writes to them. Only the
- * member itself ever writes "passing". Peers mark its node critical or remove it, and only if the
- * record is unchanged since they read it.
+ * Reads this cluster's nodes from the Consul catalog and performs fenced writes to them. Only the
+ * member that owns a node ever marks it passing. Peers can mark the node critical or remove it, but
+ * only if it has not changed since they read it.
  */
 final class PeerNodes {
   /**
-   * The timeout per request. It is short, so that a server that failed together with the member
-   * does not delay failover.
+   * The request timeout. Kept short so that failover is quick if a server went down along with the
+   * member.
    */
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
@@ -56,11 +56,11 @@ final class PeerNodes {
     }
   }
 
-  /** What the leader says about a member's session. */
+  /** The state of a member's session, according to the leader. */
   enum SessionState {
     HELD,
     ENDED,
-    /** The node has sessions that the token may not read. */
+    /** The node has sessions that the token is not allowed to read. */
     HIDDEN
   }
 
@@ -89,7 +89,10 @@ final class PeerNodes {
             });
   }
 
-  /** Returns the given members whose liveness check is not critical. Uses a stale read. */
+  /**
+   * Returns the subset of the given members whose liveness check is not critical. Uses a stale
+   * read.
+   */
   Pending<List<String>> notCritical(List<String> members) {
     return servers
         .send(staleRead("health", "state", "critical").with("node-meta", "agentless:paceline"))
@@ -156,8 +159,8 @@ final class PeerNodes {
   }
 
   /**
-   * Reads a member's node. The result is empty if this cluster has no such node. The check is read
-   * first, so if the member registers in between, the node's version shows that.
+   * Reads a member's node, or returns empty if this cluster has no such node. The check is read
+   * before the node, so that a registration between the two reads shows up as a new node version.
    */
   Pending<Optional<PeerRecord>> read(String member) {
     String livenessId = NodeIdentity.livenessId(member);
@@ -181,8 +184,8 @@ final class PeerNodes {
   }
 
   /**
-   * Marks the liveness check critical, unless it has been written since it was read. This drops the
-   * check's definition, which the member writes again when it comes back.
+   * Marks the liveness check critical, unless it has been modified since it was read. The write
+   * drops the check definition, but the member restores it when it comes back.
    */
   Pending<ConsulResponse> turnCritical(PeerRecord record, String reason) {
     CheckJson dead = record.liveness().orElseThrow().withResult(HealthStatus.CRITICAL, reason);
@@ -190,7 +193,8 @@ final class PeerNodes {
   }
 
   /**
-   * Removes the node with its services and checks, unless it has been written since it was read.
+   * Removes the node along with its services and checks, unless it has been modified since it was
+   * read.
    */
   Pending<ConsulResponse> remove(PeerRecord record) {
     return transact(TxnOpJson.compareAndDelete(record.node()));

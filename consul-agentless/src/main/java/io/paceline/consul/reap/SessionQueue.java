@@ -10,21 +10,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a process without gossip when a peer has stopped, at a cost that does not depend on the
- * number of peers. It applies ZooKeeper's leader election recipe to Consul sessions.
+ * Detects stopped peers without using gossip, at a cost that is independent of the number of peers.
+ * Applies ZooKeeper's leader election recipe to Consul sessions.
  *
- * <p>The processes are ordered by session age. The first watches the list of all sessions, and
- * every other process watches only the session directly before its own. A new process joins at the
- * end, so it changes nothing for the others. However many processes stop at once, the oldest
- * survivor either was the first or has lost its predecessor, so it always notices. A process
- * without a session goes last and watches the first.
+ * <p>Processes are ordered by session age. The head of the queue watches the full session list, and
+ * every other process watches only its predecessor's session. New processes join at the tail, so
+ * they do not affect the others. No matter how many processes stop at once, the oldest survivor
+ * notices, because it either is the head or has lost its predecessor. A process without a session
+ * is placed last and watches the head.
  */
 final class SessionQueue implements AutoCloseable {
   private static final List<String> ALL_SESSIONS = List.of("session", "list");
 
   /**
-   * The longest wait of a blocking query. A process without a session notices a hung server only
-   * when its watch times out.
+   * The maximum wait time for a blocking query. A process without a session notices a hung server
+   * only when its watch times out.
    */
   private static final Duration WAIT_MAX = Duration.ofSeconds(55);
 
@@ -90,7 +90,7 @@ final class SessionQueue implements AutoCloseable {
     }
   }
 
-  /** Returns how many processes are ahead of this one, or 0 if it has not lined up. */
+  /** Returns the number of processes ahead of this one, or 0 if it is not in the queue. */
   int position() {
     return position;
   }
@@ -99,7 +99,7 @@ final class SessionQueue implements AutoCloseable {
     return watch != null;
   }
 
-  /** Leaves the queue, until the next {@link #lineUp}. */
+  /** Leaves the queue until the next call to {@link #lineUp}. */
   @Override
   public void close() {
     position = 0;

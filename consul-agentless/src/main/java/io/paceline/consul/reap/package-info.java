@@ -1,4 +1,4 @@
-/** Marks the nodes of dead peers critical in Consul, and removes them later. */
+/** Marks dead peers' nodes critical in Consul and later removes them. */
 @NullMarked
 package io.paceline.consul.reap;
 

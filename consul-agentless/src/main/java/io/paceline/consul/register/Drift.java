@@ -47,7 +47,7 @@ record Drift(
         && foreignChecks.isEmpty();
   }
 
-  /** Compares what was written with the node, services and checks that the catalog has. */
+  /** Compares the node, services and checks in the catalog with the ones this process wrote. */
   static Drift between(
       OwnNode own,
       long incarnation,
@@ -55,7 +55,7 @@ record Drift(
       Collection<CheckJson> writtenChecks,
       NodeServicesJson found,
       List<CheckJson> foundChecks) {
-    // Our own entries are removed from these two maps, which leaves the foreign ones.
+    // Remove our own entries from these two maps as we go, so that only foreign entries remain.
     Map<String, ServiceJson> services = new LinkedHashMap<>(found.services());
     Map<String, CheckJson> checks = new LinkedHashMap<>();
     foundChecks.forEach(check -> checks.put(check.checkId(), check));
@@ -102,7 +102,8 @@ record Drift(
   }
 
   /**
-   * Describes the drift for the log. It names only IDs, because a foreign check may hold secrets.
+   * Describes the drift for logging. Includes only IDs, because a foreign check may contain
+   * secrets.
    */
   @Override
   public String toString() {

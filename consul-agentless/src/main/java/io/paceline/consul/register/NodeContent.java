@@ -34,9 +34,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Reconciles the services and checks on this process's node with their desired state.
  *
- * <p>Each service and each check is an item that fails independently of the others. A failed item
- * has its own backoff, and is retried immediately if it changes. A whole write fails only if the
- * servers fail.
+ * <p>Each item (a service or a check) succeeds or fails independently. A failed item is retried
+ * with its own backoff, or immediately if it changes. The write as a whole fails only on a server
+ * failure.
  */
 final class NodeContent {
   private static final Logger log = LoggerFactory.getLogger(NodeContent.class);
@@ -61,16 +61,17 @@ final class NodeContent {
 
   private Map<String, ServiceInstance> registered = Map.of(); // as registered by the application
   private NodeEntries wanted = NodeEntries.EMPTY;
-  private final Map<String, ConsulToken> tokens = new HashMap<>(); // kept until the removal
-  private final Map<String, Failure> failures = new LinkedHashMap<>(); // by action
+  // A token is kept until its service has been removed from Consul.
+  private final Map<String, ConsulToken> tokens = new HashMap<>();
+  private final Map<String, Failure> failures = new LinkedHashMap<>(); // keyed by action
 
-  // The catalog's state, by ID.
+  // The services and checks currently in the catalog, keyed by ID.
   private final Map<String, ServiceInstance> written = new LinkedHashMap<>();
   private final Map<String, CheckJson> checks = new LinkedHashMap<>();
 
   /**
-   * The services that the node may have. This includes foreign services, and those whose write has
-   * failed, because a failed write may have been applied anyway.
+   * The IDs of services that may exist on the node. Includes foreign services, as well as services
+   * whose write failed, since a failed write may still have been applied.
    */
   private final Set<String> present = new LinkedHashSet<>();
 
@@ -119,8 +120,8 @@ final class NodeContent {
   }
 
   /**
-   * Returns whether the ID now has another service name. The old service is then removed first,
-   * because Consul would not wake the blocking queries for the old name.
+   * Returns whether the service with this ID has been renamed. If so, the old service must be
+   * removed first, or Consul would not wake blocking queries on the old name.
    */
   private boolean isRenamed(String id) {
     ServiceInstance before = written.get(id);
@@ -161,8 +162,8 @@ final class NodeContent {
   }
 
   /**
-   * Returns the removals of obsolete checks. A check stays until its service has been written,
-   * because the check's replacement may be critical too.
+   * Returns the changes that remove obsolete checks. A check is not removed until its service has
+   * been written, because the replacement check may also be critical.
    */
   private List<Change> checkRemovals() {
     Set<String> kept = wantedCheckIds();
@@ -221,8 +222,8 @@ final class NodeContent {
   }
 
   /**
-   * Performs the writes that are due. Their order ensures that no service passes before its checks
-   * do.
+   * Performs the writes that are due, in an order that never shows a service as passing before its
+   * checks pass.
    */
   Pending<Done> write() {
     return apply(serviceRemovals())
@@ -252,8 +253,8 @@ final class NodeContent {
   }
 
   /**
-   * Succeeds if the failure was caused by the item, and fails if the servers caused it. Consul
-   * responds with 500 both to an invalid item and when it has no leader, so a read tells the two
+   * Succeeds if the item caused the failure, and fails if the servers did. Consul returns 500 both
+   * for an invalid item and when it has no leader, so this method issues a read to tell the two
    * apart.
    */
   private Pending<Done> requireItemsFault(ConsulException e) {
@@ -277,7 +278,7 @@ final class NodeContent {
     failures.put(change.action(), new Failure(change.content(), e, backoff, retryAt));
   }
 
-  /** Forgets the tokens and the failures of writes that are no longer needed. */
+  /** Discards tokens and recorded failures for writes that are no longer needed. */
   void forgetObsolete() {
     tokens.keySet().removeIf(id -> !wanted.services().containsKey(id) && !present.contains(id));
     if (!failures.isEmpty()) {
@@ -286,9 +287,9 @@ final class NodeContent {
   }
 
   /**
-   * Writes a service, or removes it if it is critical and its token is denied. A failed service
-   * must not stay healthy in Consul because its token was deleted, and the {@code node:write}
-   * permission is enough for the removal.
+   * Writes a service. If the write is denied and the service is critical, removes it instead, so
+   * that a deleted token cannot leave a failed service looking healthy in Consul. Removal requires
+   * only the {@code node:write} permission.
    */
   private Pending<Done> writeOrWithdraw(ServiceInstance service, ConsulToken token) {
     return write(service, token)
@@ -300,8 +301,8 @@ final class NodeContent {
   }
 
   /**
-   * Removes the service if Consul may show it as healthy. An earlier run may have written it, so
-   * the node is read if necessary.
+   * Removes the service if Consul might show it as healthy. If there is no record of writing the
+   * service, reads the node to see whether a previous run registered it.
    */
   private Pending<Done> withdraw(String id) {
     ServiceInstance last = written.get(id);
@@ -344,7 +345,7 @@ final class NodeContent {
   private static ServiceInstance withTags(ServiceInstance service, List<String> tags) {
     try {
       return service.toBuilder().tags(tags).build();
-    } catch (IllegalArgumentException e) { // Consul accepts any tag
+    } catch (IllegalArgumentException e) { // Consul accepts tags that we reject
       log.warn(
           "could not keep the tags that Consul has for service {}; overwriting them: {}",
           service.id(),
@@ -382,8 +383,8 @@ final class NodeContent {
   }
 
   /**
-   * Removes all services and checks, but keeps the node. If a removal is denied, the result fails,
-   * but only after all items have been tried.
+   * Removes all services and checks but keeps the node. If a removal is denied, the remaining items
+   * are still attempted before the result fails.
    */
   Pending<Done> removeAll(NodeWriter last) {
     List<Supplier<Pending<Done>>> removals = new ArrayList<>();
@@ -401,7 +402,7 @@ final class NodeContent {
         .then(done -> denials.isEmpty() ? Pending.done() : Pending.failed(denials.get(0)));
   }
 
-  /** Sets the time of the next retry of all failed writes. */
+  /** Schedules all failed writes to be retried at the given time. */
   void retryAt(long at) {
     failures.replaceAll(
         (action, last) -> new Failure(last.content(), last.reason(), last.backoff(), at));
@@ -409,7 +410,7 @@ final class NodeContent {
 
   // Drift detection.
 
-  /** Reads the node, and compares it with what was written. */
+  /** Reads the node and compares it with what this process wrote. */
   Pending<Drift> drift(long incarnation, ReadConsistency consistency) {
     return writer
         .readNode(consistency)
@@ -437,21 +438,23 @@ final class NodeContent {
     drift.foreignChecks().forEach(check -> checks.put(check.checkId(), check));
   }
 
-  /** Schedules a rewrite of everything. Services that the node may still have are remembered. */
+  /** Schedules a full rewrite, but keeps track of the services that may still exist on the node. */
   void onNodeLost() {
     written.clear();
     checks.clear();
-    failures.clear(); // a service's own token is denied while the node is missing
+    // Past failures may no longer apply, because Consul denies per-service tokens while the node is
+    // missing.
+    failures.clear();
   }
 
   // State.
 
-  /** Returns whether the service is wanted, and the catalog has it in that form. */
+  /** Returns whether the catalog contains the desired version of the service. */
   private boolean isWritten(String id) {
     return written.containsKey(id) && Objects.equals(written.get(id), wanted.services().get(id));
   }
 
-  /** Returns whether the catalog has this service or node record, in exactly this form. */
+  /** Returns whether the catalog contains this exact service or node record. */
   boolean has(ServiceInstance instance) {
     return isWanted(instance)
         && (NodeRecord.isOfMember(instance)

@@ -16,12 +16,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Instances as they are arranged on a node in Consul. In Consul, each node check appears once, and
- * the ID of every check is unique within the node.
+ * Instances converted to Consul's node layout, where each node check appears once and check IDs are
+ * unique per node.
  *
- * <p>A check keeps its ID, because clients recognize maintenance by it and sessions refer to it.
- * The ID becomes {@code INSTANCE:ID} only if another check on the node has that ID too, ignoring
- * case. A number is appended if that is still not unique.
+ * <p>Check IDs are preserved where possible, because sessions refer to them and clients use them to
+ * detect maintenance mode. If an ID collides with another on the node (ignoring case), it becomes
+ * {@code INSTANCE:ID}, with a number appended if it is still not unique.
  *
  * @param services the services without the node checks, keyed by ID
  * @param nodeChecks the node checks other than the liveness check, keyed by ID
@@ -33,9 +33,10 @@ public record NodeEntries(
   static NodeEntries of(Collection<ServiceInstance> registered, String livenessId) {
     List<ServiceInstance> instances = registered.stream().map(DrainCheck::addedTo).toList();
     Map<String, CheckReport> nodeChecks = new LinkedHashMap<>();
-    Map<String, Integer> uses = new TreeMap<>(String.CASE_INSENSITIVE_ORDER); // as in Consul
+    // Check IDs are case-insensitive in Consul.
+    Map<String, Integer> uses = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     uses.put(livenessId, 1);
-    // The servers remove a node that has this check but is not in their pool.
+    // Reserve this ID, because the servers remove any node outside their pool that has this check.
     uses.put(NodeIdentity.SERF_HEALTH, 1);
     Set<String> taken = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     taken.addAll(uses.keySet());

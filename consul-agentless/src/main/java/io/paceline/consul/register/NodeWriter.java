@@ -27,7 +27,7 @@ final class NodeWriter {
   private final Duration deadline;
   private final ConsulToken token;
 
-  /** Creates a writer. The deadline applies to each request to each server. */
+  /** Creates a writer. The deadline applies per request and per server. */
   NodeWriter(ServerGroup servers, OwnNode node, Duration deadline) {
     this(servers, node, deadline, ConsulToken.NONE);
   }
@@ -73,7 +73,7 @@ final class NodeWriter {
                     : Pending.failed(e));
   }
 
-  /** Writes the node, its liveness check and possibly a service in one Raft entry. */
+  /** Writes the node, its liveness check and an optional service in a single Raft entry. */
   Pending<Done> writeNode(long incarnation, @Nullable ServiceInstance service) {
     return register(() -> node.registration(incarnation, service));
   }
@@ -87,8 +87,8 @@ final class NodeWriter {
   }
 
   /**
-   * Writes a service with its checks. Services are not batched, because a transaction drops their
-   * tagged addresses and the types and intervals of their checks.
+   * Writes a service with its checks. Services are not batched, because a transaction would drop
+   * tagged addresses, check types and check intervals.
    */
   Pending<Done> writeService(ServiceInstance service) {
     return register(() -> node.update(service));
@@ -121,8 +121,9 @@ final class NodeWriter {
   }
 
   /**
-   * Deregisters an item, and falls back to this process's token if the service's token is denied.
-   * That token is often deleted with its service, and the {@code node:write} permission is enough.
+   * Deregisters a service, check or node. If the service's token is denied, retries with this
+   * process's token. Service tokens are often deleted along with the service, and deregistering
+   * requires only the {@code node:write} permission.
    */
   private Pending<Done> remove(String serviceId, String checkId) {
     return put(new DeregisterJson(node.name(), "", serviceId, checkId), "catalog", "deregister")

@@ -25,11 +25,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the JSON of this process's node, services and checks for Consul's catalog. Fields that the
- * servers do not support are omitted.
+ * Builds the JSON that represents this process's node, services and checks in the Consul catalog.
+ * Fields that the servers do not support are omitted.
  */
 public final class OwnNode {
-  /** The fields that may be omitted if the servers are too old to know them. */
+  /** The fields that can be omitted if the servers are too old to support them. */
   static final Set<String> DROPPABLE =
       Set.of("SessionName", "Weights", "TaggedAddresses", "Interval", "Timeout");
 
@@ -42,8 +42,8 @@ public final class OwnNode {
   private boolean described;
 
   /**
-   * Creates the node. The predicate tells whether the servers support a field in {@link
-   * #DROPPABLE}.
+   * Creates the node. The predicate tests whether the servers support a given {@link #DROPPABLE}
+   * field.
    */
   public OwnNode(RegistrationConfig config, Predicate<String> knowsField) {
     this.config = config;
@@ -62,8 +62,8 @@ public final class OwnNode {
   }
 
   /**
-   * Returns whether the servers manage the node, as they do for a member of their LAN pool. This
-   * process then needs no session and no liveness check.
+   * Returns whether the servers manage the node, as they do for LAN pool members. If so, this
+   * process needs neither a session nor a liveness check.
    */
   boolean isManagedByServers() {
     return config.lanPoolNode().isPresent();
@@ -99,9 +99,9 @@ public final class OwnNode {
   }
 
   /**
-   * Returns whether a node in the catalog belongs to this process, or to a previous run. Members of
-   * two clusters can have the same name, and then derive the same ID. In the LAN pool, a node
-   * belongs to the member with the same name; see {@link PoolClaim}.
+   * Returns whether a catalog node belongs to this process or a previous run of it. The ID alone is
+   * not enough, because members with the same name in different clusters derive the same ID. In the
+   * LAN pool, ownership is determined by name; see {@link PoolClaim}.
    */
   public boolean isOurs(String nodeName, String nodeId, Map<String, String> meta) {
     return isManagedByServers()
@@ -112,8 +112,8 @@ public final class OwnNode {
   }
 
   /**
-   * Returns the address as the catalog has it. The leader rewrites the node of a pool member every
-   * minute unless an IPv6 address is in the canonical form (RFC 5952).
+   * Returns the address in the form stored in the catalog. A pool member's IPv6 address must be in
+   * canonical form (RFC 5952), or the leader will rewrite the node every minute.
    */
   String catalogAddress() {
     byte[] ip = NetUtil.createByteArrayFromIpAddressString(address);
@@ -124,15 +124,15 @@ public final class OwnNode {
   boolean matches(NodeJson found, long incarnation) {
     Map<String, String> tagged = taggedAddresses();
     Map<String, String> meta = new HashMap<>(found.meta());
-    meta.remove("consul-version"); // newer servers add it themselves
+    meta.remove("consul-version"); // added by newer servers
     return found.address().equals(catalogAddress())
         && meta.equals(meta(incarnation))
         && (tagged == null || tagged.equals(found.taggedAddresses()));
   }
 
   /**
-   * Returns whether the node of a pool member still lacks its metadata and tagged addresses, which
-   * the servers do not know when they create it.
+   * Returns whether this pool member still needs to write its node's metadata and tagged addresses.
+   * The servers create the node without them.
    */
   boolean needsDescription() {
     return isManagedByServers() && !described;
@@ -149,8 +149,8 @@ public final class OwnNode {
   }
 
   /**
-   * Sets the status with which the liveness check is written. A passing check must stay passing,
-   * because a critical one would end the sessions of applications.
+   * Sets the status to write for the liveness check. A passing check must be rewritten as passing,
+   * because a critical status would invalidate application sessions.
    */
   void setPassing(boolean livenessPassing) {
     passing = livenessPassing;
@@ -163,7 +163,7 @@ public final class OwnNode {
   private Map<String, String> meta(long incarnation) {
     Map<String, String> meta = new TreeMap<>(userMeta);
     if (isManagedByServers()) {
-      meta.put("consul-network-segment", ""); // every Consul agent adds it
+      meta.put("consul-network-segment", ""); // set by every Consul agent
       return meta;
     }
     meta.put("agentless", "paceline");
@@ -174,8 +174,8 @@ public final class OwnNode {
   }
 
   /**
-   * Returns a request that registers the node, its liveness, and possibly a service with its
-   * checks.
+   * Returns a request that registers the node, its liveness check, and optionally a service with
+   * its checks.
    */
   RegisterJson registration(long incarnation, @Nullable ServiceInstance instance) {
     List<CheckJson> checks = new ArrayList<>(List.of(liveness()));
@@ -217,8 +217,8 @@ public final class OwnNode {
 
   /**
    * Returns a register request that leaves an existing node unchanged. If the servers have lost the
-   * node, they create it from this request. The metadata then shows that the node is ours, and
-   * incarnation 0 shows that it must be written again.
+   * node, they recreate it from this request. In that case, the metadata identifies the node as
+   * ours, and incarnation 0 signals that it needs to be rewritten.
    */
   RegisterJson update(ServiceInstance instance) {
     return update(service(instance), checks(instance));
@@ -243,8 +243,8 @@ public final class OwnNode {
   }
 
   /**
-   * Returns the liveness check. A new check is critical until the session exists. The servers then
-   * mark it as passing. If they are too old to do so, this process marks it instead.
+   * Returns the liveness check. A new check starts out critical, and the servers mark it passing
+   * once the session is created. With older servers, this process has to mark it passing itself.
    */
   private CheckJson liveness() {
     return CheckJson.forServers(
@@ -255,7 +255,10 @@ public final class OwnNode {
         isSessionBacked() ? sessionName() : null);
   }
 
-  /** Returns whether the liveness check is missing or not passing, if this process maintains it. */
+  /**
+   * Returns true if this process maintains the liveness check and the check is missing or not
+   * passing.
+   */
   boolean isLivenessLost(List<CheckJson> found) {
     return !isManagedByServers()
         && found.stream()
@@ -264,8 +267,8 @@ public final class OwnNode {
   }
 
   /**
-   * Returns whether the liveness check passes although no session backs it, as it does on old
-   * servers.
+   * Returns whether the liveness check is passing without being backed by a session. This happens
+   * on older servers.
    */
   boolean isPassingWithoutSession(List<CheckJson> found) {
     return !isLivenessLost(found)
@@ -282,7 +285,9 @@ public final class OwnNode {
         /* behavior= */ "delete",
         /* lockDelay= */ "0s",
         /* nodeChecks= */ List.of(),
-        /* checks= */ List.of()); // the default is serfHealth, which this node lacks
+        // Pass empty check lists, because the default is serfHealth and this node has no such
+        // check.
+        /* checks= */ List.of());
   }
 
   public ServiceJson service(ServiceInstance instance) {
@@ -294,7 +299,7 @@ public final class OwnNode {
     return NodeEntries.of(instances, livenessId());
   }
 
-  /** Returns the checks of one of the {@link #entries}. */
+  /** Returns the checks for an instance taken from {@link #entries}. */
   public List<CheckJson> checks(ServiceInstance instance) {
     return instance.checks().stream()
         .map(check -> check(instance.id(), instance.service(), check))

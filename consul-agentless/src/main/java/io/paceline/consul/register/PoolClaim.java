@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Claims the node of a member of Consul's LAN pool.
+ * Claims the catalog node for a member of Consul's LAN pool.
  *
  * <p>A process that replaces a Consul agent has the same node name, node ID and IP address, so the
- * catalog cannot tell the two apart. The servers' member list can, because it has one gossip
- * address for each name, and keeps that address for as long as that process is alive.
+ * two look identical in the catalog. Ownership is therefore checked against the servers' member
+ * list, where each name maps to a single gossip address for as long as its owner is alive.
  */
 final class PoolClaim {
   /** The status code of an alive member (Serf: {@code StatusAlive}). */
@@ -33,8 +33,8 @@ final class PoolClaim {
   }
 
   /**
-   * Verifies that the node is ours, and returns the IDs of its services. A missing node is created,
-   * because a leader that has missed the join takes up to a minute to create it.
+   * Verifies that the node is ours and returns its service IDs. Creates the node if it is missing,
+   * because the leader can take up to a minute to do so if it missed the join.
    */
   Pending<Set<String>> claim(NodeWriter writer) {
     return requireName(writer)
@@ -58,7 +58,9 @@ final class PoolClaim {
         .recover(e -> Pending.failed(ServerGroup.isRefusal(e) ? notJoined() : e));
   }
 
-  /** Fails unless the servers list this process, and no other, as alive under the node's name. */
+  /**
+   * Fails unless this process is the only alive member that the servers list under the node's name.
+   */
   Pending<Done> requireName(NodeWriter reader) {
     return reader.readMembers().map(response -> requireName(response.asList(PoolMemberJson.class)));
   }

@@ -33,27 +33,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The engine that keeps this process's node in Consul's catalog in its desired state (Consul:
- * anti-entropy). It is confined to the driver thread.
+ * Keeps this process's node in the Consul catalog in sync with the desired state (Consul:
+ * anti-entropy). This class is confined to the driver thread.
  *
- * <p>The node goes through the {@linkplain Stage stages} below. Initially no node is needed, so a
- * process that registers nothing writes nothing. Registering the first service makes the engine
- * claim the name, write the node with a critical liveness check, and open a session. Only then does
- * the check pass. Readers and reapers can therefore assume that a passing node without a session
- * belongs to a stopped process. A node that is lost, or that a peer has marked critical, is claimed
- * and written again.
+ * <p>The node moves through several {@linkplain Stage stages}. Initially no node is needed, so
+ * nothing is written until something is registered. When the first service is registered, the
+ * engine claims the name, writes the node with a critical liveness check, and opens a session. Only
+ * then does the check pass. Readers and reapers can therefore assume that a passing node without a
+ * session belongs to a stopped process. If the node is lost or a peer marks it critical, the engine
+ * claims and writes it again.
  *
- * <p>The work is done in rounds, one at a time, so the writes reach Consul in order. A round takes
- * the latest desired state and runs the {@linkplain Task tasks} that are due. Each task fails
- * independently, and is retried indefinitely with its own backoff. Only the renewal of the {@link
- * Session} and the watches of the node run concurrently with the rounds.
+ * <p>Work is done in sequential rounds so that writes reach Consul in order. Each round picks up
+ * the latest desired state and runs the {@linkplain Task tasks} that are due. Tasks fail
+ * independently, and each is retried indefinitely with its own backoff. Only {@link Session}
+ * renewal and the node watches run concurrently with a round.
  *
- * <p>Unchanged entries are not rewritten. A drift check detects whether they have been lost. The
- * check runs about 10 s after a watch has reported a change of the node, because the cause may have
- * been a restored backup, or an old write that a hung server has executed late. The check uses a
- * stale read and confirms differences with the leader, because a follower may lack the last write.
- * Other processes may have lost their entries too, so a repair waits for a random fraction of the
- * time that {@code expectedProcesses} need at 100 writes per second.
+ * <p>Unchanged entries are not rewritten; instead, a drift check detects whether they have been
+ * lost. It runs about 10 s after a watch reports a change to the node, in case the change came from
+ * a restored backup or from an old write that a hung server applied late. The check uses a stale
+ * read and confirms any differences with the leader, because a follower may not have the latest
+ * write. Other processes may have lost their entries too, so repairs are jittered over the time
+ * that {@code expectedProcesses} processes would need at 100 writes per second.
  */
 public final class RegistrationEngine implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(RegistrationEngine.class);
@@ -71,8 +71,8 @@ public final class RegistrationEngine implements AutoCloseable {
   private static final Duration VERIFY_WATCHED = Duration.ofMinutes(5);
 
   /**
-   * The delay between a node change and the drift check. An earlier check would remove the services
-   * of a previous run before they can be registered again.
+   * The delay between a node change and the drift check. Checking sooner would remove a previous
+   * run's services before they could be re-registered.
    */
   private static final long VERIFY_CHANGE_NANOS = LEFTOVER_NANOS;
 
@@ -84,8 +84,8 @@ public final class RegistrationEngine implements AutoCloseable {
   private static final long START_SPREAD_MAX_NANOS = 5 * SECOND;
 
   /**
-   * How long a leave waits for a write in progress. An aborted write could be applied after the
-   * removal.
+   * How long to wait for an in-flight write when leaving. If the write were aborted, it could still
+   * be applied after the node is removed.
    */
   private static final long LAST_WRITE_NANOS = SECOND;
 
@@ -97,15 +97,18 @@ public final class RegistrationEngine implements AutoCloseable {
     UNWANTED,
     /** No node is needed, and none exists. */
     ABSENT,
-    /** The node is wanted. It may be missing or outdated, or it may belong to another process. */
+    /**
+     * A node is needed but not yet claimed. It may be missing, outdated, or owned by another
+     * process.
+     */
     UNCLAIMED,
-    /** The catalog has the node, but its liveness check does not pass yet. */
+    /** The node is in the catalog, but its liveness check is not passing yet. */
     WRITTEN,
     /** The node is alive in the catalog. */
     ALIVE
   }
 
-  /** A piece of work that a round runs if it is needed and due. */
+  /** A unit of work that runs during a round if it is needed and due. */
   private final class Task {
     final BooleanSupplier needed;
     final Supplier<Pending<Done>> work;
@@ -148,7 +151,7 @@ public final class RegistrationEngine implements AutoCloseable {
   private final Task openSession;
   private final List<Task> tasks;
 
-  // The desired state, and the events that the next round handles.
+  // The desired state and pending events for the next round.
   private Map<String, ServiceInstance> wanted = Map.of();
   private Map<String, ConsulToken> tokens = Map.of();
   private String address;
@@ -159,11 +162,13 @@ public final class RegistrationEngine implements AutoCloseable {
 
   private Stage stage = Stage.UNWANTED;
   private long startedAt;
-  private boolean hasWarned; // during the current series of failures
+  // Whether a warning has been logged for the current run of failures.
+  private boolean hasWarned;
   private long incarnation;
   private Pending<Done> round = Pending.done();
   private Runnable afterRound = () -> {};
-  private @Nullable ConsulException nodeRefusal; // in the last round
+  // Set if the servers refused the node in the last round.
+  private @Nullable ConsulException nodeRefusal;
   private List<ChangeWatch> watches = List.of();
 
   private boolean closed;
@@ -212,7 +217,8 @@ public final class RegistrationEngine implements AutoCloseable {
     wanted = new LinkedHashMap<>(instances);
     tokens = new LinkedHashMap<>(ownTokens);
     nodeWanted |= !instances.isEmpty();
-    for (Task task : tasks) { // a caller may be waiting for its registration
+    // Retry refused tasks soon, because a caller may be waiting for its registration.
+    for (Task task : tasks) {
       if (task.problem != null && isRefusal(task.problem)) {
         task.dueNoLaterThan(SECOND);
       }
@@ -235,7 +241,9 @@ public final class RegistrationEngine implements AutoCloseable {
     onUpdate();
   }
 
-  /** Sets the node's desired metadata, which is written in the same way as a new address. */
+  /**
+   * Sets the node's desired metadata. The change is applied in the same way as an address change.
+   */
   public void wantMeta(Map<String, String> value) {
     meta = value;
     onUpdate();
@@ -247,8 +255,8 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   /**
-   * Ends all backoffs and verifies the node soon. After an outage the catalog may have missed
-   * changes or lost its data, and readers are about to trust it again.
+   * Cuts all backoffs short and schedules an early drift check. The catalog may have missed changes
+   * or lost data during the outage, and readers are about to trust it again.
    */
   private void onRecovery() {
     long soon = spread(1, SPREAD_MAX_NANOS);
@@ -259,8 +267,8 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   /**
-   * Detects that a peer has marked the node critical. The session survives that, so a session
-   * renewal would not reveal the change.
+   * Detects when a peer marks the node critical. Session renewal would not reveal this, because the
+   * session remains valid.
    */
   private void onChecks(ConsulResponse response) throws ConsulException {
     if (stage == Stage.ALIVE
@@ -324,8 +332,8 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   /**
-   * Takes the latest desired instances. A round does so again after it has read the node, because
-   * it would otherwise remove a service that was registered during that read.
+   * Picks up the latest desired instances. Called again after the node is read, so that a service
+   * registered during the read is not removed by mistake.
    */
   private void takeInstances() {
     content.want(wanted.values());
@@ -347,8 +355,8 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   /**
-   * Schedules a retry. A rejection gets the longest interval, because it lasts until an operator
-   * acts.
+   * Schedules a retry. Rejected requests use the longest interval, because they keep failing until
+   * an operator intervenes.
    */
   private void onFailure(Task task, ConsulException e) {
     boolean mayBeJoining =
@@ -398,9 +406,10 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   /**
-   * Looks for a node that a previous run has left behind. Peers do not touch the node of a running
-   * member, so its old services would otherwise stay indefinitely. Only the leader's response ends
-   * the search, because a follower may lag, and a token that is refused may become valid again.
+   * Looks for a node left behind by a previous run. Peers never touch a running member's node, so
+   * its old services would otherwise stay registered forever. The lookup is retried until the
+   * leader returns a result, because a follower may lag and a rejected token may become valid
+   * again.
    */
   private Pending<Done> lookForEarlierNode() {
     return writer
@@ -426,8 +435,8 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   /**
-   * Checks whether the node belongs to a previous run, which is replaced, or to another process.
-   * The result contains the IDs of the node's services.
+   * Claims the node and returns its service IDs. Takes over a node left by a previous run, but
+   * fails if the node belongs to another process.
    */
   private Pending<Set<String>> claim(NodeWriter reader) {
     return reader
@@ -459,10 +468,9 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   /**
-   * Removes the services of a claimed node that are no longer wanted. On a dead node, they must be
-   * removed before the node becomes alive again. If the node has stayed alive through a restart,
-   * applications get a short grace period, counted from the restart, to register those services
-   * again.
+   * Removes leftover services from a claimed node. If the node is dead, they must be removed before
+   * it becomes alive again. If it stayed alive across a restart, applications get a short grace
+   * period after the restart to re-register them.
    */
   private Pending<Done> dropLeftovers(Set<String> found) {
     List<String> leftovers = found.stream().filter(id -> !content.isWanted(id)).sorted().toList();
@@ -483,7 +491,7 @@ public final class RegistrationEngine implements AutoCloseable {
         });
   }
 
-  // The session.
+  // Session management.
 
   private Pending<Done> openSession() {
     return session
@@ -549,8 +557,8 @@ public final class RegistrationEngine implements AutoCloseable {
   }
 
   /**
-   * Returns whether the watches will report the next change. Without session renewals, a failure of
-   * the watched server would go unnoticed.
+   * Returns whether the watches can be relied on to report the next change. This requires a
+   * session, because without renewals the watched server could fail unnoticed.
    */
   private boolean isWatched() {
     return stage == Stage.ALIVE
@@ -576,13 +584,15 @@ public final class RegistrationEngine implements AutoCloseable {
     if (drift.nodeLost() || drift.livenessLost()) {
       loseNode();
     } else if (pool.isPresent()) {
-      stage = Stage.UNCLAIMED; // a Consul agent may have taken the name, and made these changes
+      // Claim the node again, in case a Consul agent took over the name and made these changes.
+      stage = Stage.UNCLAIMED;
     }
     takeInstances();
-    content.onDrift(drift); // nothing is removed before the node is claimed again
+    // This only schedules the repairs, so nothing is removed until the node has been reclaimed.
+    content.onDrift(drift);
   }
 
-  /** Schedules a full rewrite with a higher incarnation, which refutes the failure. */
+  /** Schedules a full rewrite, using a higher incarnation to refute the failure. */
   private void loseNode() {
     stage = Stage.UNCLAIMED;
     sessionEnded = false;
@@ -604,10 +614,9 @@ public final class RegistrationEngine implements AutoCloseable {
   // Stopping.
 
   /**
-   * Stops the engine and removes the node from the catalog in one Raft entry, which ends the
-   * session too. If the servers manage the node, only its services and checks are removed; the
-   * servers remove the node when its member leaves the pool. The result fails if the node belongs
-   * to another process.
+   * Stops the engine and removes the node and its session from the catalog in a single Raft entry.
+   * If the servers manage the node, only its services and checks are removed; the servers remove
+   * the node itself when the member leaves the pool. Fails if the node belongs to another process.
    */
   public Pending<Done> leave() {
     stop();
@@ -650,11 +659,9 @@ public final class RegistrationEngine implements AutoCloseable {
     session.forget();
   }
 
-  // The state after a round.
+  // Status as of the last round.
 
-  /**
-   * Returns whether the catalog has this instance, in exactly this form, on a node that is alive.
-   */
+  /** Returns whether the catalog contains this exact instance and its node is alive. */
   public boolean has(ServiceInstance instance) {
     return hasNode() && content.has(instance);
   }
@@ -664,26 +671,28 @@ public final class RegistrationEngine implements AutoCloseable {
     return stage == Stage.ALIVE && !sessionEnded;
   }
 
-  /** Returns whether the catalog has the whole desired state, which may be empty. */
+  /** Returns whether the entire desired state, if any, has been written to the catalog. */
   public boolean isComplete() {
     return nodeWanted
         ? hasNode() && wanted.values().stream().allMatch(this::has)
         : stage == Stage.ABSENT;
   }
 
-  /** Returns whether the catalog is known to lack the instance with this ID. */
+  /** Returns whether the instance with this ID is known to be absent from the catalog. */
   public boolean hasNothingOf(String id) {
     return !content.isPresent(id);
   }
 
   /**
-   * Returns why the servers deny or reject this instance or its node. The write is retried anyway.
+   * Returns the error if the servers denied or rejected this instance or its node. The write is
+   * retried regardless.
    */
   public Optional<ConsulException> refusal(ServiceInstance instance) {
     return content
         .refusal(instance.id())
         .or(() -> Optional.ofNullable(nodeRefusal))
-        .filter(refusal -> !hasUpdates && content.isWanted(instance)); // a new token may help
+        // Don't report a refusal while updates are pending, because they may include a new token.
+        .filter(refusal -> !hasUpdates && content.isWanted(instance));
   }
 
   /** Returns the error that keeps the catalog from reaching the desired state, if there is one. */

@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Consul session that backs this process's liveness check. It renews itself on its own timer,
- * so a slow write cannot delay a renewal. Renewals stay in the leader's memory and cost no Raft
- * entry.
+ * The Consul session that backs this process's liveness check. It is renewed on a separate timer,
+ * so a slow write cannot delay a renewal. The leader handles renewals in memory, without writing a
+ * Raft entry.
  */
 final class Session {
   private static final Logger log = LoggerFactory.getLogger(Session.class);
@@ -40,8 +40,8 @@ final class Session {
   private Pending<Boolean> renewal = Pending.none();
 
   /**
-   * Creates a session that is not open yet. {@code onEnded} runs when a renewal shows that Consul
-   * has ended it.
+   * Creates a session without opening it. {@code onEnded} runs if a renewal finds that Consul has
+   * invalidated the session.
    */
   Session(ServerGroup servers, OwnNode node, Duration ttl, Runnable onEnded) {
     this.servers = servers;
@@ -52,9 +52,8 @@ final class Session {
   }
 
   /**
-   * Reuses the session of a previous run, or creates one. If there were two sessions, the expiry of
-   * the old one would turn the liveness check critical. The result indicates whether the session is
-   * new.
+   * Opens the session and returns whether it is new. A previous run's session is reused if
+   * possible, because letting it expire would turn the liveness check critical.
    */
   Pending<Boolean> open() {
     forget();
@@ -80,7 +79,8 @@ final class Session {
   }
 
   /**
-   * Shortens the backoff of a failed renewal, because readers distrust a node without a session.
+   * Retries a failed renewal within the given time, because readers do not trust a node without a
+   * session.
    */
   void retryWithin(long nanos) {
     if (failing && nextRenewal.isSet()) {
@@ -128,7 +128,7 @@ final class Session {
             });
   }
 
-  /** Renews a session. The result tells whether it still exists. */
+  /** Renews a session and returns whether it still exists. */
   private Pending<Boolean> renew(String session) {
     return servers
         .send(put("", "session", "renew", session))
@@ -158,8 +158,8 @@ final class Session {
   }
 
   /**
-   * Schedules the next renewal. Consul ends a session after twice its TTL, so three renewals in a
-   * row can fail without ending it.
+   * Schedules the next renewal. Consul expires a session after twice its TTL, so the session
+   * survives three consecutive failed renewals.
    */
   private void onRenewed() {
     backoff.reset();

@@ -14,7 +14,7 @@ public abstract class ConsulAddress {
   /** Consul's port for plain HTTP. */
   public static final int HTTP_PORT = 8500;
 
-  /** The customary port for HTTPS; Consul itself has none by default. */
+  /** The conventional HTTPS port. Consul does not enable one by default. */
   public static final int HTTPS_PORT = 8501;
 
   ConsulAddress() {}
@@ -49,23 +49,29 @@ public abstract class ConsulAddress {
   /** Returns the port, from 1 to 65535. */
   public abstract int port();
 
-  /** Returns the escaped path that precedes {@code /v1} at a reverse proxy. It may be empty. */
+  /**
+   * Returns the URL-encoded path prefix that a reverse proxy expects before {@code /v1}. May be
+   * empty.
+   */
   public abstract String pathPrefix();
 
-  /** Returns the {@code Authorization} header for the URL's credentials. It is a secret. */
+  /**
+   * Returns the {@code Authorization} header for the URL's credentials. Treat the value as a
+   * secret.
+   */
   public abstract Optional<String> authorization();
 
   /** Returns the address to connect to: the IP address set by {@link #at}, or else the host. */
   public abstract String destination();
 
-  /** Returns a copy of this address that connects to the given IP address of the host. */
+  /** Returns a copy that keeps the host name but connects to the given IP address. */
   public final ConsulAddress at(String ip) {
     return new AutoValue_ConsulAddress(tls(), host(), port(), pathPrefix(), authorization(), ip);
   }
 
   /**
-   * Parses {@code HOST[:PORT]}, whose default port is Consul's, or {@code
-   * http[s]://[USER:PASSWORD@]HOST[:PORT][/PREFIX]}, whose default port is 80 or 443.
+   * Parses {@code HOST[:PORT]} or {@code http[s]://[USER:PASSWORD@]HOST[:PORT][/PREFIX]}. The port
+   * defaults to Consul's port in the first form, and to 80 or 443 in the second.
    *
    * @throws IllegalArgumentException if the text is invalid. The message omits any credentials
    */
@@ -84,7 +90,8 @@ public abstract class ConsulAddress {
       try {
         return ofUrl(new URI(text));
       } catch (URISyntaxException e) {
-        throw invalidUrl(e.getReason()); // the cause's message would quote the password
+        // Don't chain the cause, because its message would include the password.
+        throw invalidUrl(e.getReason());
       }
     }
     HostAndPort server = HostAndPort.parse(text, tls ? HTTPS_PORT : HTTP_PORT);
@@ -121,7 +128,8 @@ public abstract class ConsulAddress {
   }
 
   /**
-   * Returns the {@code Host} header. It omits the scheme's default port, as routing rules expect.
+   * Returns the {@code Host} header value. The scheme's default port is omitted, because routing
+   * rules expect the bare host.
    */
   public final String hostHeader() {
     String authority = HostAndPort.of(host(), port()).toString();

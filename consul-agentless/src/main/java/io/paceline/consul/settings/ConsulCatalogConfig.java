@@ -5,10 +5,13 @@ import io.paceline.common.validation.DisplayText;
 import io.paceline.consul.config.ReadConsistency;
 import java.time.Duration;
 
-/** Which services a catalog follows in Consul, and how fresh they have to be. Immutable. */
+/** Configures which Consul services a catalog tracks and how fresh the data must be. Immutable. */
 @AutoValue
 public abstract class ConsulCatalogConfig {
-  /** The default configuration: stale reads of the services that are looked up or watched. */
+  /**
+   * The default configuration, which uses stale reads and tracks only services that are looked up
+   * or watched.
+   */
   public static final ConsulCatalogConfig DEFAULT = builder().build();
 
   ConsulCatalogConfig() {}
@@ -43,28 +46,28 @@ public abstract class ConsulCatalogConfig {
     Builder() {}
 
     /**
-     * Sets the consistency mode of reads. The default, {@code STALE} (Consul: {@code allow_stale}),
-     * works without a leader. The other modes fail without a leader, and the catalog then serves
-     * the last known state.
+     * Sets the read consistency mode. The default, {@code STALE} (Consul: {@code allow_stale}),
+     * works without a leader. In the other modes, reads fail while there is no leader, and the
+     * catalog serves the last known state.
      */
     public abstract Builder consistency(ReadConsistency value);
 
     /**
-     * Sets the age at which a view is marked stale. A stale view is still served. Within this time,
-     * the catalog also switches away from a server that is hung or partitioned from the leader. The
-     * minimum is 1 s. Default: 30 s.
+     * Sets the age at which a view is marked stale. Stale views are still served. This also bounds
+     * how long the catalog takes to fail over from a server that is hung or partitioned from the
+     * leader. The minimum is 1 s. Default: 30 s.
      */
     public abstract Builder maxStale(Duration value);
 
     /**
-     * Sets whether to follow every service and node from the start. A server then sends the whole
-     * catalog after every change. Default: false.
+     * Sets whether to track all services and nodes from startup. If enabled, the server resends the
+     * entire catalog on every change. Default: false.
      */
     public abstract Builder followAll(boolean value);
 
     /**
-     * Sets how long an unwatched service is followed after its last lookup. Only tests change the
-     * default, 10 min.
+     * Sets how long to keep tracking an unwatched service after its last lookup. Only tests change
+     * this. Default: 10 min.
      */
     public abstract Builder idle(Duration value);
 

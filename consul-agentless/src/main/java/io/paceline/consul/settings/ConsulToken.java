@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
- * An ACL token. It is sent only in the {@code X-Consul-Token} header. It never appears in messages
- * or in URLs, which proxies and servers log.
+ * An ACL token. It is sent only in the {@code X-Consul-Token} header, never in URLs, because
+ * proxies and servers log them. It is also kept out of messages.
  */
 public final class ConsulToken {
   /** Consul's anonymous token. A request with no token gets the server's default token instead. */
@@ -42,9 +42,10 @@ public final class ConsulToken {
   }
 
   /**
-   * Returns a token that can be rotated: each request uses the supplier's current token.
+   * Returns a token that supports rotation by calling the supplier for each request.
    *
-   * @param current supplies the token. Many threads call it; it must be fast and must not throw
+   * @param current supplies the token. It is called from multiple threads, must be fast, and must
+   *     not throw
    */
   public static ConsulToken following(Supplier<ConsulToken> current) {
     requireNonNull(current, "current");
@@ -85,7 +86,7 @@ public final class ConsulToken {
             System::nanoTime));
   }
 
-  /** Returns whether this token has a secret, which {@link #NONE} does not. */
+  /** Returns whether this token has a secret. Returns false for {@link #NONE}. */
   public boolean isPresent() {
     return !secret().isEmpty();
   }

@@ -11,8 +11,8 @@ import java.util.List;
  */
 public record PoolAgent(String node, List<ConsulToken> readTokens) {
   /**
-   * The {@code User-Agent} that pool agents send and that other agents reject. This keeps two
-   * agents from using each other as servers, since {@code retry_join} can also list clients.
+   * The {@code User-Agent} sent by pool agents. Other agents reject requests that carry it, so that
+   * two agents never use each other as servers when {@code retry_join} also lists clients.
    */
   public static final String USER_AGENT = "paceline-lan";
 }

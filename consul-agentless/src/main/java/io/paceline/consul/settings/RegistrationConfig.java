@@ -16,9 +16,9 @@ public abstract class RegistrationConfig {
   private static final Duration SESSION_TTL = Duration.ofSeconds(25);
 
   /**
-   * This process as a member of Consul's LAN pool.
+   * This process's identity in Consul's LAN pool.
    *
-   * @param id the member's {@code id} tag, which is the ID of its node
+   * @param id the member's {@code id} tag, which is also its node ID
    * @param port the advertised gossip port, which distinguishes the member from a Consul agent on
    *     the same host
    */
@@ -47,12 +47,12 @@ public abstract class RegistrationConfig {
   public abstract Builder toBuilder();
 
   /**
-   * Returns the name of this process. It must be unique in the datacenter, and stay the same after
-   * a restart. With gossip, it is the member's name.
+   * Returns this process's name, which must be unique in the datacenter and stable across restarts.
+   * If gossip is enabled, this is the member name.
    */
   public abstract String member();
 
-  /** Returns the IP address or host name of the node. */
+  /** Returns the node's IP address or host name. */
   public abstract String address();
 
   /** See {@link Builder#cluster}. */
@@ -73,12 +73,12 @@ public abstract class RegistrationConfig {
   /** See {@link Builder#taggedAddresses}. */
   public abstract Map<String, String> taggedAddresses();
 
-  /** Returns the name of the node in Consul's catalog. */
+  /** Returns the node's name in the Consul catalog. */
   public String node() {
     return lanPoolNode().isPresent() ? member() : NodeIdentity.of(member()).name();
   }
 
-  /** Returns the ID of the node in Consul's catalog. */
+  /** Returns the node's ID in the Consul catalog. */
   public String nodeId() {
     return lanPoolNode().map(PoolMember::id).orElseGet(() -> NodeIdentity.of(member()).id());
   }
@@ -88,13 +88,13 @@ public abstract class RegistrationConfig {
     return lanPoolNode().isPresent() ? NodeIdentity.SERF_HEALTH : NodeIdentity.livenessId(member());
   }
 
-  /** Returns the name of the session that keeps the node alive outside the LAN pool. */
+  /** Returns the name of the session that keeps the node alive when it is not in the LAN pool. */
   public String sessionName() {
     return NodeIdentity.sessionName(member());
   }
 
   /**
-   * Validates and returns the given session TTL, or returns the default if none is given. It can be
+   * Validates and returns the given session TTL, or returns the default if none is given. May be
    * called before the node is known.
    */
   public static Duration sessionTtlOrDefault(Optional<Duration> given) {
@@ -102,7 +102,7 @@ public abstract class RegistrationConfig {
     return given.orElse(SESSION_TTL);
   }
 
-  /** Validates and returns node metadata. It can be called before the node is known. */
+  /** Validates and returns node metadata. May be called before the node is known. */
   public static Map<String, String> requireValidMeta(Map<String, String> meta, boolean inLanPool) {
     ServiceMeta.check(meta);
     for (String key : List.of("agentless", "member", "gossip", "incarnation")) {
@@ -128,26 +128,26 @@ public abstract class RegistrationConfig {
 
     abstract Builder member(String value);
 
-    /** Sets the initial address of the node. {@code NodeRegistration.moveTo} changes it later. */
+    /** Sets the node's initial address. Use {@code NodeRegistration.moveTo} to change it later. */
     public abstract Builder address(String value);
 
     /**
-     * Sets the name of the cluster whose processes may mark this node critical if it fails.
+     * Sets the cluster name. Processes in the same cluster may mark this node critical if it fails.
      * Default: empty.
      */
     public abstract Builder cluster(String value);
 
     /**
-     * Sets the TTL of this process's liveness session. Consul ends the session when twice the TTL
-     * has passed since its last renewal, and the process then counts as failed. Servers require 10
-     * s or more by default. Default: 25 s.
+     * Sets the TTL for this process's liveness session. If the session is not renewed for twice the
+     * TTL, Consul invalidates it and the process is considered failed. By default, servers require
+     * at least 10 s. Default: 25 s.
      */
     public abstract Builder sessionTtl(Duration value);
 
     /**
-     * Sets how many processes may register at the same time. Each write is spread over 10 ms per
-     * process, so that the writes do not all reach the leader at once. Only tests change the
-     * default, 100.
+     * Sets how many processes are expected to register at the same time. Writes are jittered over a
+     * window of 10 ms times this number, so that they do not all hit the leader at once. Only tests
+     * change this. Default: 100.
      */
     public abstract Builder expectedProcesses(int value);
 
@@ -160,7 +160,9 @@ public abstract class RegistrationConfig {
     /** Sets the node's metadata. Default: none. */
     public abstract Builder meta(Map<String, String> value);
 
-    /** Sets tagged addresses, which override those derived from the address. Default: none. */
+    /**
+     * Sets tagged addresses, overriding the defaults derived from the node address. Default: none.
+     */
     public abstract Builder taggedAddresses(Map<String, String> value);
 
     abstract RegistrationConfig autoBuild();

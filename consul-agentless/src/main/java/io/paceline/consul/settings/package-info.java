@@ -1,4 +1,4 @@
-/** The settings of the engines, including the limits that only tests change. */
+/** Engine settings, including limits that are only changed in tests. */
 @NullMarked
 package io.paceline.consul.settings;
 

@@ -1,11 +1,11 @@
 package io.paceline.consul.status;
 
 /**
- * A failed request to Consul. After {@link Kind#UNREACHABLE}, {@link Kind#BAD_RESPONSE}, {@link
- * Kind#SERVER_ERROR} or {@link Kind#CANCELLED}, the server may have executed the request. After the
- * other kinds, the request has changed nothing.
+ * Signals that a request to Consul failed. If the kind is {@link Kind#UNREACHABLE}, {@link
+ * Kind#BAD_RESPONSE}, {@link Kind#SERVER_ERROR} or {@link Kind#CANCELLED}, the server may still
+ * have executed the request. For all other kinds, the request had no effect.
  *
- * <p>Callers see this exception as the cause of a failed future, or when they wait for a
+ * <p>Callers see this exception as the cause of a failed future, or when waiting for a
  * registration.
  */
 public final class ConsulException extends Exception {
@@ -16,8 +16,8 @@ public final class ConsulException extends Exception {
     /** The connection failed or the request timed out. Another server may succeed. */
     UNREACHABLE,
     /**
-     * An invalid response: not HTTP, not JSON, too large, a redirect (never followed), or a proxy's
-     * status code. Another server may succeed.
+     * The response was invalid HTTP or JSON, was too large, was a redirect (redirects are never
+     * followed), or had a status code from a proxy. Another server may succeed.
      */
     BAD_RESPONSE,
     /** Status 500: there is no leader, or the server could not reach the leader. */
@@ -25,8 +25,8 @@ public final class ConsulException extends Exception {
     /** Status 429: this server has too many connections or requests. */
     RATE_LIMITED,
     /**
-     * Status 503 from Consul itself: the leader is overloaded. Other servers would forward to the
-     * same leader.
+     * Status 503 from Consul itself: the leader is overloaded. Trying another server does not help,
+     * because all servers forward to the same leader.
      */
     OVERLOADED,
     /** Status 403, or a response whose results were all filtered by ACLs. */
@@ -35,7 +35,7 @@ public final class ConsulException extends Exception {
     ACLS_DISABLED,
     /** Status 404: the resource does not exist. */
     NOT_FOUND,
-    /** Status 409: the index of a compare-and-set did not match. */
+    /** Status 409: the compare-and-set index did not match. */
     CONFLICT,
     /** Status 400, 405 or 413: the request is invalid, so retrying does not help. */
     REJECTED,

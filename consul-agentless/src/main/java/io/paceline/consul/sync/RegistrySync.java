@@ -38,10 +38,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the services of the local registry registered in Consul, like a Consul agent's anti-entropy
- * sync.
+ * Syncs the local registry's services to Consul, like a Consul agent's anti-entropy.
  *
- * <p>Thread-safe; the work is done on the driver thread.
+ * <p>Thread-safe; all work runs on the driver thread.
  */
 public final class RegistrySync implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(RegistrySync.class);
@@ -57,9 +56,10 @@ public final class RegistrySync implements AutoCloseable {
   private volatile boolean closed;
 
   // Confined to the driver thread.
-  private long reconciledVersion; // of the gossip catalog
+  private long reconciledVersion; // the gossip catalog version last synced
   private Map<String, ServiceInstance> registered = Map.of();
-  private Set<String> omitted = Set.of(); // because another ID differs only in case
+  // IDs that were skipped because they differ from another ID only in case.
+  private Set<String> omitted = Set.of();
 
   private RegistrySync(
       ServerGroup servers,
@@ -80,10 +80,10 @@ public final class RegistrySync implements AutoCloseable {
   }
 
   /**
-   * Starts syncing. Close the sync before the registration and the catalog.
+   * Starts syncing. Close the sync before closing the registration and the catalog.
    *
-   * @param catalog the catalog that shows changes to the local instances without waiting for
-   *     Consul. A new instance appears there when Consul has accepted it
+   * @param catalog the catalog in which changes to local instances should appear immediately,
+   *     without waiting for Consul. New instances appear only after Consul accepts them
    */
   public static RegistrySync start(
       ServerGroup servers,
@@ -96,10 +96,10 @@ public final class RegistrySync implements AutoCloseable {
   }
 
   /**
-   * Validates a local instance before it enters gossip, so that its owner learns what Consul would
-   * reject. An instance that is not written to Consul is not checked.
+   * Validates a local instance before it is gossiped, so that the caller finds out if Consul would
+   * reject it. Skips instances that are not written to Consul.
    *
-   * @throws IllegalArgumentException if the instance breaks one of Consul's rules
+   * @throws IllegalArgumentException if the instance violates Consul's rules
    */
   public static void requireValid(ServiceInstance instance) {
     if (belongsInConsul(instance)) {
@@ -108,9 +108,9 @@ public final class RegistrySync implements AutoCloseable {
   }
 
   /**
-   * Returns whether an instance is written to Consul. An import from multicast DNS is not written,
-   * because any device on the link could announce a service that Consul's ACLs protect. An external
-   * node is registered in Consul directly.
+   * Returns whether an instance should be synced to Consul. Multicast DNS imports are excluded,
+   * because any device on the link could otherwise bypass Consul's ACLs by announcing a service.
+   * External nodes are excluded because they are registered in Consul directly.
    */
   private static boolean belongsInConsul(ServiceInstance instance) {
     return !Origin.Kind.MDNS.marks(instance) && instance.externalNode().isEmpty();
@@ -131,10 +131,11 @@ public final class RegistrySync implements AutoCloseable {
   }
 
   /**
-   * Waits for Consul to accept or reject a local instance, as published before this call.
+   * Waits for Consul to accept or reject a local instance, including all changes published before
+   * this call.
    *
-   * @return a future that fails with {@link ConsulException} if the servers reject the instance,
-   *     and with {@link IllegalStateException} if the instance is not written to Consul
+   * @return a future that fails with {@link ConsulException} if the servers reject the instance, or
+   *     with {@link IllegalStateException} if the instance is not synced to Consul
    */
   public CompletableFuture<Void> accepted(String id) {
     return caughtUp()
@@ -148,7 +149,8 @@ public final class RegistrySync implements AutoCloseable {
       return CompletableFuture.failedFuture(
           new IllegalStateException("instance " + id + " is not registered for Consul"));
     }
-    // A registration also completes when a newer state of the instance supersedes it.
+    // The future also completes if a newer version of the instance supersedes this one. In that
+    // case, wait again.
     return registration
         .register(instance, ConsulToken.ofService(cluster.registry(), id))
         .thenCompose(
@@ -176,7 +178,9 @@ public final class RegistrySync implements AutoCloseable {
   }
 
   private void reconcile() {
-    CatalogSnapshot snapshot = cluster.catalog().snapshot(); // never ahead of the registry
+    // Take the snapshot before reading the registry, so that the snapshot is never the newer of the
+    // two.
+    CatalogSnapshot snapshot = cluster.catalog().snapshot();
     reconciledVersion = snapshot.version();
     List<ServiceInstance> registrations = cluster.registry().registrations();
     Map<String, ServiceInstance> wanted = wanted(registrations, snapshot, cluster.localName());
@@ -206,10 +210,7 @@ public final class RegistrySync implements AutoCloseable {
     registered = wanted;
   }
 
-  /**
-   * Adds the intervals and timeouts of the checks. Consul's catalog stores them, but gossip does
-   * not.
-   */
+  /** Adds check intervals and timeouts, which Consul stores but gossip does not carry. */
   private ServiceInstance withCheckTimes(ServiceInstance instance) {
     List<CheckReport> checks = new ArrayList<>();
     for (CheckReport report : instance.checks()) {
@@ -246,8 +247,8 @@ public final class RegistrySync implements AutoCloseable {
 
   /**
    * Returns the instances that the given member should have in Consul, keyed by ID. Consul IDs are
-   * case-insensitive, so if two differ only in case, only the first is written. They would
-   * otherwise overwrite each other at every repair.
+   * case-insensitive, so if two IDs differ only in case, only the first is kept. Otherwise they
+   * would overwrite each other on every repair.
    */
   static Map<String, ServiceInstance> wanted(
       List<ServiceInstance> registrations, CatalogSnapshot published, String member) {
@@ -262,9 +263,9 @@ public final class RegistrySync implements AutoCloseable {
   }
 
   /**
-   * Returns the instance with the check outputs that gossip has published. The registry delays a
-   * change that affects only a check's output. Consul gets such a change no sooner than gossip
-   * does, because each write wakes every watcher of the service.
+   * Replaces the instance's check outputs with the ones last published through gossip. The registry
+   * delays output-only changes, and this applies the same delay to Consul, where every write wakes
+   * all of the service's watchers.
    */
   private static ServiceInstance withPublishedOutputs(
       ServiceInstance instance, CatalogSnapshot snapshot, String member) {

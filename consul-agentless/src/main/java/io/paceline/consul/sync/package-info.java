@@ -1,4 +1,4 @@
-/** Keeps the services of a member's registry registered in Consul. */
+/** Syncs the services in a member's registry to Consul. */
 @NullMarked
 package io.paceline.consul.sync;
 

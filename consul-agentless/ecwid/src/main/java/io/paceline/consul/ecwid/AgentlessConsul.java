@@ -10,14 +10,14 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Ecwid's {@link ConsulClient} without a Consul agent. Services and checks that are registered "at
- * the agent" are kept and checked in this process, and written to the servers' catalog in the
- * background. All other requests go to the servers, with failover and TLS. Catalog and health reads
- * are stale unless they ask for {@code CONSISTENT}, so they work while Consul has no leader.
+ * An Ecwid {@link ConsulClient} that needs no Consul agent. Services and checks registered through
+ * the agent API are managed in this process, which runs the checks and updates the servers' catalog
+ * in the background. All other requests go to the servers, with failover and TLS. Catalog and
+ * health reads use stale mode unless they specify {@code CONSISTENT}, so they work even when Consul
+ * has no leader.
  *
- * <p>Thread-safe. Calls block and fail as they do in the Ecwid library: with {@code
- * OperationException} for an error status, and with {@code TransportException} if no server
- * responds.
+ * <p>Thread-safe. As in the Ecwid library, calls block and throw {@code OperationException} on an
+ * error status or {@code TransportException} if no server responds.
  */
 public final class AgentlessConsul extends ConsulClient implements AutoCloseable {
   private final InProcessAgent agent;
@@ -28,11 +28,11 @@ public final class AgentlessConsul extends ConsulClient implements AutoCloseable
   }
 
   /**
-   * Creates a client with the default settings, in place of {@code new ConsulClient(agentHost)}.
-   * For an ACL token or a private CA, use {@link #client(ConsulConfig)}.
+   * Creates a client with the default settings. Use this instead of {@code new
+   * ConsulClient(agentHost)}. For an ACL token or a private CA, use {@link #client(ConsulConfig)}.
    *
    * @param servers the Consul servers, each as {@code [http[s]://]HOST[:PORT]}
-   * @throws IllegalArgumentException if there is no server, or an address is invalid
+   * @throws IllegalArgumentException if no servers are given or an address is invalid
    */
   public static AgentlessConsul client(String... servers) {
     return onDefaultNode(
@@ -40,10 +40,10 @@ public final class AgentlessConsul extends ConsulClient implements AutoCloseable
   }
 
   /**
-   * Creates a client for the given servers, without sending anything yet. Registering the first
-   * service creates a node for this process, {@code paceline-HOST-SERVICEID}, at the local address
-   * that reaches the servers. Each read chooses its own consistency, so {@code consistency} and
-   * {@code maxStale} do not apply.
+   * Creates a client for the given servers without contacting them. Registering the first service
+   * creates a node named {@code paceline-HOST-SERVICEID}, which advertises the local address used
+   * to reach the servers. The {@code consistency} and {@code maxStale} settings are ignored,
+   * because each read specifies its own consistency mode.
    *
    * @throws IllegalArgumentException if a setting is invalid
    * @throws IOException if a token or TLS file is unreadable or invalid
@@ -76,8 +76,8 @@ public final class AgentlessConsul extends ConsulClient implements AutoCloseable
   }
 
   /**
-   * Removes the node from the catalog, and aborts all requests. Blocks for at most 5 s. The node is
-   * also removed when the JVM exits.
+   * Deregisters the node and aborts all pending requests, blocking for up to 5 seconds. The node is
+   * also deregistered when the JVM exits.
    */
   @Override
   public void close() {

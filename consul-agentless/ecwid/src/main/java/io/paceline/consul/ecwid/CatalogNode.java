@@ -19,8 +19,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes a registry on a node in Consul's catalog. The node is created when the first service is
- * registered, so a client that only reads needs no write access. Thread-safe.
+ * Publishes the local registry's services under a node in the Consul catalog. The node is not
+ * created until the first service is registered, so read-only clients need no write access.
+ * Thread-safe.
  */
 final class CatalogNode implements RegistryOwner, AutoCloseable {
   private final ConsulConnection servers;
@@ -38,7 +39,10 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
     this.nodeForService = nodeForService;
   }
 
-  /** Writes each service with the token that it was registered with. */
+  /**
+   * Configures this node to write each service to Consul using the ACL token it was registered
+   * with.
+   */
   synchronized void useTokensOf(ManagedRegistry registry) {
     tokenOf = id -> ConsulToken.ofService(registry, id);
   }
@@ -47,7 +51,10 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
     return config != null ? config : nodeForService.apply("");
   }
 
-  /** Returns a catalog of all services, because alias checks identify instances only by ID. */
+  /**
+   * Returns a catalog that watches every service, because an alias check specifies only an instance
+   * ID, not a service name.
+   */
   @Override
   public synchronized ServiceCatalog catalog() {
     if (catalog == null) {
@@ -62,7 +69,8 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
   }
 
   /**
-   * Reserves nothing, because Consul limits the size of each instance, but not their total size.
+   * Always succeeds without reserving space, because Consul limits only the size of individual
+   * instances, not the total.
    */
   @Override
   public synchronized CompletableFuture<Reservation> reserve(
@@ -77,7 +85,10 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
     return CompletableFuture.completedFuture(latest -> publish(latest, deregistered));
   }
 
-  /** Stores nothing, because the application registers its services again at startup. */
+  /**
+   * Does nothing. There is no need to persist services, because the application re-registers them
+   * at startup.
+   */
   @Override
   public CompletableFuture<Void> store(Supplier<Map<String, StoredService>> services) {
     return CompletableFuture.completedFuture(null);
@@ -120,7 +131,7 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(onExit);
     } catch (IllegalStateException e) {
-      // The JVM is exiting, and the hook has nothing left to do.
+      // The JVM is already shutting down. The hook can't be removed, but it is now a no-op.
     }
   }
 }

@@ -5,13 +5,16 @@ import io.paceline.consul.settings.RegistrationConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 
-/** Derives the Consul node for a process that does not configure one. */
+/**
+ * Builds the default Consul node configuration, which is used when the application doesn't specify
+ * a node.
+ */
 final class DefaultNode {
   private DefaultNode() {}
 
   /**
-   * Derives the node's name from a service ID. Service IDs are unique per host and stable across
-   * restarts, as node names must be.
+   * Derives the node name from the host name and a service ID. Service IDs are unique per host and
+   * survive restarts, so the resulting name is unique and stable.
    */
   static RegistrationConfig.Builder of(ClientConfig config, String serviceId) {
     try {

@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Stands in for a Consul agent: serves a request from the local registry or forwards it to the
- * servers. Thread-safe.
+ * An in-process replacement for a Consul agent. It serves each request from the local registry or
+ * forwards it to the servers. Thread-safe.
  */
 final class InProcessAgent implements AutoCloseable {
   /** A placeholder node name. The real one is unknown until the first service is registered. */
@@ -74,8 +74,8 @@ final class InProcessAgent implements AutoCloseable {
   }
 
   /**
-   * Makes discovery reads stale, so that they work without a leader (Consul: {@code
-   * discovery_max_stale}). Other reads are unchanged, because locks need current data.
+   * Adds {@code ?stale} to catalog and health reads so that they work without a leader (Consul:
+   * {@code discovery_max_stale}). Other reads are left alone, because locks need up-to-date data.
    */
   private static HttpCall preferStale(HttpCall call) {
     boolean discovery =

@@ -92,7 +92,7 @@ final class InProcessHttpClient extends CloseableHttpClient {
   @Override
   public void close() {}
 
-  /** A response in memory. */
+  /** An in-memory response. */
   private static final class Response extends BasicHttpResponse implements CloseableHttpResponse {
     Response(HttpReply reply) {
       super(

@@ -13,12 +13,12 @@ public interface AuditLog {
       };
 
   /**
-   * Records a change, or the disclosure of a secret.
+   * Records an allowed request that changes state or reveals a secret.
    *
-   * @param request a description that may contain client input, but never a secret
+   * @param request a description of the request, which may contain client input but never a secret
    */
   void allowed(Identity client, String request);
 
-  /** Records a request that was denied for lack of a permission. */
+  /** Records a request that was denied because the client lacks a permission. */
   void refused(Identity client, String request, String reason);
 }

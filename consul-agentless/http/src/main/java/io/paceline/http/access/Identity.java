@@ -10,8 +10,8 @@ public abstract class Identity {
   public static final Identity IN_PROCESS = ofToken("in-process", Permissions.OPERATE);
 
   /**
-   * The OS user that runs the agent and can read its files. The name is not valid in a token file,
-   * so it cannot clash with another token.
+   * The identity of the OS user that runs the agent and can read its files. Token files don't allow
+   * this name, so it cannot clash with a configured token.
    */
   public static final Identity OWNER = ofToken("(owner)", Permissions.OPERATE);
 

@@ -66,7 +66,7 @@ public abstract class Permissions {
     return operate() || services().stream().anyMatch(granted -> Names.matches(granted, service));
   }
 
-  /** Returns whether all services may be modified, which node-level changes require. */
+  /** Returns whether all services may be modified. Node-level changes require this permission. */
   public boolean coversAllServices() {
     return operate() || services().contains(ALL);
   }

@@ -32,14 +32,14 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Serves individual local services at {@code /v1/agent/service/ID} (a hash-based blocking query)
- * and their health under {@code /v1/agent/health/service/}. So that load balancers can use it, the
- * status code reflects the service's health: 200 if it is passing, 429 if it has a warning, 503 if
- * it is critical or in maintenance, and 404 if it is unknown.
+ * and their health under {@code /v1/agent/health/service/}. The status code reflects the service's
+ * health, so load balancers can use it: 200 for passing, 429 for warning, 503 for critical or in
+ * maintenance, and 404 for an unknown service.
  */
 public final class AgentServiceApi {
   private static final Health UNKNOWN = new Health("critical", RawJson.NULL, RawJson.NULL);
 
-  /** On this endpoint Consul writes a check definition with all fields empty. */
+  /** The empty check definition that Consul returns from this endpoint. */
   private static final RawJson NO_DEFINITION =
       new RawJson(
           """

@@ -80,7 +80,8 @@ final class ChecksApi {
               if (draft.service(check.serviceId()).isEmpty()) {
                 throw new HttpProblem(
                     404,
-                    "ServiceID \"" + check.serviceId() + "\" does not exist"); // Consul's message
+                    // Same message as Consul.
+                    "ServiceID \"" + check.serviceId() + "\" does not exist");
               }
               Registration.requireOwnId(draft, check);
               draft.putCheck(check.serviceId(), check.check());

@@ -26,7 +26,10 @@ import java.util.function.Function;
  * drains all of this node's instances in one change.
  */
 final class DrainApi {
-  /** Matches systemd's default stop timeout. The Kubernetes grace period is shorter. */
+  /**
+   * The default time allowed for an instance to stop. It matches systemd's default stop timeout and
+   * exceeds the Kubernetes grace period.
+   */
   private static final Duration STOP_TIME = Duration.ofSeconds(90);
 
   private static final Duration LINGER_MAX = Duration.ofMinutes(10);
@@ -93,7 +96,8 @@ final class DrainApi {
     if (draft.service(id).isEmpty()) {
       throw new HttpProblem(404, RegistryApi.unknownId(id));
     }
-    draft.drainUntilRestart(id, time); // checks permissions, so call it even to end a drain
+    // This call also checks permissions, so it is needed even when canceling a drain.
+    draft.drainUntilRestart(id, time);
     if (!enable) {
       draft.update(id, instance -> instance.toBuilder().notDraining().build());
     }

@@ -35,15 +35,15 @@ import org.slf4j.LoggerFactory;
  * Serves {@code /v1/paceline/lease}, where non-member applications register their instances.
  * Thread-safe.
  *
- * <p>An application registers an instance, and then always keeps a renewal request open, which the
- * agent holds for a few seconds. This long poll lets each side notice immediately when the other
- * exits:
+ * <p>After registering an instance, an application sends back-to-back renewal requests, and the
+ * agent holds each one for a few seconds. This long poll lets each side notice immediately when the
+ * other exits:
  *
  * <ul>
- *   <li>If the application is killed, its kernel closes the connection, and the agent removes the
- *       instance. If its host becomes unreachable, the instance's TTL check turns critical instead.
- *   <li>If the agent is about to stop, it responds with 503. The application registers at another
- *       agent, and then deregisters here. The agent waits for that.
+ *   <li>If the application is killed, the kernel closes its connection and the agent removes the
+ *       instance. If the host becomes unreachable, the instance's TTL check turns critical instead.
+ *   <li>If the agent is shutting down, it responds with 503, then waits for the application to
+ *       register with another agent and deregister from this one.
  * </ul>
  */
 public final class LeaseApi {
@@ -57,7 +57,7 @@ public final class LeaseApi {
   /** How long an instance is kept after a disconnect, to let its application reconnect. */
   private static final Duration RECONNECT_TIME = Duration.ofSeconds(1);
 
-  /** The handover timeout. It covers the wait for acknowledgements at the new agent. */
+  /** The handover timeout, which is long enough for the new agent to collect acknowledgements. */
   private static final Duration MOVE_TIME = Acknowledgements.TIME_LIMIT.plusSeconds(1);
 
   private static final HttpReply STOPPING = HttpReply.text(503, "the agent is stopping");
@@ -68,8 +68,8 @@ public final class LeaseApi {
   private final boolean keepsTokens;
 
   /**
-   * The renewal replies that are still pending or whose client has disconnected, keyed by instance
-   * ID.
+   * Pending renewal replies, keyed by instance ID. Includes replies to clients that have just
+   * disconnected.
    */
   private final Map<String, CompletableFuture<HttpReply>> renewals = new ConcurrentHashMap<>();
 
@@ -138,7 +138,8 @@ public final class LeaseApi {
   }
 
   private void hold(ScopedRegistry scoped, String id, CompletableFuture<HttpReply> reply) {
-    // A renewal whose client has already disconnected must not replace the one that followed it.
+    // If this renewal's client has already disconnected, keep the existing entry, which may be
+    // newer.
     renewals.merge(id, reply, (other, own) -> own.isDone() ? other : own);
     if (stopping) {
       reply.complete(STOPPING);
@@ -182,9 +183,9 @@ public final class LeaseApi {
   }
 
   /**
-   * Stops accepting leases. The future completes once all applications have moved to other agents
-   * and the peers have acknowledged the moves. Instances that have not moved after four seconds
-   * stay registered. The future never fails.
+   * Stops accepting leases and asks applications to move to other agents. The future completes once
+   * they have all moved and the peers have acknowledged the changes. Instances that have not moved
+   * within four seconds stay registered. The future never fails.
    */
   public CompletableFuture<Void> handOver() {
     stopping = true;
@@ -205,7 +206,10 @@ public final class LeaseApi {
     return SharedThreads.completeAfter(MOVE_TIME, known, null);
   }
 
-  /** Returns whether any lease is active. Expired leases have no application to hand over. */
+  /**
+   * Returns whether any lease is active. Expired leases are ignored because their applications are
+   * gone.
+   */
   private boolean hasLeases() {
     return registry.registrations().stream()
         .flatMap(instance -> instance.check(CHECK_PREFIX + instance.id()).stream())

@@ -22,17 +22,17 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements Consul's blocking queries. A read whose {@code ?index=} or {@code ?hash=} matches the
- * current response blocks until the response changes or {@code ?wait=} expires. A blocked query
- * uses no thread and does no work until {@link #onChange} is called. Thread-safe.
+ * Implements Consul's blocking queries. If a read's {@code ?index=} or {@code ?hash=} matches the
+ * current response, the read blocks until the response changes or {@code ?wait=} expires. A blocked
+ * query uses no thread and does no work until {@link #onChange} is called. Thread-safe.
  *
- * <p>Any other index except {@link #NEXT_CHANGE} returns immediately. Consul would block on a
- * higher index, but here such an index comes from another agent and says nothing about what the
- * client has seen.
+ * <p>A read with any other index, except {@link #NEXT_CHANGE}, returns immediately. Unlike Consul,
+ * we don't block on a higher index, because it was issued by another agent and says nothing about
+ * what the client has seen.
  *
- * <p>A blocked query fails as soon as a new read would, for example when its service becomes
- * unknown. It also returns when unchanged content becomes stale or current, so that the client
- * learns of this without waiting for the timeout.
+ * <p>A blocked query fails as soon as a new read would fail, for example when its service becomes
+ * unknown. It also returns when the data becomes stale or fresh, even if the content is the same,
+ * so the client finds out before the timeout.
  */
 public final class BlockingQueries {
   /** Marks a stale response. Such responses include their age, so they are not cached. */
@@ -41,7 +41,9 @@ public final class BlockingQueries {
   static final Duration WAIT_DEFAULT = Duration.ofMinutes(5);
   public static final Duration WAIT_MAX = Duration.ofMinutes(10);
 
-  /** A very high index that clients send to wait for the next change. No agent issues it. */
+  /**
+   * A sentinel index that clients send to wait for the next change. Agents never return this value.
+   */
   private static final long NEXT_CHANGE = Integer.MAX_VALUE;
 
   /**
@@ -63,7 +65,7 @@ public final class BlockingQueries {
   /**
    * Creates a blocking query handler for the catalog.
    *
-   * @param executor responds to queries that time out
+   * @param executor the executor that builds responses to timed-out queries
    * @param addHeaders adds the headers common to all responses
    */
   public BlockingQueries(
@@ -81,7 +83,7 @@ public final class BlockingQueries {
    */
   public CompletionStage<HttpReply> answer(
       HttpCall call, Function<HttpCall, HttpReply> read, Function<CatalogSnapshot, Object> inputs) {
-    // The response is cached with all its headers, so that it is not copied for each client.
+    // Add the headers before caching, to avoid copying the response for each client.
     Function<HttpCall, HttpReply> indexed =
         asked -> addHeaders.apply(indexes.indexed(asked, read.apply(asked)));
     long index = index(call);
@@ -123,7 +125,8 @@ public final class BlockingQueries {
               return joined;
             });
     call.caller().onDisconnect(() -> group.abandon(query));
-    group.wakeIfChanged(); // catches a change made before this query was added
+    // Check again, in case the response changed before this query joined the group.
+    group.wakeIfChanged();
     return group.await(query, wait);
   }
 

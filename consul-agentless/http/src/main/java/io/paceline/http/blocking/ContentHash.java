@@ -5,7 +5,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** Identifies the content of a response (Consul: {@code ContentHash}). */
+/** Computes the hash that identifies a response's content (Consul: {@code ContentHash}). */
 public final class ContentHash {
   public static final String HEADER = "X-Consul-ContentHash";
 

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  * right after a change. Thread-safe.
  */
 final class HttpResponseCache {
-  /** The cache size, which scales with the heap. Larger responses are rebuilt for each read. */
+  /**
+   * The maximum cache size, which scales with the heap. A response that doesn't fit is rebuilt for
+   * each read.
+   */
   static final int BYTES_MAX =
       (int) Math.max(2 << 20, Math.min(Runtime.getRuntime().maxMemory() / 32, 16 << 20));
 
@@ -61,7 +64,8 @@ final class HttpResponseCache {
       return new Response(reply, null); // the inputs changed during the read
     }
     Response response = new Response(reply, current);
-    // Don't cache round-trip order or the age of stale data: both change without notice.
+    // Don't cache RTT-sorted or stale responses, because their order or age can change even when
+    // the inputs don't.
     if (!call.has("near") && !reply.headers().containsKey(BlockingQueries.STALE_HEADER)) {
       responses.put(key, response);
     }

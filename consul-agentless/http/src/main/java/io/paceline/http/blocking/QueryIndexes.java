@@ -10,20 +10,21 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Gives each read its own {@code X-Consul-Index}, which grows when the content of the response
- * changes, or when it becomes stale or current again (ADR 31). If a read's entry is evicted, the
- * read gets a new index, so its client receives one redundant response. Thread-safe.
+ * Maintains a separate {@code X-Consul-Index} for each query. The index increases when the response
+ * content changes, becomes stale or becomes fresh again (ADR 31). An evicted query is assigned a
+ * new index, so its client receives one redundant response. Thread-safe.
  */
 public final class QueryIndexes {
   public static final String HEADER = "X-Consul-Index";
 
-  private static final long BYTES_MAX = 8 << 20; // 10,000 reads
+  private static final long BYTES_MAX = 8 << 20; // enough for 10,000 queries
 
   private record Indexed(String contentHash, boolean isStale, long index) {}
 
   /**
-   * A strict LRU map. A full Caffeine cache may reject a new entry in favor of formerly popular
-   * ones, and every catalog change would then wake that blocking query. Guarded by this.
+   * The current index of each query, in strict LRU order. We avoid Caffeine because a full cache
+   * may reject new entries, and a query without an entry would wake on every catalog change.
+   * Guarded by this.
    */
   private final Map<QueryKey, Indexed> known =
       new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Identifies a read: its path and the parameters that affect the content of the response. */
+/** Identifies a query by its path and the parameters that affect the response content. */
 record QueryKey(String path, Map<String, List<String>> parameters) {
   private static final Set<String> IGNORED =
       Set.of("index", "hash", "wait", "token", "stale", "consistent", "cached", Watchers.PARAMETER);
@@ -24,7 +24,7 @@ record QueryKey(String path, Map<String, List<String>> parameters) {
     return new QueryKey(call.path(), parameters);
   }
 
-  /** Returns an estimate of the memory that this key takes. */
+  /** Returns this key's estimated size in bytes. */
   int bytes() {
     int bytes = OVERHEAD_BYTES + 2 * path.length();
     for (Map.Entry<String, List<String>> parameter : parameters.entrySet()) {

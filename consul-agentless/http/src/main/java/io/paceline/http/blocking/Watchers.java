@@ -12,14 +12,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Lets a drain wait for applications that watch the catalog through this agent. Thread-safe.
+ * Tracks the applications that watch the catalog through this agent, so that a drain can wait for
+ * them to catch up. Thread-safe.
  *
- * <p>These applications tag each blocking query with {@code ?watcher=}, and send the next one after
- * their load balancer has applied the response. A watcher is therefore up to date while its query
- * is blocked, and <em>behind</em> from a response until its next query blocks.
+ * <p>These applications tag each blocking query with {@code ?watcher=} and don't send the next
+ * query until their load balancer has applied the response. A watcher is therefore up to date while
+ * its query is blocked. Once the query returns, the watcher is <em>behind</em> until its next query
+ * blocks.
  */
 public final class Watchers {
-  /** How long a drain waits for a lagging watcher. Java listeners get the same time. */
+  /** How long a drain waits for a lagging watcher. The same timeout applies to Java listeners. */
   public static final Duration PATIENCE = Duration.ofMillis(500);
 
   static final String PARAMETER = "watcher";
@@ -39,8 +41,8 @@ public final class Watchers {
   }
 
   /**
-   * Wraps a blocking query handler to track watchers. The handler must only wait for changes,
-   * because any pending reply counts as a blocked query.
+   * Wraps a blocking query handler to track watchers. Any pending reply is treated as a blocked
+   * query, so the handler must not delay its reply for any other reason.
    */
   public HttpHandler tracking(HttpHandler read) {
     return call -> call.has(PARAMETER) ? track(call, read) : read.handle(call);

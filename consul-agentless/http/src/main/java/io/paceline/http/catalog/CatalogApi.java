@@ -103,8 +103,9 @@ public final class CatalogApi {
   }
 
   /**
-   * Lists the local datacenter first, then those in the gossip pool by name, then linked
-   * datacenters in failover order, and finally those known only to the Consul servers.
+   * Lists the datacenters in this order: the local datacenter, other datacenters in the gossip pool
+   * (by name), linked datacenters (in failover order), and datacenters known only to the Consul
+   * servers.
    */
   private HttpReply datacenters(HttpCall call, List<String> federated) {
     if (agent.catalog().sourceFreshness().isUnknown()) {
@@ -124,7 +125,9 @@ public final class CatalogApi {
     return HttpReply.json(call, ordered);
   }
 
-  /** Returns no instances, because the agent rejects the registration of proxies and gateways. */
+  /**
+   * Returns an empty list, because the agent does not allow mesh proxies or gateways to register.
+   */
   private HttpReply meshInstances(HttpCall call) {
     return new CatalogRead(call, agent).replyOfService(call.rest(), List.of());
   }

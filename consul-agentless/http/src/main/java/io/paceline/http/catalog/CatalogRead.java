@@ -36,13 +36,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One read of the catalog with Consul's common parameters: {@code dc}, {@code tag} (if repeated,
- * all tags must match), {@code node-meta}, {@code near} (sorts by estimated round-trip time) and
- * {@code pretty}. As in Consul, a read without {@code dc} shows the agent's own datacenter. The
- * snapshot is taken once, so that the response is consistent.
+ * A single catalog read that applies Consul's common parameters: {@code dc}, {@code tag} (if
+ * repeated, all tags must match), {@code node-meta}, {@code near} (sorts by estimated round-trip
+ * time) and {@code pretty}. As in Consul, {@code dc} defaults to the agent's datacenter. The whole
+ * response is built from one snapshot, so it is consistent.
  *
- * <p>Every response passes through one of the {@code reply} methods, which fail with status 500
- * rather than report something as missing when the catalog cannot be sure.
+ * <p>Every response passes through one of the {@code reply} methods. If the catalog may be
+ * incomplete, they fail with status 500 rather than report that something doesn't exist.
  */
 public final class CatalogRead {
   private final HttpCall call;
@@ -52,7 +52,7 @@ public final class CatalogRead {
   private final Duration maxStale;
   private final Optional<RemoteDatacenter> remote;
 
-  /** The combined freshness of the other datacenters that a failover has considered. */
+  /** The combined freshness of the other datacenters that were considered during failover. */
   private final Freshness others;
 
   /** The requested cluster peer, or empty. As in Consul, an unknown peer has no nodes. */
@@ -73,7 +73,8 @@ public final class CatalogRead {
       Optional<RemoteDatacenter> remote,
       Freshness others) {
     this.peer = call.parameter("peer").orElse("");
-    // Fail explicitly, because an empty list would make a working link look broken.
+    // Reject ?peer= if it may name a linked datacenter. Returning an empty list would make a
+    // working link look broken.
     if (!peer.isEmpty()
         && (Datacenters.isKnown(peer, agent) || !local.remotesFreshness().isCurrent())) {
       throw new HttpProblem(
@@ -89,7 +90,10 @@ public final class CatalogRead {
         remote.map(RemoteDatacenter::name).orElseGet(() -> Datacenters.requireKnown(call, agent));
   }
 
-  /** Returns the values that invalidate a service's cached response when they change. */
+  /**
+   * Returns the state that a service's cached response depends on. Any change invalidates the
+   * response.
+   */
   public static Object inputs(CatalogSnapshot catalog, String service) {
     return List.of(
         ChangeToken.ofView(catalog.service(service)),
@@ -120,7 +124,10 @@ public final class CatalogRead {
         : new CatalogRead(call, agent, catalog, remote, catalog.freshness(service));
   }
 
-  /** Returns whether this reads a linked datacenter, whose nodes are not local members. */
+  /**
+   * Returns whether this read targets a linked datacenter, whose nodes are outside the local gossip
+   * pool.
+   */
   boolean isRemote() {
     return remote.isPresent();
   }
@@ -159,8 +166,8 @@ public final class CatalogRead {
   }
 
   /**
-   * Returns the instances on a host. A member that has registered in Consul has a node in both the
-   * gossip catalog and the Consul catalog.
+   * Returns all instances on a node's host. These may span two nodes, because a member registered
+   * in Consul appears in both the gossip catalog and the Consul catalog.
    */
   public List<ServiceEntry> instancesAt(NodeEntry node) {
     Stream<NodeEntry> asMember =
@@ -173,7 +180,7 @@ public final class CatalogRead {
         .toList();
   }
 
-  /** Returns the instances of one service that match the parameters. */
+  /** Returns the service's instances that match the query parameters. */
   public List<ServiceEntry> service(String name) {
     return nearestFirst(catalog.service(name).select(this::admitsEntry), ServiceEntry::node);
   }
@@ -245,7 +252,9 @@ public final class CatalogRead {
     return admits(entry.node());
   }
 
-  /** Builds the response for one service. Known instances are served even if some are missing. */
+  /**
+   * Builds the response for one service. A non-empty result is served even if it may be incomplete.
+   */
   public HttpReply replyOfService(String service, List<?> body) {
     Freshness freshness = catalog.service(service).freshness().and(others);
     if (body.isEmpty()) {
@@ -255,8 +264,8 @@ public final class CatalogRead {
   }
 
   /**
-   * Builds the response for {@link #named}. An empty result for a service is returned only if the
-   * data is current, because clients would conclude that the service does not exist.
+   * Builds the response for {@link #named}. Fails if a requested service has no instances and its
+   * data is not current, because clients could wrongly conclude that it doesn't exist.
    *
    * @param shown the instances in the body
    */
@@ -276,16 +285,16 @@ public final class CatalogRead {
   }
 
   /**
-   * Builds a response from the full node or service list. A stale list is served, but an unknown
-   * one fails, because clients would assume that missing entries do not exist.
+   * Builds a response from the full node or service list. Stale data is served, but the request
+   * fails if the list is unknown, because clients would assume that missing entries don't exist.
    */
   public HttpReply reply(@Nullable Object body) {
     return replyOfList(body, catalog.freshness());
   }
 
   /**
-   * Builds a response that covers all services. The response is also marked stale while any service
-   * exceeds a limit, because other members then have a more complete list.
+   * Builds a response that covers all services. If a limit has left any service incomplete, the
+   * response is marked stale, because other members have a more complete list.
    */
   public HttpReply replyOfAllServices(Object body) {
     return replyOfList(
@@ -312,7 +321,10 @@ public final class CatalogRead {
     return reply(body, freshness);
   }
 
-  /** Adds the headers of a catalog read; {@link BlockingQueries} adds the index. */
+  /**
+   * Builds the response with the standard catalog headers. {@link BlockingQueries} adds the index
+   * header later.
+   */
   private HttpReply reply(@Nullable Object body, Freshness freshness) {
     if (!freshness.isCurrent() && (call.has("consistent") || exceedsMaxStale(freshness))) {
       requireCurrent(freshness);
@@ -325,12 +337,13 @@ public final class CatalogRead {
     if (!freshness.isCurrent()) {
       headers.put(BlockingQueries.STALE_HEADER, "true");
     }
-    // A body takes twice its size while it is built, and an earlier one may still be unsent.
+    // Limit the body to a quarter of the uncharged heap. Building it takes twice its size, and an
+    // earlier response may still be waiting to be sent.
     long bytesMax = agent.services().heap().unchargedBytes() / 4;
     return HttpReply.json(call, body, bytesMax).withHeaders(headers);
   }
 
-  /** Returns a body that converts each instance only while it is written, to save memory. */
+  /** Returns a view that converts each entry lazily during serialization, to save memory. */
   public static <T> List<?> converted(List<T> entries, Function<T, ?> toJson) {
     return new ConvertedList<>(entries, toJson);
   }
@@ -359,7 +372,10 @@ public final class CatalogRead {
     }
   }
 
-  /** Checks {@code ?max_stale}; 0 means no limit. Data of unknown age exceeds any limit. */
+  /**
+   * Returns whether the data is older than {@code ?max_stale}, where 0 means no limit. Data of
+   * unknown age exceeds any limit.
+   */
   private boolean exceedsMaxStale(Freshness freshness) {
     return maxStale.compareTo(Duration.ZERO) > 0
         && (freshness.isUnknown() || freshness.age().compareTo(maxStale) > 0);

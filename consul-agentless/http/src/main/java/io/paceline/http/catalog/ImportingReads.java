@@ -36,7 +36,8 @@ public final class ImportingReads {
       if (!call.has("index")) {
         return reply;
       }
-      // As with a single service, an import may start while the query is blocked.
+      // An import may start while the query is blocked and cause it to fail. If so, wait for the
+      // import and retry.
       if (scope == Scope.LINKED) {
         reply =
             reply.exceptionallyCompose(
@@ -89,7 +90,9 @@ public final class ImportingReads {
     return retaining(List.of(service), Scope.LOCAL, call, after(loadLocal(service), call, read));
   }
 
-  /** Loads a service, even if it is already known, so that it does not expire while in use. */
+  /**
+   * Loads a local service. Loading an already known service keeps it from expiring while in use.
+   */
   private CompletableFuture<Void> loadLocal(String service) {
     CompletableFuture<Void> loaded = agent.services().load(service, Scope.LOCAL);
     return loaded.isDone() || isUnknown(service) ? loaded : Futures.DONE;
@@ -127,12 +130,13 @@ public final class ImportingReads {
     if (!call.has("index") || agent.gossip().isEmpty()) {
       return reply;
     }
-    // A service that is first exported just before we retain it is unknown until its import
-    // arrives. In that case, wait for the import and retry the read.
+    // If the remote datacenter has only just started exporting the service, the read fails until
+    // the import arrives. In that case, wait for the import and retry.
     reply =
         reply.exceptionallyCompose(
             unknown -> after(agent.services().load(service, scope), call, read));
-    // Keep the import alive while the query blocks. The first link may also come up meanwhile.
+    // Keep the import alive while the query blocks, even if no datacenter is linked yet, since a
+    // link may come up in the meantime.
     return retaining(List.of(service), scope, call, reply);
   }
 

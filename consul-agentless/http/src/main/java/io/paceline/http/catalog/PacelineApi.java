@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** {@code /v1/paceline/}: endpoints that Consul's API lacks. */
+/** Serves Paceline's extensions to the Consul API under {@code /v1/paceline/}. */
 public final class PacelineApi {
   private final LocalAgent agent;
   private final BlockingQueries blocking;
@@ -57,10 +57,10 @@ public final class PacelineApi {
   }
 
   /**
-   * {@code /v1/paceline/choose/NAME}: the instances eligible for traffic, in the order to try them.
-   * It uses the same selector as the Java API and DNS. Consul's endpoints return every instance and
-   * leave the choice to the client. Each request makes a new selection, so blocking queries are not
-   * supported.
+   * Serves {@code /v1/paceline/choose/NAME}, which lists the instances eligible for traffic in the
+   * order they should be tried. Unlike Consul's endpoints, which leave the choice to the client, it
+   * applies the same selector as the Java API and DNS. Blocking queries are not supported, because
+   * each request makes a new selection.
    */
   private HttpReply choose(HttpCall call) {
     String name = call.requireRest("service name");

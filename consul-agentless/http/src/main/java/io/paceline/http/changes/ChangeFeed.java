@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChangeFeed {
   private static final Bytes READY = event("ready", Map.of());
-  private static final Bytes COMMENT = Bytes.utf8(":\n\n"); // so that a dead connection is noticed
+  // A keep-alive comment, sent to detect dead connections.
+  private static final Bytes COMMENT = Bytes.utf8(":\n\n");
 
   /** Supplies the state that the feed reports. Thread-safe. */
   interface Source {
@@ -42,7 +43,7 @@ final class ChangeFeed {
     History history();
   }
 
-  /** What a client subscribes to. */
+  /** A category of events that a client can subscribe to. */
   enum Topic {
     MEMBERS,
     SERVICES,
@@ -129,7 +130,10 @@ final class ChangeFeed {
     return all;
   }
 
-  /** Adds a freshness event, ordered so that incomplete data never appears to be current. */
+  /**
+   * Adds a freshness event if the freshness has changed. The event follows the changes if the data
+   * is now current and precedes them otherwise, so incomplete data never appears current.
+   */
   private Stream<Bytes> withFreshness(CatalogSnapshot before, Stream<Bytes> changes) {
     Freshness now = freshness(catalog);
     if (now.equals(freshness(before))) {
@@ -162,8 +166,8 @@ final class ChangeFeed {
     return all.filter(one -> one.number() <= historyPosition).map(ChangeFeed::ofHistory);
   }
 
-  // The methods below encode differences as server-sent events (WHATWG HTML, section 9.2). The
-  // streams are lazy, so a large difference needs no extra memory.
+  // The methods below encode state changes as server-sent events (WHATWG HTML, section 9.2). They
+  // return lazy streams, so a large diff needs no extra memory.
 
   private static Stream<Bytes> ofMembers(List<Member> before, List<Member> now) {
     return Members.differences(before, now).stream().map(ChangeFeed::ofMember);
@@ -218,7 +222,10 @@ final class ChangeFeed {
         new Happened(one.number(), one.at().toString(), one.what(), one.name(), one.detail()));
   }
 
-  /** Encodes a server-sent event. The JSON is compact because a newline would end the data. */
+  /**
+   * Encodes a server-sent event. The JSON must be on one line, because a newline terminates the
+   * data field.
+   */
   private static Bytes event(String name, Object data) {
     return Bytes.utf8("event: " + name + "\ndata: " + ConsulJson.write(data) + "\n\n");
   }

@@ -35,7 +35,8 @@ public final class ChangesApi {
   private final ChangeFeed.Source source;
   private final CatalogFront services;
   private final Executor executor;
-  private final Map<HttpStream, ChangeFeed> feeds = new ConcurrentHashMap<>(); // by identity
+  // Keys are compared by identity.
+  private final Map<HttpStream, ChangeFeed> feeds = new ConcurrentHashMap<>();
 
   public ChangesApi(GossipNode node, CatalogFront services, Executor executor) {
     History history = new History(this::onChange);
@@ -84,7 +85,7 @@ public final class ChangesApi {
     return CompletableFuture.completedStage(HttpReply.following("text/event-stream", stream));
   }
 
-  /** Returns the topics that {@code ?topic=} names, or all if the request names none. */
+  /** Returns the topics selected by {@code ?topic=}, or all topics by default. */
   private static Set<ChangeFeed.Topic> topics(HttpCall call) {
     Set<ChangeFeed.Topic> topics = EnumSet.noneOf(ChangeFeed.Topic.class);
     for (String name : call.parameters("topic")) {

@@ -13,8 +13,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The last {@value #KEPT_MAX} member events and the same number of user events. They are stored
- * separately, so that neither kind evicts the other. Thread-safe.
+ * Keeps the most recent member events and user events, up to {@value #KEPT_MAX} of each. They are
+ * stored separately so that one kind cannot evict the other. Thread-safe.
  */
 public final class History implements MembershipListener {
   static final int KEPT_MAX = 256;
@@ -77,7 +77,7 @@ public final class History implements MembershipListener {
     return events.stream().filter(one -> one.number() > number).toList();
   }
 
-  /** Serf's name for the event, or Paceline's if Serf has none. */
+  /** Returns the Serf name for the event, or a Paceline-specific name if Serf has no equivalent. */
   public static String word(MembershipEvent event) {
     if (event instanceof MembershipEvent.Joined) {
       return "member-join";

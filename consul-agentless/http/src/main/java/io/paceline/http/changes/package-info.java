@@ -1,4 +1,4 @@
-/** {@code /v1/paceline/changes}: members, services and history as server-sent events. */
+/** Streams members, services and history as server-sent events at {@code /v1/paceline/changes}. */
 @NullMarked
 package io.paceline.http.changes;
 

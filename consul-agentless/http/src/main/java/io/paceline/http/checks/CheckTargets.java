@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The addresses that checks registered over HTTP may connect to. Without this limit, a client could
- * use check results to scan the agent's networks.
+ * An allowlist of target addresses for checks registered over HTTP. Without it, a client could use
+ * check results to scan the agent's networks.
  */
 public final class CheckTargets {
-  /** Allows all addresses of this host. */
+  /** Allows only this host's addresses. */
   public static final CheckTargets THIS_HOST = of(List.of());
 
   /** Allows any address. Used for in-process callers, which can already connect anywhere. */
@@ -26,8 +26,8 @@ public final class CheckTargets {
   }
 
   /**
-   * Allows the addresses in these blocks, and all addresses of this host, because applications also
-   * register checks on their non-loopback addresses.
+   * Allows the given CIDR blocks plus all of this host's addresses. Loopback alone would not be
+   * enough, because applications also register checks on their other addresses.
    */
   public static CheckTargets of(List<Cidr> blocks) {
     return new CheckTargets(blocks);
@@ -45,7 +45,7 @@ public final class CheckTargets {
           || address.isAnyLocalAddress()
           || NetworkInterface.getByInetAddress(address) != null;
     } catch (SocketException e) {
-      return false; // treated as not local
+      return false; // assume the address is not local
     }
   }
 

@@ -24,10 +24,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Serves the endpoints that deal with gossip members, such as those for round-trip times, suspicion
- * history and tags.
- */
+/** Serves gossip member endpoints, including round-trip times, suspicion history and tags. */
 public final class ClusterApi {
   private final DefaultGossipNode node;
   private final String datacenter;
@@ -51,7 +48,7 @@ public final class ClusterApi {
   }
 
   private CompletionStage<HttpReply> forceLeave(HttpCall call) {
-    if (node.member(call.rest()).isEmpty()) { // Consul's status and message
+    if (node.member(call.rest()).isEmpty()) { // same status code and message as Consul
       throw new HttpProblem(500, "agent: No node found with name '" + call.rest() + "'");
     }
     return node.forceLeave(call.rest(), call.has("prune")).thenApply(left -> HttpReply.empty());
@@ -61,7 +58,10 @@ public final class ClusterApi {
     return node.bootstrap().thenApply(done -> HttpReply.empty());
   }
 
-  /** Lists members with their raw gossip tags. {@code /v1/agent/members} adds Consul tags. */
+  /**
+   * Lists members with their raw gossip tags, without the Consul tags that {@code
+   * /v1/agent/members} adds.
+   */
   private CompletionStage<HttpReply> members(HttpCall call) {
     return CompletableFuture.completedStage(
         HttpReply.json(call, node.members().stream().map(MemberJson::of).toList()));

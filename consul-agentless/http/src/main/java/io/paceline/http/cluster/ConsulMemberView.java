@@ -8,11 +8,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Presents Paceline's members as Consul agents, with the tags from which Consul's clients read the
- * type, version and datacenter. These tags are not gossiped. Thread-safe.
+ * Presents Paceline members as Consul agents by adding the role, version and datacenter tags that
+ * Consul clients expect. These tags are not gossiped. Thread-safe.
  */
 public final class ConsulMemberView {
-  /** The version of Consul whose recorded responses the API is tested against. */
+  /**
+   * The Consul version we report. The API is tested against responses recorded from this version.
+   */
   static final String VERSION = "1.22.7";
 
   private final LocalAgent agent;
@@ -21,7 +23,7 @@ public final class ConsulMemberView {
   /**
    * Creates a view of the members known to the given agent.
    *
-   * @param server whether the members hold the catalog themselves, without Consul's servers
+   * @param server true if the members store the catalog themselves instead of using Consul servers
    */
   public ConsulMemberView(LocalAgent agent, boolean server) {
     this.agent = agent;
@@ -49,7 +51,7 @@ public final class ConsulMemberView {
     Map<String, String> tags = new TreeMap<>(member.tags());
     tags.putIfAbsent("role", server ? "consul" : "node");
     tags.putIfAbsent("dc", datacenter);
-    tags.putIfAbsent("build", VERSION + ":"); // VERSION:REVISION
+    tags.putIfAbsent("build", VERSION + ":"); // the format is VERSION:REVISION
     tags.putIfAbsent("segment", "");
     return MemberJson.of(member.toBuilder().tags(tags).build());
   }

@@ -86,7 +86,8 @@ public final class CoordinateApi {
   }
 
   private HttpReply indexedContent(HttpCall call) {
-    Datacenters.requireKnown(call, agent); // coordinates do not cross links
+    // Reject linked datacenters, because their coordinates are not available here.
+    Datacenters.requireKnown(call, agent);
     CatalogRead read = new CatalogRead(call, agent);
     Map<Boolean, List<String>> names =
         read.nodes().stream()
@@ -96,7 +97,8 @@ public final class CoordinateApi {
   }
 
   private HttpReply reply(HttpCall call, Map<String, Coordinate> members) {
-    Datacenters.requireKnown(call, agent); // coordinates do not cross links
+    // Reject linked datacenters, because their coordinates are not available here.
+    Datacenters.requireKnown(call, agent);
     CatalogRead read = new CatalogRead(call, agent);
     Map<String, Coord> shown = external();
     members.forEach((name, at) -> shown.put(name, Coord.of(at)));

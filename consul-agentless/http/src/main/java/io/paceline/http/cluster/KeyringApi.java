@@ -78,7 +78,10 @@ public final class KeyringApi {
         });
   }
 
-  /** Returns the report, or throws a 400 on failure, such as when the node has no keys. */
+  /**
+   * Returns the report, or throws a 400 if the operation failed, for example because the node has
+   * no keys.
+   */
   private static KeyringReport known(@Nullable KeyringReport report, @Nullable Throwable failure) {
     if (report != null) {
       return report;

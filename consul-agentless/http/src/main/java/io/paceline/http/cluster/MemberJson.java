@@ -69,7 +69,7 @@ public record MemberJson(
         member.suspect() ? Boolean.TRUE : null);
   }
 
-  /** Returns the number that Serf uses for this status. */
+  /** Returns Serf's numeric code for the status. */
   private static int status(MemberStatus status) {
     return switch (status) {
       case ALIVE -> 1;

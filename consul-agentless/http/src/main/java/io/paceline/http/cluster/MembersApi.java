@@ -71,7 +71,8 @@ public final class MembersApi {
           "Paceline cannot link a datacenter through this request; start the agent with"
               + " --wan-join");
     }
-    // If no port is given, try both the agent's own (like Consul) and the default (like --join).
+    // If the address has no port, try both this agent's port (as Consul does) and the default port
+    // (as --join does).
     String ownPort = HostAndPort.parse(address, node.localMember().address().getPort()).toString();
     return node.join(List.of(address, ownPort))
         .handle(
@@ -82,8 +83,8 @@ public final class MembersApi {
   }
 
   /**
-   * Reports this agent as the leader while its catalog is current. Gossip has no leader, but a
-   * client that waits for a leader will then block until the agent can serve reads.
+   * Reports this agent as the leader while its catalog is current. Gossip has no real leader, but
+   * this way a client that waits for one won't proceed until the agent can serve reads.
    */
   private HttpReply leader(HttpCall call) {
     Datacenters.requireKnown(call, agent);
@@ -92,7 +93,8 @@ public final class MembersApi {
 
   static String leader(LocalAgent agent, GossipNode node) {
     Freshness sources = agent.catalog().sourceFreshness();
-    // With Consul, only the gossip data can be partial, which does not affect Consul's leader.
+    // When backed by Consul, report a leader even if the catalog is partial. Only gossip data can
+    // be partial, and it has no bearing on whether Consul has a leader.
     boolean withConsul = agent.services().source().forwardedLookups().isPresent();
     boolean hasLeader = sources.isCurrent() || (withConsul && sources.isPartial());
     return hasLeader ? address(node.localMember()) : "";

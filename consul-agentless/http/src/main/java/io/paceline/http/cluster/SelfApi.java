@@ -92,9 +92,9 @@ public final class SelfApi {
       String bindAddr) {}
 
   /**
-   * The settings that known clients read.
+   * The subset of Consul's settings that clients are known to read.
    *
-   * @param enableDebug whether Go's profiles are served
+   * @param enableDebug whether Go's profiling endpoints are enabled
    */
   private record DebugConfig(
       List<String> clientAddrs,

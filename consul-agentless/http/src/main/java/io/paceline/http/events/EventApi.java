@@ -50,7 +50,8 @@ public final class EventApi {
     Datacenters.requireLocal(call, agent);
     String name = EventTopic.of(call).serfName();
     CompletableFuture<EventLog.Entry> delivered = log.expect(name, call.body());
-    // Fire inside the chain, so that a rejected event also cancels the wait.
+    // Fire the event inside the future chain, so that the delivery future is canceled even if
+    // fireEvent throws.
     return CompletableFuture.completedFuture(name)
         .thenCompose(named -> node.fireEvent(named, call.body().toByteArray(), false))
         .thenCompose(fired -> delivered.orTimeout(DELIVERY_SECONDS_MAX, TimeUnit.SECONDS))

@@ -28,7 +28,7 @@ final class EventLog implements MembershipListener {
 
   private record Expected(String name, Bytes payload, CompletableFuture<Entry> entry) {}
 
-  /** Creates a log that keeps only events whose topic matches {@code listed} on arrival. */
+  /** Creates a log that keeps an event only if {@code listed} accepts its topic when it arrives. */
   EventLog(Predicate<EventTopic> listed, Runnable onAdded) {
     this.listed = listed;
     this.onAdded = onAdded;
@@ -49,7 +49,7 @@ final class EventLog implements MembershipListener {
       return EventTopic.ofSerfName(event.name());
     }
 
-    /** Derives the index from the two halves of the ID, as Consul does. */
+    /** Derives the query index by XORing the two halves of the ID, as Consul does. */
     long index() {
       return id.getMostSignificantBits() ^ id.getLeastSignificantBits();
     }

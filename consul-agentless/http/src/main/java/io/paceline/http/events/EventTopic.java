@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The name of a user event, and the Consul filters that select which agents list the event. Each
- * filter is a regular expression. An empty filter matches all agents.
+ * A user event's name, plus the Consul filters that determine which agents list it. Each filter is
+ * a regular expression, and an empty filter matches all agents.
  *
- * <p>An event without filters is a plain Serf event. Otherwise, the filters are encoded in the Serf
- * event name. A Serf agent cannot apply filters, and the encoding stops it from running its handler
- * for the plain name.
+ * <p>An unfiltered event is sent as a plain Serf event. Otherwise, the filters are encoded in the
+ * Serf event name. Changing the name also keeps Serf agents, which cannot apply the filters, from
+ * running their handlers for the event.
  *
  * @param node matches the agent's name
  * @param service matches one of the agent's services
- * @param tag matches a tag of that service
+ * @param tag matches one of that service's tags
  */
 record EventTopic(String name, String node, String service, String tag) {
   private static final String FILTERED = "paceline:event";

@@ -14,7 +14,10 @@ import io.paceline.http.routing.HttpProblem;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** The fields that {@code ?filter=} accepts for each response type, under Consul's names. */
+/**
+ * Defines the fields that {@code ?filter=} accepts for each response type, using Consul's field
+ * names.
+ */
 public final class ConsulFilters {
   public static final FilterSchema<NodeEntry> NODE =
       FilterSchema.<NodeEntry>builder()
@@ -87,7 +90,10 @@ public final class ConsulFilters {
 
   private ConsulFilters() {}
 
-  /** Returns the request's filter. Without one, everything matches. */
+  /**
+   * Compiles the request's {@code ?filter=} into a predicate, which matches everything if no filter
+   * is given.
+   */
   public static <T> Predicate<T> of(HttpCall call, FilterSchema<T> schema) {
     String filter = call.parameter("filter").orElse("");
     if (filter.isEmpty()) {
@@ -97,7 +103,8 @@ public final class ConsulFilters {
       return schema.compile(filter);
     } catch (FilterException e) {
       throw new HttpProblem(
-          500, "Failed to create boolean expression evaluator: " + e.getMessage()); // Consul's
+          // Same message as Consul.
+          500, "Failed to create boolean expression evaluator: " + e.getMessage());
     }
   }
 }

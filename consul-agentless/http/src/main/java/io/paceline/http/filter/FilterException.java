@@ -5,6 +5,7 @@ public final class FilterException extends Exception {
   private static final long serialVersionUID = 1L;
 
   FilterException(String message) {
-    super(message, null, false, false); // an expected client error, so no stack trace
+    // Skip the stack trace, because this is an expected client error.
+    super(message, null, false, false);
   }
 }

@@ -46,7 +46,7 @@ interface FilterField<T> {
     };
   }
 
-  /** A list of strings. */
+  /** Creates a field for a list of strings. */
   static <T> FilterField<T> texts(Function<T, ? extends Collection<String>> value) {
     return (below, whole) -> {
       requireEnd(below, whole);
@@ -73,7 +73,7 @@ interface FilterField<T> {
     };
   }
 
-  /** A list of records, which matches if any record matches. */
+  /** Creates a field for a list of records. The field matches if any record does. */
   static <T, E> FilterField<T> any(Function<T, List<E>> value, FilterSchema<E> elements) {
     return (below, whole) -> {
       if (!below.selector().isEmpty()) {

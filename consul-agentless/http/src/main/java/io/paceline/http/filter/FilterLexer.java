@@ -81,7 +81,7 @@ final class FilterLexer {
       next++;
     }
     String plain = text.substring(begin, next);
-    // a dot after an index is just a separator
+    // Skip the separator dot that follows a ["part"] index.
     return List.of((plain.startsWith(".") ? plain.substring(1) : plain).split("\\.", -1));
   }
 

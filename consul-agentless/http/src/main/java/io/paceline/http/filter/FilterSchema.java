@@ -8,7 +8,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
-/** The fields of a record that an expression may name. Immutable. */
+/** Defines which record fields a filter expression may refer to. Immutable. */
 public final class FilterSchema<T> {
   private final Map<String, FilterField<T>> fields;
 
@@ -52,7 +52,7 @@ public final class FilterSchema<T> {
     return new Builder<>();
   }
 
-  /** Collects fields by their names. */
+  /** Builds a schema from named fields. */
   public static final class Builder<T> {
     private final Map<String, FilterField<T>> fields = new LinkedHashMap<>();
 

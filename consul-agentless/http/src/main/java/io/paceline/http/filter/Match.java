@@ -13,7 +13,7 @@ record Match(List<String> selector, Operator operator, boolean negated, String v
     selector = List.copyOf(selector);
   }
 
-  /** The leading parts of the selector, as written. */
+  /** Returns a prefix of the selector, with its parts joined by dots. */
   String prefix(int parts) {
     return String.join(".", selector.subList(0, parts));
   }

@@ -1,6 +1,6 @@
 /**
- * Consul's filter expressions ({@code ?filter=}), the subset of go-bexpr that service discovery
- * clients use: {@code Service.Meta.version == "2" and "blue" in Service.Tags}.
+ * Implements the subset of Consul's filter expressions ({@code ?filter=}, go-bexpr) that service
+ * discovery clients use, such as {@code Service.Meta.version == "2" and "blue" in Service.Tags}.
  */
 @NullMarked
 package io.paceline.http.filter;

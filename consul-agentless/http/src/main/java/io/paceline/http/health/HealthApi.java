@@ -89,7 +89,10 @@ public final class HealthApi {
         part, results, members.token(agent.members()), checks.token(agent.registry().checks()));
   }
 
-  /** Returns the latest check outputs. As in Consul, a new output does not wake queries. */
+  /**
+   * Returns the latest check outputs. As in Consul, a change in output alone does not wake blocking
+   * queries.
+   */
   private LocalOutputs outputs() {
     LocalOutputs current = outputs.updated(agent.registry().registrations());
     outputs = current;

@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The latest outputs of this agent's checks. They take up to 5 minutes to reach the gossip catalog,
- * and never reach the Consul catalog. Immutable.
+ * An immutable snapshot of the latest output from this agent's checks. The catalogs can't supply
+ * this, because output takes up to 5 minutes to reach the gossip catalog and is never written to
+ * Consul.
  */
 final class LocalOutputs {
   private final String self;
@@ -31,7 +32,7 @@ final class LocalOutputs {
     }
   }
 
-  /** Returns the outputs of these registrations. */
+  /** Returns a snapshot for the given registrations, or this instance if they have not changed. */
   @SuppressWarnings("ReferenceEquality") // the registry returns the same list until it changes
   LocalOutputs updated(List<ServiceInstance> current) {
     return current == registrations ? this : new LocalOutputs(self, current);
@@ -42,7 +43,10 @@ final class LocalOutputs {
     return byService.getOrDefault(service, Map.of());
   }
 
-  /** Returns the check with its latest local output, provided that the statuses match. */
+  /**
+   * Replaces the check's output with the latest local output, if the local result has the same
+   * status.
+   */
   CheckReport newest(ServiceEntry entry, CheckReport check) {
     if (!MemberNode.isOf(self, entry.node())) {
       return check;

@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A snapshot of the checks, in the order that Consul lists them. An instance's node checks come
- * first, and checks are otherwise sorted by ID.
+ * Builds the check lists for API responses. As in Consul, an instance's node checks come first, and
+ * checks are otherwise sorted by ID.
  */
 public final class ShownChecks {
   private static final Comparator<CheckJson> BY_ID = Comparator.comparing(CheckJson::checkId);
@@ -69,7 +69,7 @@ public final class ShownChecks {
               : timed(CheckJson.of(entry.instance(), outputs.newest(entry, check))));
     }
     boolean known = checks.stream().anyMatch(check -> check.checkId().equals(SERF_HEALTH.id()));
-    // Instances from Consul already include their node checks.
+    // Add serfHealth for gossip members. Instances from Consul already include their node checks.
     if (!known && isMember(entry.node())) {
       checks.add(CheckJson.ofNode(entry.node().name(), SERF_HEALTH));
     }
@@ -90,7 +90,9 @@ public final class ShownChecks {
         .toList();
   }
 
-  /** Returns a node's instances, under both its Consul node name and its member name. */
+  /**
+   * Returns the instances registered under either the node's Consul name or its gossip member name.
+   */
   private static List<ServiceEntry> instancesAt(
       NodeEntry node, Map<String, List<ServiceEntry>> byNode) {
     Stream<ServiceEntry> ofMember =
@@ -99,7 +101,7 @@ public final class ShownChecks {
     return Stream.concat(byNode.getOrDefault(node.name(), List.of()).stream(), ofMember).toList();
   }
 
-  /** Returns all checks of one node and of its instances. */
+  /** Returns all checks on a node and its instances. */
   List<CheckJson> ofNode(NodeEntry at, List<ServiceEntry> entries) {
     String node = at.name();
     Map<List<String>, CheckJson> checks = new LinkedHashMap<>();

@@ -9,11 +9,11 @@ import io.paceline.http.routing.HttpProblem;
 import java.util.Optional;
 
 /**
- * Resolves {@code ?dc=} to either the gossip pool's nodes with that {@code dc} tag or a linked
- * datacenter.
+ * Resolves the {@code ?dc=} parameter, which names either a linked datacenter or a {@code dc} tag
+ * in the local gossip pool.
  */
 public final class Datacenters {
-  private static final String NO_PATH = "No path to datacenter"; // Consul's message
+  private static final String NO_PATH = "No path to datacenter"; // same message as Consul
 
   private Datacenters() {}
 
@@ -40,7 +40,8 @@ public final class Datacenters {
   }
 
   /**
-   * Returns whether a read asks for a linked datacenter, or for one that may turn out to be linked.
+   * Returns whether the request may target a linked datacenter, including a link we haven't learned
+   * about yet.
    */
   public static boolean mayBeLinked(HttpCall call, LocalAgent agent, CatalogSnapshot catalog) {
     String name = call.parameter("dc").orElse("");
@@ -56,7 +57,7 @@ public final class Datacenters {
         || isInPool(name, agent, agent.catalog());
   }
 
-  /** Returns whether the request omits {@code ?dc=}, leaving the choice to the agent. */
+  /** Returns whether the request omits {@code ?dc=}, so the agent may choose the datacenter. */
   public static boolean isOpen(HttpCall call) {
     return call.parameter("dc").orElse("").isEmpty();
   }

@@ -15,12 +15,12 @@ import java.util.function.Function;
 /**
  * The local agent's state, shared by all endpoints. Thread-safe.
  *
- * @param name the name of the local node
- * @param datacenter the datacenter of the local node
- * @param services the catalog that reads are answered from
- * @param registry the local registry, through which all registrations change
+ * @param name the local node's name
+ * @param datacenter the local node's datacenter
+ * @param services the catalog used to serve reads
+ * @param registry the local registry, which handles all registration changes
  * @param gossip the local gossip node, if the agent is a cluster member
- * @param roundTripsFrom the round-trip times from the named node
+ * @param roundTripsFrom looks up the round-trip times from a given node
  * @param poolDatacenters an index of the datacenters in the catalog
  */
 public record LocalAgent(
@@ -54,12 +54,12 @@ public record LocalAgent(
     return gossip.isPresent() ? gossip.get().catalog().snapshot() : catalog();
   }
 
-  /** Returns the services of this node. */
+  /** Returns the services registered on this node. */
   public List<ServiceInstance> registrations() {
     return ownServices(registry);
   }
 
-  /** Returns the registered services, except those of external nodes. */
+  /** Returns the registered services, excluding any on external nodes. */
   public static List<ServiceInstance> ownServices(ManagedRegistry registry) {
     return registry.registrations().stream()
         .filter(service -> service.externalNode().isEmpty())

@@ -1,4 +1,4 @@
-/** The agent as the endpoints see it: its node, its catalog and its datacenters. */
+/** Gives the endpoints access to the local agent's node, catalog and datacenters. */
 @NullMarked
 package io.paceline.http.local;
 

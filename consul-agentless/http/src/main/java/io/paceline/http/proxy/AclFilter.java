@@ -18,9 +18,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Removes from a response the services, nodes, checks and events that a token may not read (Consul:
- * {@code aclfilter}). The filter operates on the serialized JSON, so each response is built and
- * cached once and shared by all tokens.
+ * Filters out the services, nodes, checks and events that a token may not read (Consul: {@code
+ * aclfilter}). The filter operates on serialized JSON, so all tokens can share one cached response.
  */
 record AclFilter(HttpCall call, Bytes body) {
   /** Returns the permissions needed to see the whole response. */
@@ -45,7 +44,8 @@ record AclFilter(HttpCall call, Bytes body) {
       filterEntries(json, allowed);
     } else if (call.path().equals("/v1/catalog/services")) {
       json.getAsJsonObject().keySet().removeIf(name -> !allowed.test(readService(name)));
-    } else if (isReadable(json.getAsJsonObject(), allowed)) { // one node with its services
+      // The response is a single node and its services.
+    } else if (isReadable(json.getAsJsonObject(), allowed)) {
       filterEntries(json.getAsJsonObject().get("Services"), allowed);
     } else {
       return JsonNull.INSTANCE;
@@ -76,7 +76,10 @@ record AclFilter(HttpCall call, Bytes body) {
         && (local || name(entry, "Node").map(name -> allowed.test(readNode(name))).orElse(true));
   }
 
-  /** Returns the name in a field, such as {@code Node}, or in the nested {@code Node.Node}. */
+  /**
+   * Reads a name from a field that holds either a string ({@code Node}) or a nested object ({@code
+   * Node.Node}).
+   */
   private static Optional<String> name(JsonObject entry, String field) {
     JsonElement value = entry.get(field);
     if (value == null || value.isJsonNull()) {

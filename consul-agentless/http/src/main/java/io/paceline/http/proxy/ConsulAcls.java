@@ -34,11 +34,11 @@ import java.util.concurrent.CompletionStage;
  * Enforces Consul ACLs on locally handled requests, as a Consul agent does (ADR 90). Unauthorized
  * requests get a 403, and unreadable entries are filtered out of lists. Thread-safe.
  *
- * <p><em>Catalog</em> routes act with a token that the agent holds, either its own or a service's,
- * and callers must not gain that token's privileges. A caller that presents the same token gains
- * nothing, so the servers are not consulted unless {@code acl.enabled} is set. <em>Agent</em>
- * routes, such as leave, use no token, so the servers authorize every caller. The exception is a
- * caller with a Paceline token, which the router has already authorized.
+ * <p><em>Catalog</em> routes access Consul with the agent's token or a service's token, so callers
+ * are checked to prevent privilege escalation. A caller that presents the same token cannot
+ * escalate, so it is checked only if {@code acl.enabled} is set. <em>Agent</em> routes, such as
+ * leave, involve no stored token, so every caller is checked with the servers. Callers with a
+ * Paceline token are exempt from this check, because the router has already authorized them.
  */
 public final class ConsulAcls implements AutoCloseable {
   private static final String FILTERED = "X-Consul-Results-Filtered-By-Acls";
@@ -62,8 +62,9 @@ public final class ConsulAcls implements AutoCloseable {
    * Creates the guard, which sends authorization requests to the given servers. Close the guard
    * before closing the server connection.
    *
-   * @param defaultToken the token for requests without a token (Consul: {@code acl.tokens.default})
-   * @param aclEnabled whether to enforce ACLs from startup, whatever tokens the agent holds
+   * @param defaultToken the token to use if a request has none (Consul: {@code acl.tokens.default})
+   * @param aclEnabled whether to enforce ACLs from startup, regardless of which tokens the agent
+   *     holds
    * @param showsConsul whether the agent's catalog includes data from Consul
    * @param node the agent's node in Consul; empty if the agent does not register its services there
    */
@@ -91,7 +92,7 @@ public final class ConsulAcls implements AutoCloseable {
   /**
    * Returns a wrapper that enforces ACLs on locally handled routes.
    *
-   * @param agent the agent's name, which {@code agent} rules match
+   * @param agent the name to match against {@code agent} ACL rules
    */
   public Router.Wrapper guard(ManagedRegistry registry, String agent) {
     RoutePermissions permissions = new RoutePermissions(registry);
@@ -133,8 +134,9 @@ public final class ConsulAcls implements AutoCloseable {
   }
 
   /**
-   * Returns the caller's Consul token. For the agent's owner, the default is the agent's own token,
-   * which the owner could read from the token file anyway.
+   * Returns the caller's Consul token, or the default token if it sent none. The OS user that runs
+   * the agent defaults to the agent's own token instead, since that user can read the token file
+   * anyway.
    */
   private ConsulToken tokenOf(HttpCall call) {
     return call.aclToken()
@@ -174,8 +176,9 @@ public final class ConsulAcls implements AutoCloseable {
   }
 
   /**
-   * Runs a request after checking its permissions. A plain read runs first and is checked
-   * afterwards, because it may need the request's headers.
+   * Authorizes a request and then runs it. Plain reads run first and are authorized afterward,
+   * because they may need the request headers, which can be gone by the time authorization
+   * completes.
    */
   private CompletionStage<HttpReply> operate(
       HttpCall call, Permission permission, HttpHandler handler, Set<AclPermission> needed) {
@@ -200,16 +203,18 @@ public final class ConsulAcls implements AutoCloseable {
     if (!vetted && !(registers && writer.isPresent())) {
       return handler.handle(call);
     }
-    // In Consul too, write access to a node allows removing all of its services.
+    // Restrict the caller to the authorized services, unless this is a node-level write. As in
+    // Consul, write access to a node allows removing any of its services.
     if (vetted && needed.stream().noneMatch(RoutePermissions::isOfNode)) {
       call.caller().restrictTo(needed.stream().map(AclPermission::segment).collect(toSet()));
     }
-    // The headers are gone by the time the handler runs, so the token moves into the query.
+    // Copy the token into the query, because the headers are gone by the time the handler runs.
     HttpCall later = given.map(secret -> call.withParameter("token", secret)).orElse(call);
     CompletableFuture<Void> allowed = vetted ? require(call, caller, needed) : Futures.DONE;
     if (registers && given.isEmpty() && caller.isPresent() && couldBorrowPermissions(caller)) {
-      // Consul would use the default token. We prefer the agent's token, which picks up rotations,
-      // but it may be a node identity without service:write.
+      // Unlike Consul, prefer the agent's token over the default token, because it is reloaded when
+      // rotated. Fall back to the default if the agent's token lacks service:write, as a node
+      // identity does.
       HttpCall withDefault = call.withParameter("token", caller.secret());
       return allowed
           .thenCompose(ok -> authorizer.denied(writer, needed).exceptionally(failure -> needed))
@@ -242,7 +247,10 @@ public final class ConsulAcls implements AutoCloseable {
     CompletionStage<HttpReply> apply(ConsulToken token, HttpReply reply);
   }
 
-  /** Runs a read and authorizes its response, since a blocking query may return new services. */
+  /**
+   * Runs a read and then authorizes the response. This can't be done up front, because new services
+   * may appear while a query is blocked.
+   */
   private CompletionStage<HttpReply> read(HttpCall call, HttpHandler handler, Vetting vetting) {
     return needsDecision(call) ? vet(call, handler, vetting) : handler.handle(call);
   }
@@ -311,7 +319,7 @@ public final class ConsulAcls implements AutoCloseable {
 
   private static HttpProblem problem(ConsulException e) {
     return switch (e.kind()) {
-      case DENIED -> new HttpProblem(403, "ACL not found"); // Consul's message
+      case DENIED -> new HttpProblem(403, "ACL not found"); // same message as Consul
       case RATE_LIMITED -> new HttpProblem(429, "could not check the ACL token: " + e.getMessage());
       default -> new HttpProblem(500, "could not check the ACL token: " + e.getMessage());
     };

@@ -13,17 +13,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Checks the agent's own permissions before a write is forwarded. Consul's ACLs also apply, but
- * Consul may see only the default token, which all clients share.
+ * Checks the client's Paceline permissions before a write is forwarded to Consul. Consul's ACLs are
+ * not enough, because Consul may see only the default token that all clients share.
  */
 final class ForwardedPermissions {
   private ForwardedPermissions() {}
 
   /**
-   * Throws a 403 if the client lacks a permission.
+   * Throws a 403 if the client lacks a required permission.
    *
-   * @param deniesByDefault finds out whether Consul's default ACL policy is "deny"
-   * @return a future that fails with a 403 if the write would be safe only under that policy
+   * @param deniesByDefault looks up whether Consul's default ACL policy is "deny"
+   * @return a future that fails with a 403 if the write requires a default-deny policy and Consul
+   *     doesn't have one
    */
   static CompletableFuture<Void> require(
       HttpCall call, Supplier<CompletableFuture<Boolean>> deniesByDefault) {
@@ -35,16 +36,19 @@ final class ForwardedPermissions {
     if (call.caller().identity().permissions().coversAllServices()) {
       return Futures.DONE;
     }
-    // By the time the write reaches Consul, the ID could belong to any service.
+    // Catalog writes require access to all services, because an instance ID could belong to a
+    // different service by the time the write reaches Consul.
     if (path.startsWith("/v1/catalog/") || (path.equals("/v1/txn") && !hasOnlyKeys(call.body()))) {
       throw call.refuse("lacks the register:* permission");
     }
-    // With the default token, the client could modify other services' keys and sessions.
+    // Require the client's own token. The default token would let it modify other services' keys
+    // and sessions.
     if (call.aclToken().isEmpty()) {
       throw call.refuse(
           "needs a Consul token of its own for this write, or the register:* permission");
     }
-    // The client's token only restricts it if Consul enforces ACLs. Otherwise any token works.
+    // Require a default-deny policy. Otherwise any token would work, and the client would be
+    // unrestricted.
     return deniesByDefault
         .get()
         .thenAccept(
@@ -56,7 +60,10 @@ final class ForwardedPermissions {
             });
   }
 
-  /** Returns whether a transaction is KV-only. Streams the JSON to catch duplicate fields. */
+  /**
+   * Returns whether a transaction contains only KV operations. Uses a streaming parser so that
+   * duplicate fields are checked too.
+   */
   private static boolean hasOnlyKeys(Bytes transaction) {
     try (JsonReader json = new JsonReader(new StringReader(transaction.utf8()))) {
       json.setStrictness(Strictness.STRICT);
@@ -69,7 +76,8 @@ final class ForwardedPermissions {
       }
       return true;
     } catch (IOException | IllegalStateException e) {
-      return false; // Consul might parse the body differently
+      // Fail closed, because Consul might parse the body differently.
+      return false;
     }
   }
 }

@@ -26,14 +26,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 
-/** Passes requests through to Consul's servers, with the caller's token (rule A9). Thread-safe. */
+/** Forwards requests to the Consul servers using the caller's token (rule A9). Thread-safe. */
 public final class PassThrough implements AutoCloseable {
 
   private static final String SESSIONS_OF_NODE = "/v1/session/node/";
   private static final ConsulRequest LEADER =
       ConsulRequest.get(Duration.ofSeconds(5), "status", "leader");
 
-  /** Slow clients may occupy half of the proxy's 16 threads for requests that do not block. */
+  /**
+   * The maximum number of concurrent slow clients. The proxy has 16 threads for non-blocking
+   * requests, and slow clients may tie up half of them.
+   */
   private static final int SLOW_CLIENTS_MAX = 8;
 
   private final Semaphore slowClients = new Semaphore(SLOW_CLIENTS_MAX);
@@ -46,12 +49,12 @@ public final class PassThrough implements AutoCloseable {
   /**
    * Creates a pass-through to the given servers. Close it before closing the server connection.
    *
-   * @param defaultToken the token for requests without a token (Consul: {@code acl.tokens.default})
-   * @param catalogWrites whether {@code /v1/catalog/register} and {@code deregister} are passed
-   *     through too. Sessions, transactions and prepared queries refer to the nodes that these
-   *     endpoints write
-   * @param sessionNode the agent's node in Consul, or empty if there is none. In that case, a
-   *     session that does not specify a node belongs to the server
+   * @param defaultToken the token to use if a request has none (Consul: {@code acl.tokens.default})
+   * @param catalogWrites whether to also forward {@code /v1/catalog/register} and {@code
+   *     deregister}, so that sessions, transactions and prepared queries can refer to the
+   *     registered nodes
+   * @param sessionNode the agent's node in Consul; if empty, sessions that don't specify a node are
+   *     attached to the server's node
    */
   public PassThrough(
       ConsulConnection servers,
@@ -82,8 +85,9 @@ public final class PassThrough implements AutoCloseable {
   }
 
   /**
-   * Forwards two harmless reads in the background, one for each of the proxy's thread pools. A
-   * first request loads about 30 classes and opens a connection, which triples its latency.
+   * Warms up both of the proxy's thread pools by forwarding a harmless read on each in the
+   * background. Otherwise the first request takes three times as long, because it must load about
+   * 30 classes and open a connection.
    */
   public void warmUp() {
     for (String index : List.of("0", "1")) {
@@ -164,11 +168,11 @@ public final class PassThrough implements AutoCloseable {
   }
 
   /**
-   * Forwards a call to any endpoint, and buffers the response. Canceling the future aborts the
+   * Forwards a request to any endpoint and buffers the response. Canceling the future aborts the
    * request.
    *
-   * @return a future that fails with {@link ConsulException} if there is no complete response
-   *     within the limit
+   * @return a future that fails with {@link ConsulException} if no complete response arrives or the
+   *     body exceeds {@code bodyBytesMax}
    */
   public CompletableFuture<HttpReply> fetch(HttpCall call, int bodyBytesMax) {
     return proxy.send(
@@ -198,8 +202,8 @@ public final class PassThrough implements AutoCloseable {
   }
 
   /**
-   * Creates a relay. Blocking queries have their own limit, so the limit on slow clients does not
-   * apply to them.
+   * Creates the relay that copies the response to the client. Blocking queries are exempt from the
+   * slow-client limit because they are limited separately.
    */
   private ResponseRelay relay(HttpCall call, CompletableFuture<HttpReply> reply) {
     return new ResponseRelay(
@@ -207,8 +211,8 @@ public final class PassThrough implements AutoCloseable {
   }
 
   /**
-   * Turns a failure into a reply. Like a Consul agent without servers, this method uses status 500,
-   * which makes the official client retry its lock operations.
+   * Converts a failure into an error response. The default status is 500, as from a Consul agent
+   * that can't reach its servers, so that the official client retries lock operations.
    */
   private static HttpReply failed(Throwable failure) {
     if (Futures.unwrap(failure) instanceof HttpProblem refusal) {

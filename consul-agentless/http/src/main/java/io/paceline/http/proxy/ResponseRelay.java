@@ -18,7 +18,10 @@ import java.util.concurrent.Semaphore;
  * starving session renewals.
  */
 final class ResponseRelay implements ResponseReader<HttpReply> {
-  /** The chunk size. Smaller responses are sent whole, which keeps the connection open. */
+  /**
+   * The chunk size. Smaller responses are sent whole rather than streamed, so the connection can be
+   * reused.
+   */
   private static final int PART_BYTES = 32 << 10;
 
   private static final Duration SLOW_AFTER = Duration.ofSeconds(1);
@@ -30,8 +33,8 @@ final class ResponseRelay implements ResponseReader<HttpReply> {
   private boolean hasPermit;
 
   /**
-   * Creates a relay. For a long response, {@code reply} completes early, and its stream is filled
-   * afterwards.
+   * Creates a relay. For a large response, {@code reply} completes after the first chunk and the
+   * rest of the body is streamed.
    */
   ResponseRelay(CompletableFuture<HttpReply> reply, Semaphore slowClients) {
     this.reply = reply;

@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The Consul ACL permissions required for each route (Consul: {@code agent/acl.go}). An unknown
- * service or check requires nothing, because its handler responds with 404.
+ * Defines the Consul ACL permissions required for each route (Consul: {@code agent/acl.go}).
+ * Requests for an unknown service or check need no permission, because they just return 404.
  */
 record RoutePermissions(ManagedRegistry registry) {
   static final String REGISTER = "/v1/agent/service/register";
@@ -87,8 +87,8 @@ record RoutePermissions(ManagedRegistry registry) {
   }
 
   /**
-   * Returns the permissions required for a route that changes the registry. The node is the agent's
-   * node in Consul.
+   * Returns the permissions required for a route that modifies the registry. {@code node} is the
+   * agent's node name in Consul.
    */
   Optional<Function<HttpCall, Set<AclPermission>>> toWrite(String route, String node) {
     AclPermission ofNode = new AclPermission("node", node, "write");
@@ -134,7 +134,7 @@ record RoutePermissions(ManagedRegistry registry) {
    * Returns the permissions needed to inspect or operate the agent itself. This is the fallback for
    * routes that no other rule covers, so new routes are protected by default.
    *
-   * @param agent the agent's name, which {@code agent} rules match
+   * @param agent the name to match against {@code agent} ACL rules
    */
   Optional<Function<HttpCall, Set<AclPermission>>> toOperate(
       String route, Permission permission, String agent) {
@@ -147,7 +147,8 @@ record RoutePermissions(ManagedRegistry registry) {
           Optional.empty();
       case "/v1/agent/host", "/debug/threads", "/debug/heap", "/debug/jfr" ->
           needs(call -> Stream.of(new AclPermission("operator", "", "read")));
-      // This request changes nothing, but its response may name members.
+      // This request modifies nothing, but it needs node:read because the response may include
+      // member names.
       case "/v1/paceline/acknowledged" -> needs(call -> Stream.of(readNode("")));
       case "/v1/agent/force-leave/" ->
           needs(call -> Stream.of(new AclPermission("operator", "", "write")));
@@ -175,7 +176,10 @@ record RoutePermissions(ManagedRegistry registry) {
             .anyMatch("EVENTS"::equals);
   }
 
-  /** Returns the Consul tokens used to write the services that these permissions refer to. */
+  /**
+   * Returns the stored Consul token of each registered service named in the given write
+   * permissions.
+   */
   Stream<ServiceToken> tokensOf(Set<AclPermission> permissions) {
     return registry.registrations().stream()
         .filter(instance -> permissions.contains(writeService(instance.service())))
@@ -190,8 +194,9 @@ record RoutePermissions(ManagedRegistry registry) {
   }
 
   /**
-   * Returns the permissions required to register a service. The registration may replace a
-   * differently named service that has the same ID. Consul compares IDs case-insensitively.
+   * Returns the permissions required to register a service. These include write access to any
+   * existing service with the same ID, since it would be replaced. As in Consul, IDs are compared
+   * case-insensitively.
    */
   private Stream<AclPermission> toRegister(ServiceDefinitionJson definition) {
     ServiceInstance instance = definition.toInstance();
@@ -224,7 +229,10 @@ record RoutePermissions(ManagedRegistry registry) {
         .map(service -> service.instance().service());
   }
 
-  /** Finds the owners of a check ID, including maintenance and externally reported checks. */
+  /**
+   * Returns the IDs of the services or node that own the given check, which may be a maintenance
+   * check or an externally reported one.
+   */
   private Stream<String> ownersOfCheck(String id) {
     return Stream.concat(
         registry.nodeChecks().stream()

@@ -16,14 +16,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/**
- * The agent's node in Consul, which owns the sessions that the agent's clients create (rule A9).
- * Thread-safe.
- */
+/** Attaches client-created sessions to the agent's node in Consul (rule A9). Thread-safe. */
 public final class SessionNode {
   private static final String SERF_HEALTH = "serfHealth";
 
-  /** How long to wait for the first registration, which has up to 5 s of jitter. */
+  /**
+   * How long to wait for the node's initial registration, which may be delayed by up to 5 s of
+   * jitter.
+   */
   private static final int START_SECONDS_MAX = 10;
 
   private final RegistrationConfig config;
@@ -49,7 +49,8 @@ public final class SessionNode {
 
   /**
    * Rewrites a {@code /v1/session/create} body to use this node. At startup, it first waits for the
-   * node to be registered. If registration fails, the session belongs to the server.
+   * node to be registered. If registration fails, the body is left unchanged and the session is
+   * attached to the server's node.
    */
   CompletableFuture<Bytes> assign(Bytes body) {
     JsonObject session = body.isEmpty() ? new JsonObject() : ConsulJson.parseRequest(body);
@@ -64,7 +65,10 @@ public final class SessionNode {
     return started.thenApply(over -> registered ? assigned : body);
   }
 
-  /** Hides the agent's own session, which clients don't expect. Streamed lists are unchanged. */
+  /**
+   * Removes the agent's own session from a session list, because clients don't expect to see it.
+   * Streamed responses are not filtered.
+   */
   HttpReply withoutOwnSession(HttpReply list) {
     String json = list.body().utf8();
     if (list.status() != 200 || !json.contains(config.sessionName())) {
@@ -86,7 +90,9 @@ public final class SessionNode {
     } else if (fields.nodeChecks().contains(SERF_HEALTH)) {
       replace(session, "NodeChecks", withLiveness(fields.nodeChecks()));
     }
-    if (fields.checks().size() > 1) { // the server ignores serfHealth alone in this field
+    // A single entry needs no rewriting, because the server ignores serfHealth if it is the only
+    // check listed.
+    if (fields.checks().size() > 1) {
       replace(session, "Checks", withLiveness(fields.checks()));
     }
   }

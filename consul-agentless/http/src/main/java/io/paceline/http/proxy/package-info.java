@@ -1,4 +1,4 @@
-/** Passes requests through to Consul's servers. This package needs consul-agentless. */
+/** Forwards requests to the Consul servers. This package requires the consul-agentless module. */
 @NullMarked
 package io.paceline.http.proxy;
 

@@ -30,11 +30,11 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * Serves {@code /v1/catalog/register} and {@code deregister}. Only a record's owner may write it.
- * This agent owns its own node and any external nodes registered through it.
+ * Serves {@code /v1/catalog/register} and {@code deregister}. An agent may modify only its own node
+ * and any external nodes registered through it.
  *
- * <p>An external node is, for instance, a managed database or a device. This member owns that
- * node's records, so the records replicate to the cluster and disappear with the member.
+ * <p>An external node represents something like a managed database or a device. Its records are
+ * replicated to the cluster by this agent and disappear when the agent does.
  */
 public final class CatalogWriteApi {
   private static final int CONFLICT = 409;
@@ -54,7 +54,8 @@ public final class CatalogWriteApi {
   }
 
   /**
-   * A validated request: at most one service, and the last results of checks that run elsewhere.
+   * A validated registration request, with an optional service and the latest results of externally
+   * run checks.
    */
   private record Request(
       RegisterJson json, Optional<ServiceInstance> service, List<Result> results) {}
@@ -65,7 +66,10 @@ public final class CatalogWriteApi {
       return serviceId.isEmpty();
     }
 
-    /** Adds the check to the record of its service, which must be on this node. */
+    /**
+     * Adds the check result to its service's record. Throws if the service is not on the given
+     * node.
+     */
     void writeTo(RegistryDraft draft, String recordId, String node) {
       if (draft
           .service(recordId)
@@ -81,7 +85,7 @@ public final class CatalogWriteApi {
     RegisterJson json = ConsulJson.readRequest(call.body(), RegisterJson.class);
     String id = requireNonNullElse(json.id(), "");
     if (!id.isEmpty() && !UUID.matcher(id).matches()) {
-      throw new HttpProblem(500, "Bad node ID: not a UUID"); // Consul's status
+      throw new HttpProblem(500, "Bad node ID: not a UUID"); // same status code as Consul
     }
     Request request =
         new Request(
@@ -151,7 +155,7 @@ public final class CatalogWriteApi {
     Datacenters.requireLocal(call, agent);
     Datacenters.requireLocal(datacenter, agent);
     if (name.isEmpty()) {
-      throw new HttpProblem(500, "Must provide node"); // Consul's status and message
+      throw new HttpProblem(500, "Must provide node"); // same status code and message as Consul
     }
     if (Names.equal(name, agent.name())) {
       return agent.name();
@@ -253,8 +257,8 @@ public final class CatalogWriteApi {
   }
 
   /**
-   * Removes the old node and all its services if a known node ID is registered under a new name, as
-   * Consul does.
+   * Handles a node rename. As in Consul, if the same node ID is registered under a different name,
+   * the old node and all its services are removed.
    */
   private static void removeFormerName(RegistryDraft draft, NodeEntry node) {
     Predicate<NodeEntry> renamed =
@@ -267,7 +271,10 @@ public final class CatalogWriteApi {
     }
   }
 
-  /** Registers a record, inheriting the checks of its node and of its previous registration. */
+  /**
+   * Registers a record, carrying over its node's checks and any checks from its previous
+   * registration.
+   */
   private static void add(
       RegistryDraft draft, ServiceInstance record, List<ServiceInstance> known) {
     if (draft

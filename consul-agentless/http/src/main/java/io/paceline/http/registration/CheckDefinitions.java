@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts a Consul check definition into a {@link HealthCheck}, using Consul's defaults and error
- * messages. The check's target must be allowed by the operator.
+ * messages. Rejects checks whose target address the operator has not allowed.
  */
 public final class CheckDefinitions {
   private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
@@ -50,11 +50,11 @@ public final class CheckDefinitions {
   }
 
   /**
-   * Converts a check inside a service registration. A URL that is only a path is completed with the
-   * address and port of the service, because Quarkus 3.33 registers {@code /q/health/live}, and
-   * does not start if that is rejected.
+   * Converts a check embedded in a service registration. If the URL is just a path, it is resolved
+   * against the service's address and port. Quarkus 3.33 relies on this, because it registers
+   * {@code /q/health/live} and fails to start if the check is rejected.
    *
-   * @param script runs a script check from a local file; always null for HTTP requests
+   * @param script runs a script check defined in a local file; always null for HTTP requests
    */
   public static HealthCheck ofService(
       CheckTypeJson json,
@@ -70,7 +70,7 @@ public final class CheckDefinitions {
         .check(idDefault, "Service '" + service.service() + "' check");
   }
 
-  /** Converts a standalone check. It belongs to the service that it names, or else to the node. */
+  /** Converts a standalone check. A check without a service ID is a node check. */
   public static RegisteredCheck alone(CheckTypeJson json, CheckTargets targets) {
     if (json.name().isEmpty()) {
       throw new HttpProblem(400, "Missing check name");
@@ -78,7 +78,10 @@ public final class CheckDefinitions {
     return inFile(json, targets, null);
   }
 
-  /** Converts a standalone check in a local file, where it may have a script and needs no name. */
+  /**
+   * Converts a standalone check defined in a local file. Unlike checks registered over HTTP, it may
+   * run a script and may omit the name.
+   */
   public static RegisteredCheck inFile(
       CheckTypeJson json, CheckTargets targets, @Nullable Callable<CheckResult> script) {
     return new RegisteredCheck(
@@ -138,7 +141,10 @@ public final class CheckDefinitions {
     return HealthCheck.ttl(json.ttl());
   }
 
-  /** Builds the probe, or returns empty if there is no target. Uses Consul's target precedence. */
+  /**
+   * Builds the probe, or returns empty if no target is set. If several are set, picks the same one
+   * as Consul.
+   */
   private Optional<HealthCheck.Builder> probe() {
     if (!url.isEmpty()) {
       return Optional.of(httpCheck());
@@ -216,7 +222,7 @@ public final class CheckDefinitions {
     }
   }
 
-  /** Raises a duration to the minimum. Consul does the same instead of rejecting the check. */
+  /** Clamps a duration to the given minimum. Consul also clamps rather than rejecting the check. */
   private static Duration atLeast(Duration min, Duration time) {
     return time.compareTo(min) < 0 ? min : time;
   }

@@ -54,11 +54,10 @@ public record Registration(
   }
 
   /**
-   * Registers the service. As in Consul, checks of its {@linkplain RegistryDraft#predecessor
-   * predecessor} that are not listed here are kept.
+   * Registers the service. As in Consul, existing checks from its {@linkplain
+   * RegistryDraft#predecessor predecessor} are kept even if this registration omits them.
    *
-   * @param replaced selects the IDs of the predecessor's checks that should be removed rather than
-   *     kept
+   * @param replaced matches the IDs of existing checks that should be removed instead
    */
   public void applyTo(RegistryDraft draft, Predicate<String> replaced) {
     List<HealthCheck> all = new ArrayList<>();
@@ -73,10 +72,10 @@ public record Registration(
   }
 
   /**
-   * Updates the service to match this definition while preserving unchanged state: an unchanged
-   * check keeps its TTL, and a drain keeps its deadline.
+   * Updates the service to match this definition, without resetting the TTL of unchanged checks or
+   * the deadline of an ongoing drain.
    *
-   * @param replaced as for {@link #applyTo}
+   * @param replaced see {@link #applyTo}
    */
   public void reconcile(RegistryDraft draft, Predicate<String> replaced) {
     draft.predecessor(instance).map(this::keepingWhatMatches).orElse(this).applyTo(draft, replaced);
@@ -92,15 +91,15 @@ public record Registration(
   }
 
   /**
-   * Returns the owner's running check if it has the same definition as the given check, and the
-   * given check otherwise. The registry restarts a TTL or callback check unless it is passed the
-   * same object that is already running.
+   * Returns the owner's running check that equals {@code check}, or {@code check} itself if there
+   * is none. Reusing the running instance keeps the registry from restarting a TTL or callback
+   * check.
    */
   public static HealthCheck runningOr(HealthCheck check, RegisteredService owner) {
     return owner.checks().stream().filter(check::equals).findFirst().orElse(check);
   }
 
-  /** Returns the IDs of the listed checks. */
+  /** Returns the IDs of this registration's checks. */
   public Stream<String> checkIds() {
     return checks.stream().map(HealthCheck::id);
   }
@@ -121,7 +120,10 @@ public record Registration(
             });
   }
 
-  /** Removes any listed check, including maintenance, and returns whether it existed. */
+  /**
+   * Removes the check with the given ID, even if it is a maintenance check, and returns whether it
+   * existed.
+   */
   public static boolean removeCheck(RegistryDraft draft, String id) {
     List<String> owners =
         Stream.concat(draft.services().stream(), draft.service(RegisteredService.NODE).stream())

@@ -30,13 +30,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A view of the registry that enforces one client's permissions. The client may modify only the
- * services it has permission for, and a node only if it may modify all services. Consul ACLs may
- * restrict it further. All handlers write through this class, which records the client's token as
- * the {@link Origin}.
+ * A view of the registry that enforces one client's permissions. Modifying a service requires
+ * permission for that service, and modifying a node requires permission for all services. Consul
+ * ACLs may restrict the client further. All handlers write through this class, which records the
+ * client's token as the {@link Origin}.
  *
- * <p>Each record is authorized within the change that writes it, so an ID cannot change owner in
- * between. If any record is denied, the whole change fails with 403.
+ * <p>Each record is authorized and written atomically, so its ID cannot change owner in between. If
+ * access to any record is denied, the whole change fails with 403.
  */
 public final class ScopedRegistry {
   private static final String SERVICE_MAINTENANCE = "_service_maintenance:";
@@ -139,8 +139,8 @@ public final class ScopedRegistry {
     }
 
     /**
-     * Updates a record, unless nothing would change. Registering on an external node causes such
-     * no-op updates to the node's other records.
+     * Updates a record, skipping no-op updates so that they need no permission. Registering a
+     * service on an external node triggers such updates for the node's other records.
      */
     @Override
     public void update(String id, UnaryOperator<ServiceInstance> change) {
@@ -182,7 +182,10 @@ public final class ScopedRegistry {
       write(serviceId, () -> draft.endMaintenance(serviceId));
     }
 
-    /** Authorizes the record both before and after the step, which may rename its service. */
+    /**
+     * Runs a write, checking permissions both before and after because it may change the record's
+     * service name.
+     */
     private void write(String id, Runnable step) {
       Optional<RegisteredService> before = admit(id);
       step.run();

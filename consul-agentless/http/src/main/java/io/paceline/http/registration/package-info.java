@@ -1,4 +1,4 @@
-/** Turns the registration of a service, a check or an external node into registry changes. */
+/** Converts service, check and external node registrations into registry changes. */
 @NullMarked
 package io.paceline.http.registration;
 

@@ -12,7 +12,7 @@ import java.util.List;
 final class BodyWriter extends Writer {
   private static final int CHUNK_CHARS = 16 << 10;
 
-  /** The limit for any body, which is well below the size of the largest array. */
+  /** The hard limit on body size, well below the JVM's maximum array size. */
   static final long BYTES_MAX = 1 << 30;
 
   private final long bytesMax;

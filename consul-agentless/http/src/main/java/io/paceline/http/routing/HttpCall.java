@@ -99,12 +99,15 @@ public abstract class HttpCall {
         403, "Permission denied: " + client + " " + reason); // same prefix as in Consul
   }
 
-  /** The part of {@link #refuse} that writes to the audit log. */
+  /** Writes a denied request to the audit log, like {@link #refuse}, but creates no exception. */
   public void auditRefusal(String reason) {
     caller().audit().refused(caller().identity(), toString(), reason);
   }
 
-  /** Writes the request to the audit log. The router does that for every change. Thread-safe. */
+  /**
+   * Writes the request to the audit log. The router does this automatically for requests that
+   * change state. Thread-safe.
+   */
   public void audit(String detail) {
     caller()
         .audit()
@@ -139,7 +142,9 @@ public abstract class HttpCall {
     };
   }
 
-  /** Returns a copy in which a query parameter has only the given value. */
+  /**
+   * Returns a copy with the query parameter set to the given value, replacing any existing values.
+   */
   public HttpCall withParameter(String name, String value) {
     Map<String, List<String>> changed = new LinkedHashMap<>(query());
     changed.put(name, List.of(value));

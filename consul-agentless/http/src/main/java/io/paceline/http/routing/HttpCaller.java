@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client of one request, for handlers that act on its behalf. Used on the connection's event
- * loop only, except where a method says otherwise.
+ * Represents the client that sent a request, so that handlers can act on its behalf. Unless
+ * otherwise noted, methods must be called on the connection's event loop.
  */
 public final class HttpCaller {
   private static final String BEARER = "Bearer ";
@@ -27,7 +27,8 @@ public final class HttpCaller {
   private final CompletableFuture<Void> disconnectAwaited = new CompletableFuture<>();
   private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
   private volatile @Nullable String change = ""; // null if the request has changed nothing
-  private volatile @Nullable Set<String> vettedServices; // null if there is no such restriction
+  // Null if Consul ACLs don't restrict the caller to specific services.
+  private volatile @Nullable Set<String> vettedServices;
 
   /**
    * Creates the caller for a request received over the network.
@@ -75,7 +76,10 @@ public final class HttpCaller {
     change = what;
   }
 
-  /** Keeps a heartbeat, or a read that is sent as a PUT, out of the audit log. Thread-safe. */
+  /**
+   * Excludes this request from the audit log. Use this for heartbeats and read-only PUTs.
+   * Thread-safe.
+   */
   public void changesNothing() {
     change = null;
   }
@@ -93,7 +97,7 @@ public final class HttpCaller {
     return Optional.ofNullable(headers.apply(name));
   }
 
-  /** Returns the tokens of a request, in Consul's order of precedence. */
+  /** Returns the request's tokens in Consul's order of precedence. */
   public static List<String> tokens(
       Function<String, @Nullable String> headers, Map<String, List<String>> query) {
     List<String> tokens = new ArrayList<>(0);
@@ -118,9 +122,9 @@ public final class HttpCaller {
   }
 
   /**
-   * Runs the action if the client disconnects before the reply, or at once if it has done so
-   * already. Any thread may call this, because a request may first have waited for something else,
-   * such as an ACL decision.
+   * Registers an action to run if the client disconnects before the reply is sent. It runs
+   * immediately if the client is already gone. Thread-safe, because a handler may resume on another
+   * thread after an asynchronous step such as an ACL check.
    */
   public void onDisconnect(Runnable action) {
     disconnected.thenRun(LoggedTask.of(action));
@@ -142,7 +146,9 @@ public final class HttpCaller {
     disconnectAwaited.thenRun(action);
   }
 
-  /** Releases the headers, which thousands of blocking queries would otherwise keep in memory. */
+  /**
+   * Releases the request headers to save memory, since thousands of queries may be blocked at once.
+   */
   public void releaseHeaders() {
     headers = name -> null;
   }

@@ -3,8 +3,8 @@ package io.paceline.http.routing;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Handles the requests of one route. It runs on the server's event loop and must not block. A slow
- * handler completes its stage later, on any thread.
+ * Handles requests for a route. Handlers run on the server's event loop and must not block. For
+ * slow work, return a stage and complete it later from any thread.
  */
 @FunctionalInterface
 public interface HttpHandler {

@@ -11,11 +11,12 @@ public final class HttpProblem extends RuntimeException {
 
   /** Creates an error with the given status code and response body. */
   public HttpProblem(int status, String message) {
-    super(message, null, false, false); // an expected error, so no stack trace
+    // Skip the stack trace, because this is an expected error.
+    super(message, null, false, false);
     this.status = status;
   }
 
-  /** Returns the response that the client gets. */
+  /** Returns the error response to send to the client. */
   public HttpReply reply() {
     return HttpReply.text(status, String.valueOf(getMessage()));
   }

@@ -9,21 +9,21 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A complete or streaming response. */
+/** An HTTP response with either a buffered or a streaming body. */
 @AutoValue
 public abstract class HttpReply {
   private static final String CONTENT_TYPE = "Content-Type";
 
   HttpReply() {}
 
-  /** Creates a response whose content is the stream if there is one, and otherwise the body. */
+  /** Creates a response. If a stream is given, it is sent instead of the body. */
   public static HttpReply of(
       int status, Map<String, String> headers, Bytes body, Optional<HttpStream> stream) {
     return new AutoValue_HttpReply(
         status, Collections.unmodifiableMap(new LinkedHashMap<>(headers)), body, stream);
   }
 
-  /** Creates a complete response. */
+  /** Creates a non-streaming response. */
   public static HttpReply of(int status, Map<String, String> headers, Bytes body) {
     return of(status, headers, body, Optional.empty());
   }
@@ -34,7 +34,7 @@ public abstract class HttpReply {
   /** All headers except the connection headers and the content length. */
   public abstract Map<String, String> headers();
 
-  /** The content of a complete response. */
+  /** The content of a non-streaming response. */
   public abstract Bytes body();
 
   /** The content of a streaming response. */
@@ -50,7 +50,7 @@ public abstract class HttpReply {
 
   /** Creates a plain-text response. */
   public static HttpReply text(int status, String message) {
-    // An error may quote the request, so a browser must not guess that it is HTML.
+    // Error messages may echo request data, so stop browsers from sniffing them as HTML.
     Map<String, String> headers =
         Map.of(CONTENT_TYPE, "text/plain; charset=utf-8", "X-Content-Type-Options", "nosniff");
     return of(status, headers, Bytes.utf8(message));
@@ -73,9 +73,9 @@ public abstract class HttpReply {
   }
 
   /**
-   * Returns a response with the JSON of a value that may be too large to fit in memory.
+   * Serializes a value as a JSON response, with a size limit to avoid running out of memory.
    *
-   * @throws HttpProblem with status 503, if the JSON exceeds the limit
+   * @throws HttpProblem with status 503 if the JSON exceeds the limit
    */
   public static HttpReply json(HttpCall call, @Nullable Object value, long bytesMax) {
     BodyWriter writer = new BodyWriter(bytesMax);

@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A streaming body. The source offers parts, and the connection takes them as fast as the client
- * reads. A part that would exceed the buffer limit, {@link #BYTES_MAX}, is rejected; the source
- * decides how to handle that. Thread-safe.
+ * A streaming response body. A producer offers parts, and the connection sends them as fast as the
+ * client reads. A part that would exceed the buffer limit, {@link #BYTES_MAX}, is rejected, and the
+ * producer decides what to do with it. Thread-safe.
  */
 public final class HttpStream {
   /** The maximum number of bytes that a stream buffers for a slow client. */
@@ -61,7 +61,7 @@ public final class HttpStream {
    * Like {@link #offer}, but blocks while the buffer is full. Intended for finite bodies with a
    * single writer thread.
    *
-   * @return false if the client has disconnected, or has not made room within the timeout
+   * @return false if the client has disconnected or the buffer is still full after the timeout
    */
   public boolean put(Bytes part, Duration timeout) {
     awaitRoom(part.size(), timeout);
@@ -82,11 +82,16 @@ public final class HttpStream {
     }
   }
 
-  /** Closes the connection without the last chunk, so that the client sees an incomplete body. */
+  /**
+   * Closes the connection without sending the terminating chunk, so the client can tell that the
+   * body is incomplete.
+   */
   public void abort() {
     synchronized (this) {
       aborted = true;
-      parts.clear(); // otherwise a client that stops reading would keep its connection open
+      // Discard buffered parts, or a client that has stopped reading would keep the connection
+      // open.
+      parts.clear();
     }
     end();
   }
@@ -97,8 +102,8 @@ public final class HttpStream {
   }
 
   /**
-   * Runs a task once, when the buffer is empty, replacing any pending task. The task may run on the
-   * connection's event loop, and does not run after the stream is closed.
+   * Schedules a one-time task to run as soon as the buffer is empty, replacing any pending task.
+   * The task may run on the connection's event loop. It never runs after the stream is closed.
    */
   public void whenDrained(Runnable task) {
     synchronized (this) {
@@ -153,12 +158,15 @@ public final class HttpStream {
     return part;
   }
 
-  /** Returns whether ending the body now would make a truncated body look complete. */
+  /**
+   * Returns whether the stream was aborted or is an unfinished finite body. If so, ending the
+   * response normally would hide the truncation from the client.
+   */
   public synchronized boolean isIncomplete() {
     return aborted || (finite && !isOver());
   }
 
-  /** Returns whether the body has ended and all its parts were taken. */
+  /** Returns whether the body has ended and all its parts have been consumed. */
   public synchronized boolean isOver() {
     return ended && parts.isEmpty();
   }

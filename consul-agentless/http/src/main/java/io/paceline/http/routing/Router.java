@@ -32,7 +32,8 @@ public final class Router implements HttpHandler {
   private record Route(
       String method, boolean alsoPost, Permission permission, HttpHandler handler) {
     List<String> methods() {
-      // Probes such as wget --spider send HEAD. The API rejects it, as Consul does.
+      // Allow HEAD on unauthenticated routes, for probes such as wget --spider. As in Consul, the
+      // other GET routes reject it.
       if (method.equals("GET") && permission == Permission.NONE) {
         return List.of(method, "HEAD");
       }
@@ -134,7 +135,7 @@ public final class Router implements HttpHandler {
       int status = cause instanceof UnsupportedFieldException ? 501 : 400;
       return HttpReply.text(status, String.valueOf(cause.getMessage()));
     }
-    if (cause instanceof IOException) { // caused by the environment, such as a full disk
+    if (cause instanceof IOException) { // an environmental problem, such as a full disk
       log.warn("{} {} failed: {}", method, path, cause.getMessage());
       return HttpReply.text(500, String.valueOf(cause.getMessage()));
     }
@@ -153,7 +154,7 @@ public final class Router implements HttpHandler {
     HttpHandler wrap(String path, Permission permission, HttpHandler handler);
   }
 
-  /** Collects routes; each path has one handler. */
+  /** Builds a router. Each path can have only one handler. */
   public static final class Builder {
     private final Map<String, Route> routes = new LinkedHashMap<>();
 
@@ -164,8 +165,8 @@ public final class Router implements HttpHandler {
     private Builder() {}
 
     /**
-     * Adds routes, each with a wrapper around its handler. If calls to this method are nested, the
-     * inner call's wrapper sees each request first.
+     * Applies a wrapper to every route that {@code adder} adds. If calls to this method are nested,
+     * the inner call's wrapper sees each request first.
      */
     public Builder wrapped(Wrapper around, Consumer<Builder> adder) {
       Wrapper before = wrapper;
@@ -177,7 +178,10 @@ public final class Router implements HttpHandler {
       return this;
     }
 
-    /** Sets the stage that subsequently added {@link #write} routes await before responding. */
+    /**
+     * Sets the stage that {@link #write} routes wait for before responding. Affects only routes
+     * added after this call.
+     */
     public Builder afterWrite(Supplier<CompletionStage<Void>> value) {
       visible = value;
       return this;
@@ -204,8 +208,8 @@ public final class Router implements HttpHandler {
     }
 
     /**
-     * Makes an existing route accept POST too. A browser sends a cross-origin POST without a
-     * preflight, so this relies on the server rejecting every POST from a web page.
+     * Makes an existing route accept POST too. Browsers send cross-origin POSTs without a
+     * preflight, so this is safe only because the server rejects all POSTs from web pages.
      */
     public Builder alsoPost(String path) {
       Route route = requireNonNull(routes.get(path), path);

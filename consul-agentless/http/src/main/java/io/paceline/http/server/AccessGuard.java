@@ -20,11 +20,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticates a request and rejects it early if its headers are unacceptable for any route. The
- * router then checks the route's permission.
+ * Authenticates requests and performs the header checks common to all routes. The router checks
+ * per-route permissions later.
  *
- * <p>A request with a token may use any {@code Host}, because a DNS rebinding page cannot know the
- * token. A request that relies on anonymous permissions must name this server in that header.
+ * <p>To prevent DNS rebinding, a request that relies on anonymous permissions must have a {@code
+ * Host} header that matches this server. Requests with a token are exempt, because a malicious page
+ * cannot know the token.
  */
 final class AccessGuard {
   private final HostGuard host;
@@ -71,7 +72,8 @@ final class AccessGuard {
     if (isFromPage(request)) {
       return Optional.of(Rejection.FOREIGN_PAGE);
     }
-    // A browser always sends Host, so an HTTP/1.0 probe without one is not DNS rebinding.
+    // Allow HTTP/1.0 probes with no Host header. They can't be DNS rebinding attacks, because
+    // browsers always send one.
     if (hasPermissionsWithoutToken(client) && !hosts.isEmpty() && !host.admits(hosts.get(0))) {
       return Optional.of(Rejection.FOREIGN_HOST);
     }

@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs one connection's requests with the client address. Any client can trigger denied requests,
- * so they are counted as faults, whose logging is rate-limited. Thread-safe.
+ * The audit log for one connection, which adds the client's address to each entry. Denied requests
+ * go to the rate-limited fault log, because any client could otherwise use them to flood the log.
+ * Thread-safe.
  */
 final class ClientAuditLog implements AuditLog {
   private static final Logger log = LoggerFactory.getLogger(AuditLog.class);

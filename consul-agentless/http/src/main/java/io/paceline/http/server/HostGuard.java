@@ -10,13 +10,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prevents DNS rebinding, where a web page's name is pointed at this server and sent as {@code
- * Host}. The port is ignored, because a tunnel may change it.
+ * Validates the {@code Host} header to prevent DNS rebinding, in which an attacker points a web
+ * page's domain at this server. The port is ignored, because a tunnel may change it.
  *
- * <p>It admits the listen address, and {@code localhost} if the server listens there. A server that
- * other hosts can reach also admits the name of its own host, and the names that containers use for
- * each other. A web site cannot register such names in public DNS. A device on the local network
- * might answer DNS queries for such names, so a server on loopback rejects them.
+ * <p>The listen address is always accepted, as is {@code localhost} if the server listens on it. A
+ * server reachable from other hosts also accepts its own host name and container network names,
+ * which an attacker cannot register in public DNS. A loopback-only server rejects these names,
+ * because a device on the local network could spoof them.
  */
 final class HostGuard {
   /**
@@ -43,7 +43,7 @@ final class HostGuard {
     if (host.equalsIgnoreCase("localhost")) {
       return own.isLoopbackAddress() || own.isAnyLocalAddress();
     }
-    // Never does a DNS lookup.
+    // This parses IP literals only and never does a DNS lookup.
     InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
     if (literal != null) {
       return admits(literal);
@@ -52,7 +52,10 @@ final class HostGuard {
         || (!own.isLoopbackAddress() && PRIVATE_NAME.matcher(host).matches());
   }
 
-  /** Accepts only this server's IP addresses, although IP literals cannot be rebound. */
+  /**
+   * Returns whether an IP literal refers to this server. Other addresses are rejected, even though
+   * IP literals are immune to DNS rebinding.
+   */
   private boolean admits(InetAddress address) {
     return own.isAnyLocalAddress()
         || address.equals(own)
@@ -62,7 +65,8 @@ final class HostGuard {
   /** Returns the host part of the header, or "" if it is missing or malformed. */
   private static String withoutPort(String header) {
     try {
-      return HostAndPort.parseLocal(header, 0).host(); // parse() would read ":80" as localhost
+      // Use parseLocal(), because parse() would treat ":80" as localhost.
+      return HostAndPort.parseLocal(header, 0).host();
     } catch (IllegalArgumentException e) {
       return "";
     }

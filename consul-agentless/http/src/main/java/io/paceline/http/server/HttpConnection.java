@@ -34,12 +34,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves one client connection, one request at a time. It reads no further requests while a reply
- * is pending or the client is not reading. Pipelined requests wait in a queue, which holds at most
- * the contents of one socket read or one TLS record. Used on the connection's event loop only.
+ * Serves one client connection, one request at a time. Reading is paused while a reply is pending
+ * or the client is not consuming it. Pipelined requests are queued, but never more than fit in one
+ * socket read or TLS record. Confined to the connection's event loop.
  */
 final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
-  /** Asks a connection to close as soon as no reply is pending. */
+  /** The user event that tells a connection to close after any pending reply. */
   static final Object DRAIN = new Object();
 
   private static final Logger log = LoggerFactory.getLogger(HttpConnection.class);
@@ -56,9 +56,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private final Deque<Received> queue = new ArrayDeque<>();
   private boolean answering;
-  private boolean paused; // until the client has read its reply
-  private boolean closing; // after the pending reply
-  private boolean over; // the last reply was written
+  private boolean paused; // true while waiting for the client to read a reply
+  private boolean closing; // true if we should close after the pending reply
+  private boolean over; // true once the final reply has been written
   private @Nullable StreamWriter streaming;
   private @Nullable HttpCaller waiting;
 
@@ -86,7 +86,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   @Override
   protected void channelRead0(ChannelHandlerContext ctx, HttpObject part) {
     if (!ctx.channel().isActive()) {
-      return; // the codec decodes the remaining bytes as a partial request
+      // Ignore the partial request that the codec emits from leftover bytes when the channel
+      // closes.
+      return;
     }
     if (streaming != null) {
       ctx.close(); // no request can follow a streaming response
@@ -151,7 +153,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       caller.releaseHeaders();
     }
     if (queue.isEmpty()) {
-      caller.whenAwaitsDisconnect(ctx::read); // NIO notices a closed connection only while it reads
+      // Keep reading, because NIO only detects a disconnect during a read.
+      caller.whenAwaitsDisconnect(ctx::read);
     }
     Pending asked =
         new Pending(
@@ -216,7 +219,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private void resume(ChannelHandlerContext ctx, boolean sent) {
     if (sent) {
-      ctx.executor().execute(() -> answerNext(ctx)); // a reentrant flush would not write anything
+      // Continue in a new task, because Netty ignores a flush from inside another flush.
+      ctx.executor().execute(() -> answerNext(ctx));
     } else {
       ctx.close();
     }

@@ -4,7 +4,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.paceline.common.memory.HeapShare;
 import java.time.Duration;
 
-/** The limits on all resources that a client can consume in the HTTP server. */
+/** Limits on the resources that clients can consume in the HTTP server. */
 final class HttpLimits {
   /**
    * The maximum size of a request body. A registration takes only a few KiB, so a body near this
@@ -12,7 +12,10 @@ final class HttpLimits {
    */
   static final int BODY_BYTES_MAX = 1 << 20;
 
-  /** The memory budget for in-flight requests. The largest request fits in half of it. */
+  /**
+   * The memory budget for in-flight requests, which is at least twice what the largest request
+   * needs.
+   */
   static final long REQUESTS_BYTES_MAX =
       Math.max(5 << 20, HeapShare.HTTP_REQUESTS.bytesUpTo(64 << 20));
 
@@ -26,26 +29,29 @@ final class HttpLimits {
   static final int HEAD_BYTES_FREE = 1 << 10;
 
   /**
-   * The size of one read from the socket. Netty's codec fails if 128 requests wait for their
-   * responses, so the rest of a longer pipeline must stay in the socket.
+   * The maximum size of a socket read. It is kept small so that excess pipelined requests stay in
+   * the socket buffer, because Netty's codec fails once 128 requests are awaiting responses.
    */
   static final int READ_BYTES = 2 << 10;
 
   static final int HEADER_BYTES_MAX = 16 << 10;
 
-  /** Limits the header count, since even a five-byte header takes far more heap than that. */
+  /**
+   * The maximum number of headers. A size limit alone is not enough, because each header has
+   * significant heap overhead.
+   */
   static final int HEADERS_MAX = 100;
 
   static final int REQUEST_LINE_BYTES_MAX = 8 << 10;
 
   static final int QUERY_PARAMETERS_MAX = 64;
 
-  /** The memory that a connection with a small request takes. */
+  /** The estimated memory usage of a connection, including one small request. */
   static final int CONNECTION_BYTES = 5 << 10;
 
   /**
-   * The maximum number of connections, each of which uses a file descriptor. The limit is lower if
-   * the heap is small, and a single source address may use at most half of it.
+   * The maximum number of connections, each of which uses a file descriptor. A small heap lowers
+   * the limit, and a single source address may hold at most half of the connections.
    */
   static final int CONNECTIONS_MAX = 10_240;
 

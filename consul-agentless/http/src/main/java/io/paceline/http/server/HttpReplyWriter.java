@@ -18,9 +18,9 @@ import io.paceline.catalog.Bytes;
 import io.paceline.http.routing.HttpReply;
 
 /**
- * Writes a complete response within the {@link ResponseBudget}. Netty copies what it is given, so a
- * large body is written in parts, each after the socket has accepted the previous one. Used on the
- * connection's event loop only.
+ * Writes a non-streaming response within the {@link ResponseBudget}. Netty copies outgoing buffers,
+ * so a large body is written one part at a time, as the socket accepts them. Confined to the
+ * connection's event loop.
  */
 final class HttpReplyWriter {
   static final int PART_BYTES = 32 << 10;
@@ -58,8 +58,8 @@ final class HttpReplyWriter {
   }
 
   /**
-   * Writes a small reply. The socket nearly always takes it at once, in which case nothing is
-   * charged to the memory budget.
+   * Writes a small reply. The write nearly always completes immediately, in which case the memory
+   * budget is not charged.
    */
   private static ChannelFuture writeSmall(
       ChannelHandlerContext ctx, ResponseBudget budget, HttpReply reply, boolean keepAlive) {
@@ -101,7 +101,8 @@ final class HttpReplyWriter {
             sent.setFailure(done.cause());
           } else if (rest.isReadable()) {
             budget.onProgress(ctx.channel());
-            ctx.executor().execute(this::writeParts); // a reentrant flush would not write anything
+            // Continue in a new task, because Netty ignores a flush from inside another flush.
+            ctx.executor().execute(this::writeParts);
           } else {
             sent.setSuccess();
           }

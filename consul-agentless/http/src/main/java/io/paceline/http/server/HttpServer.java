@@ -155,7 +155,8 @@ public final class HttpServer implements AutoCloseable {
    */
   public static HttpServer startForMetrics(
       InetSocketAddress address, HttpHandler handler, Faults faults) throws IOException {
-    HeapBudget heap = new HeapBudget(); // API clients must not crowd out the probes
+    // Use a separate budget so that API clients cannot starve the probes.
+    HeapBudget heap = new HeapBudget();
 
     return new HttpServer(
         Protocol.METRICS,
@@ -168,7 +169,8 @@ public final class HttpServer implements AutoCloseable {
         heap);
   }
 
-  @SuppressWarnings("deprecation") // Netty 4.1 has only these groups
+  // Netty 4.1 has no replacement for the deprecated event loop groups.
+  @SuppressWarnings("deprecation")
   private static EventLoopGroup newLoop(boolean epoll) {
     ThreadFactory threads = new DefaultThreadFactory("paceline-http", true);
     EventLoopGroup loop =
@@ -278,7 +280,10 @@ public final class HttpServer implements AutoCloseable {
 
     private BoundedHeaders() {}
 
-    /** The codec calls this for each header. */
+    /**
+     * Adds a header, or throws if there are too many. The codec calls this overload for each header
+     * it decodes.
+     */
     @Override
     public HttpHeaders add(CharSequence name, Object value) {
       if (size() >= HttpLimits.HEADERS_MAX) {

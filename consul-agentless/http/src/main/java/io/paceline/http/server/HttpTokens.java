@@ -31,7 +31,7 @@ public final class HttpTokens {
 
   public static final HttpTokens NONE = new HttpTokens(Map.of());
 
-  /** Distinguishes Paceline tokens from Consul tokens, even after they are revoked. */
+  /** The prefix that distinguishes Paceline tokens, including revoked ones, from Consul tokens. */
   private static final String PREFIX = "paceline_";
 
   private static final int SECRET_BYTES = 32;
@@ -112,12 +112,15 @@ public final class HttpTokens {
     return validName(name) + " " + hash(secret) + " " + permissions + "\n";
   }
 
-  /** Returns the token with this secret. */
+  /** Returns the identity associated with a secret, or empty if the secret is unknown. */
   public Optional<Identity> identify(String secret) {
     return byHash.isEmpty() ? Optional.empty() : Optional.ofNullable(byHash.get(hash(secret)));
   }
 
-  /** Returns whether a secret was made by {@link #newSecret}, and so means nothing to Consul. */
+  /**
+   * Returns whether a secret is a Paceline token from {@link #newSecret} rather than a Consul
+   * token.
+   */
   static boolean isOwn(String secret) {
     return secret.startsWith(PREFIX);
   }

@@ -13,10 +13,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Closes a connection that takes too long to send a request, or that is idle too long between
- * requests. In either state, the connection may be evicted to make room for a new one. This handler
- * sits before the codec to see raw bytes. Used on the connection's event loop only, except when the
- * metrics check whether the connection is idle.
+ * Closes a connection that takes too long to send a request or stays idle too long between
+ * requests. While either timeout is running, the connection may be evicted to make room for a new
+ * one. This handler precedes the codec so that it sees raw bytes. Confined to the connection's
+ * event loop, except for the idle check used by metrics.
  */
 final class ReadDeadline extends ChannelInboundHandlerAdapter
     implements ConnectionSlots.Connection {
@@ -81,7 +81,10 @@ final class ReadDeadline extends ChannelInboundHandlerAdapter
     arm(ctx, idle);
   }
 
-  /** Gives the client time to read a rejection that was sent before its request was complete. */
+  /**
+   * Starts a short linger timeout, so that a client that is still sending a rejected request has
+   * time to read the response.
+   */
   void onRejected(ChannelHandlerContext ctx) {
     rejected = true;
     insideRequest = true;

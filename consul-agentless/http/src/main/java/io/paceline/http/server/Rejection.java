@@ -36,7 +36,7 @@ enum Rejection {
     return HttpReply.text(status, message);
   }
 
-  /** Returns the text under which this rejection is counted and logged. */
+  /** Returns the label used to count and log this rejection. */
   String kind() {
     return kind;
   }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RequestReader {
   /**
-   * A request that was read, or rejected.
+   * A request that has been fully read or rejected.
    *
    * @param call the request, which has no body if it was rejected
    * @param rejection the reason for the rejection, or empty if the request was accepted
@@ -46,7 +46,9 @@ final class RequestReader {
       boolean keepAlive,
       BooleanSupplier tokenIsCurrent) {}
 
-  /** The memory that one parsed value, such as a tag, takes until the request is answered. */
+  /**
+   * The estimated heap cost of each parsed value, such as a tag, while the request is in flight.
+   */
   private static final int VALUE_HEAP_BYTES = 64;
 
   private static final Pattern ABSOLUTE = Pattern.compile("(?i)https?://([^/?#]*)");
@@ -63,7 +65,8 @@ final class RequestReader {
   private ByteArrayOutputStream body = new ByteArrayOutputStream(0);
   private int taken; // bytes charged for all of this connection's requests
 
-  // Non-body bytes read after and before the most recently decoded request head.
+  // headBytes counts the non-body bytes read since the latest request head was decoded, and
+  // earlierHeadBytes counts those leading up to it.
   private long headBytes;
   private long earlierHeadBytes;
   private int takenForHeads;
@@ -90,11 +93,14 @@ final class RequestReader {
     }
     if (rejected) {
       ended |= part instanceof LastHttpContent;
-      return null; // the connection is closed after the reply
+      // Discard the input, since the connection will be closed after the reply.
+      return null;
     }
     ended = part instanceof LastHttpContent;
     if (part.decoderResult().isFailure()) {
-      ended = true; // the codec can no longer find its end
+      // Treat the request as finished, because the codec cannot find its end after a decoding
+      // error.
+      ended = true;
       return reject(malformed(part.decoderResult().cause()));
     }
     Optional<Rejection> rejection =
@@ -215,7 +221,8 @@ final class RequestReader {
 
   /** Releases a body's {@link #heapBytes} back to the budget once the body is no longer needed. */
   void release(int bodyBytes) {
-    int bytes = Math.min(taken, bodyBytes); // zero once the connection is closed
+    // If the connection is closed, everything has already been released and this is zero.
+    int bytes = Math.min(taken, bodyBytes);
     taken -= bytes;
     memory.release(client, bytes);
   }

@@ -40,7 +40,8 @@ final class ResponseBudget {
   private final LongSupplier nanoTime;
   private final Faults faults;
 
-  private final Map<Channel, Hold> holds = new LinkedHashMap<>(); // the longest wait first
+  // Ordered by last progress, oldest first.
+  private final Map<Channel, Hold> holds = new LinkedHashMap<>();
 
   /**
    * The current charges, keyed by response body. A charge for a channel's buffers is keyed by the
@@ -116,7 +117,8 @@ final class ResponseBudget {
     return true;
   }
 
-  @SuppressWarnings("ReferenceEquality") // equal bodies are separate copies
+  // Compare by identity, because two equal bodies each take up memory.
+  @SuppressWarnings("ReferenceEquality")
   private void refund(Object key) {
     Charge charge = requireNonNull(charges.get(key));
     if (--charge.connections == 0) {

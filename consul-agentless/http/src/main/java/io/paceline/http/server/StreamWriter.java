@@ -46,7 +46,8 @@ final class StreamWriter {
     StreamWriter writer = new StreamWriter(ctx, budget, stream);
     stream.onOffered(() -> ctx.executor().execute(writer::writeMore));
     writer.writeMore();
-    ctx.read(); // only to detect a disconnect
+    // Keep reading so that we notice if the client disconnects.
+    ctx.read();
     return writer;
   }
 
@@ -76,8 +77,8 @@ final class StreamWriter {
   }
 
   /**
-   * Charges the budget for the stream's entire buffer, because the source keeps filling the buffer
-   * while the socket is full.
+   * Charges the stream's full buffer capacity to the budget, because the producer keeps filling the
+   * buffer while the socket is not writable.
    */
   private boolean chargeBacklog() {
     long bytes = ctx.channel().bytesBeforeWritable() + HttpStream.BYTES_MAX;
@@ -92,7 +93,10 @@ final class StreamWriter {
     }
   }
 
-  /** Ends the body properly, so that the client can tell this from a lost connection. */
+  /**
+   * Ends the response. If the stream is complete, sends the final chunk so that the client can
+   * distinguish a normal end from a dropped connection.
+   */
   void end() {
     if (stream.isIncomplete()) {
       onDisconnected();

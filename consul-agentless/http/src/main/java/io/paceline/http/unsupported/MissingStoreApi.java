@@ -51,13 +51,15 @@ public final class MissingStoreApi {
       reply.complete(REPLY);
     } else {
       reply.completeOnTimeout(REPLY, wait.toNanos(), TimeUnit.NANOSECONDS);
-      call.caller().onDisconnect(() -> reply.complete(REPLY)); // frees the timer
+      // Complete early if the client disconnects, to cancel the timeout.
+      call.caller().onDisconnect(() -> reply.complete(REPLY));
     }
     return reply;
   }
 
   /**
-   * Logs only the API's name, because the rest of the path may contain an ID that grants access.
+   * Logs a rate-limited warning. Only the path prefix is logged, because the rest of the path may
+   * contain an ID that grants access.
    */
   private synchronized void warn(String api) {
     TokenBucket ofApi = warnings.computeIfAbsent(api, key -> TokenBucket.onePer(LOG_INTERVAL));
