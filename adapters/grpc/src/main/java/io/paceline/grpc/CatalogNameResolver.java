@@ -24,14 +24,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches one service for one channel. The channel gets a new address list when the service
- * changes, a drain or an ejection ends, or a warm-up advances.
+ * Watches one service for one channel. The channel receives a new address list whenever the service
+ * changes, a drain or ejection expires, or a warm-up progresses.
  *
- * <p>A service without a healthy instance is reported as an error, so that calls fail with the
- * reason. While the catalog does not know the service, the channel keeps its addresses.
+ * <p>A service with no healthy instances is reported as an error, so that failed calls carry the
+ * reason. While the service is unknown to the catalog, the channel keeps its current addresses.
  *
  * <p>The catalog watch and host name resolution run on the channel's offload executor. The listener
- * is called in the channel's synchronization context, which also guards the second group of fields.
+ * is called in the channel's synchronization context, which also guards the non-volatile mutable
+ * fields.
  */
 final class CatalogNameResolver extends NameResolver {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogNameResolver.class);
@@ -76,7 +77,10 @@ final class CatalogNameResolver extends NameResolver {
             catalog.watchLoaded(this::onSnapshot, scheduling.blocking()));
   }
 
-  /** Detects changes that the watch misses when a filter selects a different datacenter. */
+  /**
+   * Resolves again if the selection has changed. The service watch can miss such changes when a
+   * filter selects a different datacenter.
+   */
   private void onSnapshot(CatalogSnapshot snapshot) {
     if (!snapshot.remotes().isEmpty()) {
       linked = true;
@@ -86,7 +90,10 @@ final class CatalogNameResolver extends NameResolver {
     }
   }
 
-  /** Resolves host names again, because the channel suspects that its addresses are stale. */
+  /**
+   * Resolves host names again. The channel calls this when it suspects that its addresses are
+   * stale.
+   */
   @Override
   public void refresh() {
     refreshes.wake();
@@ -108,19 +115,25 @@ final class CatalogNameResolver extends NameResolver {
       try {
         look();
       } catch (IllegalStateException closed) {
-        return; // the channel keeps its addresses
+        // The catalog is closed, so leave the channel's addresses as they are.
+        return;
       }
     }
-    scheduling.channel().drain(); // outside the lock, because this may call the channel
+    // Drain outside the lock, because the queued tasks may call into the channel.
+    scheduling.channel().drain();
   }
 
-  /** Reads the catalog outside the synchronization context, where an exception would be fatal. */
+  /**
+   * Reads the catalog and queues the result for the listener. Runs outside the synchronization
+   * context, because an exception there would be fatal to the channel.
+   */
   private void look() {
     CompletableFuture<Void> imported = catalog.load(service);
     boolean importing = !imported.isDone();
     Selection selection = chooser.selection();
     if (importing && selection.isEmpty()) {
-      imported.thenRun(this::refresh); // an error now would fail the channel's first calls
+      // Wait for the service to load. Reporting an error now would fail the channel's first calls.
+      imported.thenRun(this::refresh);
       return;
     }
     resolved = selection;
@@ -161,7 +174,8 @@ final class CatalogNameResolver extends NameResolver {
     }
     NoInstanceException reason = chooser.noInstance();
     reason.setStackTrace(
-        new StackTraceElement[0]); // gRPC would log the stack trace, which shows only the watch
+        // Clear the stack trace. gRPC would log it, and it only points to the catalog watch.
+        new StackTraceElement[0]);
     return Status.UNAVAILABLE.withDescription(reason.getMessage()).withCause(reason);
   }
 

@@ -48,7 +48,7 @@ final class ChannelChooser {
     return requested.add(instance);
   }
 
-  /** Returns the requested instances, and forgets those that are no longer eligible. */
+  /** Returns the requested instances, after removing any that are no longer eligible. */
   List<ServiceEntry> requested() {
     List<ServiceEntry> eligible = new ArrayList<>();
     for (InstanceKey instance : List.copyOf(requested)) {
@@ -59,8 +59,8 @@ final class ChannelChooser {
     return eligible;
   }
 
-  // These methods do not throw after the catalog is closed. An exception on a gRPC thread would
-  // break in-flight calls during application shutdown.
+  // The methods below tolerate a closed catalog, because throwing on a gRPC thread would break
+  // in-flight calls during application shutdown.
 
   Selection selection() {
     try {
@@ -83,12 +83,12 @@ final class ChannelChooser {
     }
   }
 
-  /** Ends the ejection of an instance whose handshake was only slow. */
+  /** Readmits an instance that was ejected for a slow handshake but has since connected. */
   void readmit(ServiceEntry entry) {
     try {
       chooser.readmit(entry);
     } catch (IllegalStateException closed) {
-      // Ejections no longer matter.
+      // The catalog is closed, so ejections no longer matter.
     }
   }
 
@@ -101,7 +101,7 @@ final class ChannelChooser {
   }
 
   /**
-   * Returns whether an instance of an earlier selection is unchanged, and neither draining nor
+   * Returns whether a previously selected instance is unchanged and is neither draining nor
    * ejected. This can be true even if a nearer instance has replaced it in the selection.
    */
   boolean isStillEligible(ServiceEntry entry) {

@@ -29,8 +29,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code paceline} load balancing policy: one subchannel for each instance, and a {@link
- * ServiceChooser} that picks among the connected ones. Runs in the channel's synchronization
+ * The {@code paceline} load balancing policy. Keeps one subchannel per instance and uses a {@link
+ * ServiceChooser} to pick among the connected instances. Runs in the channel's synchronization
  * context.
  */
 final class ChooserLoadBalancer extends LoadBalancer {
@@ -105,8 +105,8 @@ final class ChooserLoadBalancer extends LoadBalancer {
     boolean isLate;
 
     /**
-     * The connection state. After a failure, it stays failed until the subchannel is ready, as in
-     * gRFC A62.
+     * The connection state. As in gRFC A62, {@code TRANSIENT_FAILURE} is sticky until the
+     * subchannel becomes ready.
      */
     ConnectivityStateInfo state = ConnectivityStateInfo.forNonError(CONNECTING);
 
@@ -165,7 +165,8 @@ final class ChooserLoadBalancer extends LoadBalancer {
     }
     result.getAddresses().forEach(group -> endpointFor(group).isSelected = true);
     given.requested.forEach(group -> endpointFor(group).isRequested = true);
-    // An ejection may have expired while the instance is still unreachable.
+    // Report failing endpoints again, because an ejection can expire while the instance is still
+    // unreachable.
     endpoints.values().stream().filter(Endpoint::isFailing).forEach(this::reportFailure);
     publish();
     return Status.OK;
@@ -221,7 +222,8 @@ final class ChooserLoadBalancer extends LoadBalancer {
 
   private void onState(Endpoint endpoint, ConnectivityStateInfo state) {
     if (!endpoint.equals(endpoints.get(InstanceKey.of(endpoint.entry)))) {
-      return; // it was shut down
+      // Ignore updates from a subchannel that has been shut down.
+      return;
     }
     if (!endpoint.isFailing() || state.getState() == READY) {
       endpoint.state = state;
@@ -237,7 +239,8 @@ final class ChooserLoadBalancer extends LoadBalancer {
       endpoint.subchannel.requestConnection();
     } else if (state.getState() == TRANSIENT_FAILURE) {
       reportFailure(endpoint);
-      helper.refreshNameResolution(); // a host name may have a new address
+      // Resolve again in case the host name now points to a different address.
+      helper.refreshNameResolution();
     }
     publish();
   }
@@ -250,7 +253,7 @@ final class ChooserLoadBalancer extends LoadBalancer {
   }
 
   /** Refreshes name resolution if the selection has changed. Thread-safe. */
-  @SuppressWarnings("ReferenceEquality") // a selection is replaced only when something changed
+  @SuppressWarnings("ReferenceEquality") // an unchanged selection is the same object
   private void refreshIfChanged(ChannelChooser current) {
     Selection now = current.selection();
     if (resolved.getAndSet(now) != now) {
@@ -320,7 +323,10 @@ final class ChooserLoadBalancer extends LoadBalancer {
         .toList();
   }
 
-  /** Starts or stops the failover timer (gRFC A56), because gRPC has no handshake timeout. */
+  /**
+   * Starts or stops the failover timer (gRFC A56). The timer is needed because gRPC has no
+   * handshake timeout.
+   */
   private void updateFailoverTimer() {
     boolean shouldRun = !overdue().isEmpty();
     if (shouldRun && failover == null) {
@@ -343,7 +349,8 @@ final class ChooserLoadBalancer extends LoadBalancer {
     failover = null;
     for (Endpoint endpoint : overdue()) {
       endpoint.isLate = true;
-      endpoint.isAwaited = false; // the next picker sets it again if a call still waits
+      // The next picker sets this flag again if a call is still waiting.
+      endpoint.isAwaited = false;
       reportFailure(endpoint);
     }
     publish();

@@ -45,7 +45,7 @@ final class ChooserPicker extends SubchannelPicker {
     void await(List<ServiceEntry> instances);
   }
 
-  /** A ready subchannel, and its instance as the resolver delivered it. */
+  /** A ready subchannel and the catalog entry that the resolver supplied for it. */
   record Connection(ServiceEntry entry, Subchannel subchannel) {}
 
   private final ChannelChooser channel;
@@ -56,8 +56,8 @@ final class ChooserPicker extends SubchannelPicker {
   private final Set<InstanceKey> connecting;
 
   /**
-   * The filtered selections that have already been checked for missing subchannels, so that they
-   * are not scanned again.
+   * The filtered selections already checked for missing subchannels. Avoids rescanning them on
+   * every call.
    */
   private final Set<Selection> requested =
       Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
@@ -103,7 +103,8 @@ final class ChooserPicker extends SubchannelPicker {
     if (chosen != null && isReady(chosen.entry())) {
       return send(call, chosen);
     }
-    balancer.refreshIfChanged(); // another user of the chooser may have ejected an instance
+    // Another client sharing this chooser may have ejected an instance.
+    balancer.refreshIfChanged();
     if (chosen != null) {
       return waitFor(List.of(chosen.entry()));
     }
@@ -171,7 +172,7 @@ final class ChooserPicker extends SubchannelPicker {
     if (call.getMethodDescriptor().getType() != MethodType.UNARY) {
       return PickResult.withSubchannel(subchannel);
     }
-    // gRPC may discard a pick, so the attempt begins only with the stream.
+    // Don't begin the attempt until the stream is created, because gRPC may discard a pick.
     return PickResult.withSubchannel(
         subchannel,
         new ClientStreamTracer.Factory() {
@@ -212,7 +213,8 @@ final class ChooserPicker extends SubchannelPicker {
     public void streamClosed(Status status) {
       if (hasResponded) {
         attempt.end(httpStatus(status.getCode()));
-      } else { // at the deadline, the status of the stream may be CANCELLED
+        // Check the deadlines directly, because a stream that times out may report CANCELLED.
+      } else {
         boolean isLate = hasExpired(ownDeadline) || hasExpired(inheritedDeadline);
         attempt.end(isLate ? CallOutcome.NO_RESPONSE : CallOutcome.CANCELLED);
       }

@@ -2,7 +2,10 @@ package io.paceline.grpc;
 
 import io.paceline.catalog.ServiceEntry;
 
-/** Identifies a subchannel's target. The connection survives any other change to an instance. */
+/**
+ * Identifies a subchannel's target. Changes to an instance's other fields don't affect its
+ * connection.
+ */
 record InstanceKey(String datacenter, String node, String id, String address, int port) {
   static InstanceKey of(ServiceEntry entry) {
     return new InstanceKey(

@@ -7,13 +7,13 @@ import io.grpc.Attributes;
  * load balancer.
  */
 public final class PacelineAttributes {
-  /** The share of all calls that an instance should get. It is greater than 0 and at most 1. */
+  /** The fraction of calls that the instance should receive, greater than 0 and at most 1. */
   public static final Attributes.Key<Double> SHARE = Attributes.Key.create("io.paceline.share");
 
   /** The instance's weight for its current health status, 0 to 65535. */
   public static final Attributes.Key<Integer> WEIGHT = Attributes.Key.create("io.paceline.weight");
 
-  /** The zone of an instance; absent if unknown. */
+  /** The instance's zone; absent if unknown. */
   public static final Attributes.Key<String> ZONE = Attributes.Key.create("io.paceline.zone");
 
   /** The node that an instance runs on. */
@@ -26,10 +26,7 @@ public final class PacelineAttributes {
   public static final Attributes.Key<String> DATACENTER =
       Attributes.Key.create("io.paceline.datacenter");
 
-  /**
-   * Whether the instance's data is only its last known state, because its datacenter is
-   * unreachable.
-   */
+  /** Whether the instance's data may be out of date because its datacenter is unreachable. */
   public static final Attributes.Key<Boolean> STALE = Attributes.Key.create("io.paceline.stale");
 
   private PacelineAttributes() {}

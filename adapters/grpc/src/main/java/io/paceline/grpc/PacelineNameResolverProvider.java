@@ -54,8 +54,8 @@ public final class PacelineNameResolverProvider extends NameResolverProvider {
   public static final String SCHEME = "paceline";
 
   /**
-   * The option that gives a single call a hash key or a filter: {@code stub.withOption(ROUTING,
-   * Routing.key(userId))}. Requires the {@code paceline} policy.
+   * The call option for setting a per-call hash key or filter, as in {@code
+   * stub.withOption(ROUTING, Routing.key(userId))}. Requires the {@code paceline} policy.
    */
   public static final CallOptions.Key<Routing> ROUTING =
       CallOptions.Key.createWithDefault("io.paceline.routing", Routing.DEFAULT);
@@ -71,8 +71,9 @@ public final class PacelineNameResolverProvider extends NameResolverProvider {
   private final Duration failoverTime;
 
   /**
-   * Creates a provider with the default policy. An instance that is critical or draining, or whose
-   * owner is suspected by two members, gets no calls while other instances exist.
+   * Creates a provider with the default policy. As long as other instances are available, an
+   * instance is skipped if it is critical or draining, or if two members suspect that its owner has
+   * failed.
    */
   public PacelineNameResolverProvider(ServiceCatalog catalog) {
     this(service -> ServiceChooser.builder(catalog, service).build());
@@ -80,10 +81,11 @@ public final class PacelineNameResolverProvider extends NameResolverProvider {
   }
 
   /**
-   * Creates a provider that selects instances with your own choosers.
+   * Creates a provider that selects instances with custom choosers.
    *
-   * @param choosers returns the chooser of a service. Pass {@code paceline::service} to share the
-   *     ejections with other clients, or build a chooser with a zone, a filter or a strategy
+   * @param choosers maps a service name to its chooser. Pass {@code paceline::service} to share
+   *     ejection state with other clients, or build a chooser with a custom zone, filter or
+   *     strategy
    */
   public PacelineNameResolverProvider(Function<String, ServiceChooser> choosers) {
     this(choosers, FAILOVER_TIME);

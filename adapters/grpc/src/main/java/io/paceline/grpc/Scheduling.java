@@ -7,17 +7,17 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
- * The channel's executors, on which a resolver runs.
+ * The channel executors used by a resolver.
  *
  * @param blocking the executor for tasks that may block, such as resolving a host name
- * @param channel the only context in which the channel's listener may be called
- * @param timer the scheduler, which only passes tasks to another executor
+ * @param channel the synchronization context for all calls to the channel's listener
+ * @param timer the scheduler, used only to hand tasks off to another executor
  */
 record Scheduling(
     Executor blocking, SynchronizationContext channel, ScheduledExecutorService timer) {
 
   static Scheduling of(Args args) {
-    // Channels always provide one, but other callers may not.
+    // Channels always provide an offload executor, but other callers may not.
     Executor offload = args.getOffloadExecutor();
     return new Scheduling(
         offload == null ? ForkJoinPool.commonPool() : offload,

@@ -1,6 +1,6 @@
 /**
- * Lets gRPC channels find the services of a catalog by name, such as {@code paceline:///orders}.
- * Changes are pushed to the channel, so no DNS cache delays failover.
+ * Lets gRPC channels find catalog services by name, using targets like {@code paceline:///orders}.
+ * Changes are pushed to the channel, so failover isn't delayed by DNS caching.
  */
 @NullMarked
 package io.paceline.grpc;

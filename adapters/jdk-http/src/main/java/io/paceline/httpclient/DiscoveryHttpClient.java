@@ -24,9 +24,10 @@ import org.jspecify.annotations.Nullable;
  * service. Requests whose URL does not name a service, and WebSockets, go to the wrapped client
  * unchanged.
  *
- * <p>A URL names a service if it has no port, and its host has no dot and is not {@code localhost}.
- * {@link ServiceHosts} lets you treat other hosts as services too. With HTTPS, the certificate must
- * be valid for the URL's host. {@link #withRouting} gives a single request a hash key or a filter.
+ * <p>A URL names a service if its host has no dot and is not {@code localhost}, and its port is
+ * either omitted or the default (80 for HTTP, 443 for HTTPS). {@link ServiceHosts} lets you treat
+ * other hosts as services too. With HTTPS, the certificate must be valid for the URL's host. {@link
+ * #withRouting} gives a single request a hash key or a filter.
  *
  * <p>A request that could not connect is retried on another instance, within the request's timeout,
  * so give the client a shorter connect timeout. If no instance is available, the call fails with a
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class DiscoveryHttpClient {
   private DiscoveryHttpClient() {}
 
-  /** Wraps a client, with the default chooser for each service. */
+  /** Wraps a client, using the default chooser for each service. */
   public static HttpClient wrap(HttpClient client, ServiceCatalog catalog) {
     requireNonNull(catalog, "catalog");
     return wrap(
@@ -46,11 +47,13 @@ public final class DiscoveryHttpClient {
   }
 
   /**
-   * Wraps a client, with your own choosers or hosts.
+   * Wraps a client, using custom choosers or host mappings.
    *
-   * @param choosers returns the chooser of a service. Pass {@code paceline::service} to share the
-   *     ejections with other clients, or build a chooser with a zone, a filter or a strategy
-   * @param hosts the hosts that stand for services; usually {@link ServiceHosts#DEFAULT}
+   * @param choosers maps a service name to its chooser. Pass {@code paceline::service} to share
+   *     ejection state with other clients, or build a chooser with a custom zone, filter or
+   *     strategy
+   * @param hosts determines which host names refer to services; usually {@link
+   *     ServiceHosts#DEFAULT}
    */
   public static HttpClient wrap(
       HttpClient client, Function<String, ServiceChooser> choosers, ServiceHosts hosts) {

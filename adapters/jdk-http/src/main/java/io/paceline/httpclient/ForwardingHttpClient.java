@@ -19,7 +19,6 @@ import javax.net.ssl.SSLParameters;
 abstract class ForwardingHttpClient extends HttpClient {
   private final HttpClient client;
 
-  /** Creates a client that takes its settings from the given client. */
   ForwardingHttpClient(HttpClient client) {
     this.client = client;
   }

@@ -87,7 +87,8 @@ final class HttpServiceCall<T> {
       CallAttempt attempt,
       @Nullable PushPromiseHandler<T> pushes,
       CompletableFuture<HttpResponse<T>> result) {
-    if (needsLookup(attempt.entry())) { // the DNS lookup blocks
+    // DNS lookups block, so run them on another thread.
+    if (needsLookup(attempt.entry())) {
       SharedThreads.EXECUTOR.execute(() -> start(attempt, pushes, result));
     } else {
       start(attempt, pushes, result);
@@ -129,7 +130,7 @@ final class HttpServiceCall<T> {
             } else {
               result.completeExceptionally(failure);
             }
-          } catch (RuntimeException e) { // from the application's filter or strategy
+          } catch (RuntimeException e) { // thrown by the application's filter or strategy
             result.completeExceptionally(e);
           }
         });
@@ -162,7 +163,8 @@ final class HttpServiceCall<T> {
 
   private Optional<CallAttempt> retry(CallAttempt failed, IOException failure) {
     if (isSent && CallAttempt.isConnectFailure(failure)) {
-      failed.close(); // a second connection has failed, probably to the target of a redirect
+      // The request was already sent, so this was a second connection, probably for a redirect.
+      failed.close();
     }
     // When the request timeout expires, the client may report it as a connect timeout.
     if (isSent || timeLeft().filter(Duration::isZero).isPresent()) {
@@ -175,9 +177,10 @@ final class HttpServiceCall<T> {
             : Delivery.ofMethod(request.method()));
   }
 
-  /** Adds the chosen instance to a connect failure, because the JDK omits the address. */
+  /** Adds the chosen instance to a connect failure's message, because the JDK omits the address. */
   private IOException described(CallAttempt attempt, IOException failure) {
-    if (isSent && failure instanceof ConnectException) { // callers might retry this type
+    // Wrap the ConnectException, or callers might assume that it is safe to retry.
+    if (isSent && failure instanceof ConnectException) {
       return new IOException("could not connect again after the request was sent", failure);
     }
     if (!(failure instanceof ConnectException) || failure.getMessage() != null) {
@@ -216,7 +219,8 @@ final class HttpServiceCall<T> {
     } catch (IllegalArgumentException e) {
       throw new ConnectException("the address " + address + " is not valid in a URI");
     }
-    timeLeft().ifPresent(left -> copy.timeout(left.plusNanos(1))); // zero is not allowed
+    // Add a nanosecond because the builder rejects a zero timeout.
+    timeLeft().ifPresent(left -> copy.timeout(left.plusNanos(1)));
     request
         .bodyPublisher()
         .ifPresent(body -> copy.method(request.method(), new ObservedBody(body)));
@@ -249,8 +253,8 @@ final class HttpServiceCall<T> {
   }
 
   /**
-   * The future of a call. Canceling a dependent future also cancels the call, as it does with the
-   * JDK's own client.
+   * The result of an asynchronous call. Canceling a dependent future also cancels the call, as it
+   * does with the JDK's own client.
    */
   private static final class CallFuture<V> extends CompletableFuture<V> {
     private final @Nullable CompletableFuture<?> source;

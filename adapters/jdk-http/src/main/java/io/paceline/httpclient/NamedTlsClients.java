@@ -19,8 +19,8 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
 /**
- * Clients that connect to an instance's address, but send and verify a service's host name.
- * Thread-safe.
+ * Provides clients that connect to an instance's address but use the service's host name for SNI
+ * and certificate verification. Thread-safe.
  */
 final class NamedTlsClients {
   /*
@@ -34,7 +34,7 @@ final class NamedTlsClients {
    * which the JDK uses only if the URI has an IP address, and NamingContext sets the peer host.
    */
 
-  /** Limits the cache, because each client holds a thread until it is garbage collected. */
+  /** The cache size limit. Each cached client holds a thread until it is garbage collected. */
   private static final int NAMES_MAX = 256;
 
   // Guarded by the class lock. Values never reference their weak keys. Names are in LRU order.
@@ -42,7 +42,7 @@ final class NamedTlsClients {
 
   private NamedTlsClients() {}
 
-  /** Returns a client with the settings of the given one, for HTTPS calls to this name. */
+  /** Returns a copy of {@code client} for making HTTPS calls to {@code name}. */
   static synchronized HttpClient of(HttpClient client, String name) {
     Map<String, HttpClient> byName =
         clients.computeIfAbsent(
@@ -59,7 +59,7 @@ final class NamedTlsClients {
   }
 
   private static HttpClient copy(HttpClient client, String name) {
-    SSLParameters parameters = client.sslParameters(); // a copy
+    SSLParameters parameters = client.sslParameters(); // returns a copy, so it is safe to modify
     parameters.setServerNames(ServerNames.of(name));
     SSLContext tls = client.sslContext();
     HttpClient.Builder copy =
@@ -78,7 +78,10 @@ final class NamedTlsClients {
     return copy.build();
   }
 
-  /** Substitutes the service name for an IP address. Host names in redirects are unchanged. */
+  /**
+   * Uses the service name as the TLS peer host when connecting to an IP address. Host names in
+   * redirects are left unchanged.
+   */
   private static final class NamingContext extends SSLContextSpi {
     private final SSLContext tls;
     private final String name;

@@ -1,4 +1,6 @@
-/** Lets the JDK's HTTP client call the services of a catalog by name: {@code http://orders/}. */
+/**
+ * Lets the JDK HTTP client call catalog services by name, using URLs like {@code http://orders/}.
+ */
 @NullMarked
 package io.paceline.httpclient;
 

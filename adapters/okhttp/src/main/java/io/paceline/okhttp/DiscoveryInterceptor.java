@@ -39,10 +39,11 @@ import okhttp3.Response;
  * Makes OkHttp send a request for {@code http://orders/…} to an instance of that service. Requests
  * whose URL does not name a service are not changed.
  *
- * <p>A URL names a service if it has no port, and its host has no dot and is not {@code localhost}.
- * {@link ServiceHosts} lets you treat other hosts as services too. With HTTPS, the certificate must
- * be valid for the URL's host. To give a single request a hash key or a filter, add a {@link
- * Routing} as its tag; with Retrofit, declare a {@code @Tag Routing} parameter.
+ * <p>A URL names a service if its host has no dot and is not {@code localhost}, and its port is
+ * either omitted or the default (80 for HTTP, 443 for HTTPS). {@link ServiceHosts} lets you treat
+ * other hosts as services too. With HTTPS, the certificate must be valid for the URL's host. To
+ * give a single request a hash key or a filter, add a {@link Routing} as its tag; with Retrofit,
+ * declare a {@code @Tag Routing} parameter.
  *
  * <p>Requires OkHttp 5.4 or later. With an older version, {@code install} throws an {@link
  * IllegalStateException} that says how to change the build.
@@ -71,9 +72,9 @@ public final class DiscoveryInterceptor {
   }
 
   /**
-   * Adds the interceptors to a builder, with the default chooser for each service. Application
-   * interceptors that were added earlier run once for each call, and those added later run once for
-   * each attempt.
+   * Adds the discovery interceptors to a builder, using the default chooser for each service.
+   * Application interceptors run once per call if added before this method is called, and once per
+   * attempt if added after.
    *
    * @return the same builder
    */
@@ -84,11 +85,13 @@ public final class DiscoveryInterceptor {
   }
 
   /**
-   * Adds the interceptors to a builder, with your own choosers or hosts.
+   * Adds the discovery interceptors to a builder, using custom choosers or host mappings.
    *
-   * @param choosers returns the chooser of a service. Pass {@code paceline::service} to share the
-   *     ejections with other clients, or build a chooser with a zone, a filter or a strategy
-   * @param hosts the hosts that stand for services; usually {@link ServiceHosts#DEFAULT}
+   * @param choosers maps a service name to its chooser. Pass {@code paceline::service} to share
+   *     ejection state with other clients, or build a chooser with a custom zone, filter or
+   *     strategy
+   * @param hosts determines which host names refer to services; usually {@link
+   *     ServiceHosts#DEFAULT}
    * @return the same builder
    */
   public static OkHttpClient.Builder install(
@@ -145,7 +148,8 @@ public final class DiscoveryInterceptor {
   private static CallAttempt retry(Interceptor.Chain chain, Progress failed, IOException failure)
       throws IOException {
     failed.attempt.end(failed.isConnecting ? CallOutcome.CONNECT_FAILURE : CallOutcome.NO_RESPONSE);
-    // OkHttp notices a stale pooled connection only by writing to it, and then connects again.
+    // The request may have been sent even if connecting failed, because OkHttp only detects a stale
+    // pooled connection by writing to it, and reconnects afterward.
     Delivery delivery =
         failed.isSent ? Delivery.ofMethod(chain.request().method()) : Delivery.UNSENT;
     Optional<CallAttempt> next =
@@ -211,9 +215,9 @@ public final class DiscoveryInterceptor {
   }
 
   /**
-   * Returns whether the application canceled the call. OkHttp's call timeout also cancels it, so
-   * only the elapsed time distinguishes the two. The margin is needed because OkHttp starts its
-   * timer before the interceptors run.
+   * Returns whether the application canceled the call. OkHttp also cancels a call when it times
+   * out, so the elapsed time is the only way to tell the two apart. The threshold is half the
+   * timeout because OkHttp starts its timer before the interceptors run.
    */
   private static boolean isAbandoned(Call call, long begunNanos) {
     long timeoutNanos = call.timeout().timeoutNanos();
@@ -261,7 +265,10 @@ public final class DiscoveryInterceptor {
     }
   }
 
-  /** Resolves the service name to one instance. OkHttp pools connections across equal resolvers. */
+  /**
+   * Resolves the service name to one instance. Value equality lets OkHttp reuse pooled connections
+   * to that instance.
+   */
   private record InstanceDns(String service, String address, Dns dns) implements Dns {
     @Override
     public List<InetAddress> lookup(String host) throws UnknownHostException {

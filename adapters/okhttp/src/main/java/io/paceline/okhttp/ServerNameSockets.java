@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the service name as the TLS server name (SNI), which the JDK omits for names without a dot.
- * OkHttp shares connections between equal factories.
+ * Overrides {@code equals} so that OkHttp can reuse pooled connections.
  */
 final class ServerNameSockets extends SSLSocketFactory {
   private static final String ONLY_LAYERED = "OkHttp adds TLS only to a connected socket";

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Bypasses the proxy for a service, because the proxy would try to resolve the service name.
- * Redirects to other hosts use the application's proxy. OkHttp shares connections between equal
- * selectors.
+ * Redirects to other hosts use the application's proxy. Overrides {@code equals} so that OkHttp can
+ * reuse pooled connections.
  */
 final class ServiceProxySelector extends ProxySelector {
   private final String serviceHost;

@@ -1,4 +1,4 @@
-/** Lets OkHttp call the services of a catalog by name: {@code http://orders/}. */
+/** Lets OkHttp call catalog services by name, using URLs like {@code http://orders/}. */
 @NullMarked
 package io.paceline.okhttp;
 

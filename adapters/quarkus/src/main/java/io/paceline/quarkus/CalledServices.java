@@ -6,7 +6,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** The choosers and host mappings shared by all clients in an application. */
 record CalledServices(ServiceChoosers choosers, ServiceHosts hosts) {
-  /** Completes immediately, unless the service has no instances and is still loading. */
+  /**
+   * Returns a future that completes immediately unless the service has no instances yet and is
+   * still loading.
+   */
   CompletableFuture<Void> loaded(String service) {
     return choosers.loaded(service);
   }

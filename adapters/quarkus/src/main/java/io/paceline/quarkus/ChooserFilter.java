@@ -39,7 +39,7 @@ final class ChooserFilter implements ResteasyReactiveClientRequestFilter {
       CalledServices called = services.get();
       take(request, called, called.hosts().serviceOf(host).orElse(host));
     } else if (configured.getServiceDiscovery() instanceof StorkDiscovery discovery
-        && configured.getLoadBalancer() instanceof RoundRobinLoadBalancer) { // the default
+        && configured.getLoadBalancer() instanceof RoundRobinLoadBalancer) { // Stork's default
       take(request, services.get(), discovery.service());
     }
   }

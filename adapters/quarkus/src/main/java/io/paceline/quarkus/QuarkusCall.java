@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One Quarkus REST client call to a service. Vert.x returns a request after connecting and
  * completing the TLS handshake, but before writing anything, so a failure before that point proves
- * that nothing was sent. No method blocks an event loop.
+ * that nothing was sent. This class never blocks the event loop.
  */
 final class QuarkusCall {
   private final ClientRequestContextImpl request;
@@ -46,9 +46,12 @@ final class QuarkusCall {
     this.service = service;
   }
 
-  /** Connects to an instance, and passes the unsent request or the failure to the sender. */
+  /**
+   * Connects to an instance and passes either the unsent request or the failure to {@code sender}.
+   */
   void connect(RequestOptions options, Handler<AsyncResult<HttpClientRequest>> sender) {
-    if (!host.equals(options.getHost())) { // a later filter has sent the call elsewhere
+    // A later filter changed the host, so skip load balancing.
+    if (!host.equals(options.getHost())) {
       client.request(options).onComplete(sender);
       return;
     }
@@ -102,17 +105,22 @@ final class QuarkusCall {
         .setSsl(isSecure);
   }
 
-  /** Lets Quarkus write the request, and ends the attempt regardless of how the call ends. */
+  /**
+   * Hands the request to Quarkus for sending and ensures that the attempt is ended however the call
+   * turns out.
+   */
   private void send(Connected connected, Handler<AsyncResult<HttpClientRequest>> sender) {
     Report report = new Report(connected.attempt());
     request.setCallStatsCollector(report);
-    // This runs before the caller sees the failure, so the caller's retry avoids the instance.
+    // Record the failure before the caller sees it, so that a retry by the caller avoids this
+    // instance.
     ClientRestHandler onFailure = failed -> report.recordEnd(failed.getThrowable());
     exchange.setAbortHandlerChain(
         Stream.concat(Stream.of(onFailure), Stream.of(exchange.getAbortHandlerChain()))
             .toArray(ClientRestHandler[]::new));
     sender.handle(Future.succeededFuture(connected.unsent()));
-    if (exchange.isUserCanceled()) { // Quarkus has dropped the request, and reports nothing
+    // Quarkus drops a canceled request without calling back, so clean up here.
+    if (exchange.isUserCanceled()) {
       connected.attempt().close();
       discard(connected.unsent());
     }
@@ -142,7 +150,8 @@ final class QuarkusCall {
       if (response != null) {
         attempt.end(response.statusCode());
       } else if (exchange.isUserCanceled() || !isOfNetwork(failure)) {
-        attempt.close(); // for example, the body could not be serialized
+        // The instance isn't at fault. For example, the body may have failed to serialize.
+        attempt.close();
       } else {
         attempt.end(CallOutcome.NO_RESPONSE);
       }

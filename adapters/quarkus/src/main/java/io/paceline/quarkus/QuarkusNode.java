@@ -33,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The bean that owns the application's {@link Paceline}, and registers the application while its
- * HTTP server listens. It is not a Stork registrar, because Quarkus only runs three hard-coded
- * registrars. Thread-safe.
+ * The bean that owns the application's {@link Paceline} and keeps the application registered while
+ * its HTTP server is listening. Quarkus only runs three hard-coded Stork registrars, so this can't
+ * be implemented as one. Thread-safe.
  */
 @Singleton
 final class QuarkusNode {
@@ -55,7 +55,8 @@ final class QuarkusNode {
             .orElse(Duration.ofMillis(500));
     this.application = describeApplication();
     ServiceHosts hosts = hosts();
-    // Quarkus destroys this bean after the last request, which may still make calls.
+    // Skip the shutdown hook, because in-flight requests may still call other services. Quarkus
+    // destroys this bean after the last request completes.
     this.paceline = PacelineInternals.builder(settings()).shutdownHook(false).start();
     this.services =
         new CalledServices(

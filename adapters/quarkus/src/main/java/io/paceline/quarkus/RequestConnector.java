@@ -12,14 +12,14 @@ import java.util.function.BiConsumer;
 import org.jboss.resteasy.reactive.client.impl.RestClientRequestContext;
 
 /**
- * Replaces the step in which Quarkus gets a connection for one request. Quarkus has no API for
- * that, so this sets a private field of the request. The application's client is not changed.
+ * Overrides how Quarkus obtains a connection for a single request. Quarkus has no API for this, so
+ * the class sets a private field on the request. The application's client is not modified.
  */
 final class RequestConnector {
   private RequestConnector() {}
 
   /** Makes the request call {@code connect} in place of {@link HttpClient#request}. */
-  @SuppressWarnings("unchecked") // the type of that method's handler
+  @SuppressWarnings("unchecked") // the cast matches the signature of HttpClient.request
   static void replace(
       RestClientRequestContext request,
       BiConsumer<RequestOptions, Handler<AsyncResult<HttpClientRequest>>> connect) {
@@ -36,7 +36,8 @@ final class RequestConnector {
         };
     Class<?>[] types = {HttpClient.class};
     try {
-      // Look it up only here, so that a Quarkus without the field breaks no other REST client.
+      // Look up the field lazily, so that other REST clients still work on a Quarkus version that
+      // lacks it.
       Field clientField = RestClientRequestContext.class.getDeclaredField("httpClient");
       clientField.setAccessible(true);
       clientField.set(request, Proxy.newProxyInstance(types[0].getClassLoader(), types, calls));

@@ -7,7 +7,7 @@ import io.smallrye.stork.api.ServiceDiscovery;
 import io.smallrye.stork.api.ServiceInstance;
 import java.util.List;
 
-/** Gives Stork the eligible instances of a service. Each lookup reads the catalog in memory. */
+/** Supplies Stork with a service's eligible instances. Each lookup reads the in-memory catalog. */
 record StorkDiscovery(CalledServices services, String service) implements ServiceDiscovery {
   /**
    * Looks up the instances. If the catalog does not know the service, the lookup fails with an
@@ -15,7 +15,7 @@ record StorkDiscovery(CalledServices services, String service) implements Servic
    */
   @Override
   public Uni<List<ServiceInstance>> getServiceInstances() {
-    // Mutiny cancels its future, and other lookups may be waiting for the original.
+    // Copy the future, because Mutiny may cancel it while other lookups are still waiting on it.
     return Uni.createFrom()
         .completionStage(() -> services.loaded(service).copy())
         .chain(this::read);

@@ -1,4 +1,6 @@
-/** Registers a Quarkus application, and resolves {@code stork://orders} from the catalog. */
+/**
+ * Registers a Quarkus application and resolves URLs like {@code stork://orders} from the catalog.
+ */
 @NullMarked
 package io.paceline.quarkus;
 

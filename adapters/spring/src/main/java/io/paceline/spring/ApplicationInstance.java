@@ -7,8 +7,9 @@ import java.util.Map;
 import org.springframework.core.env.Environment;
 
 /**
- * Describes the application from its properties. The description is built for each use, because the
- * web server gets its port after the beans are created, and gets a new port at each restart.
+ * Builds the application's service instance from its properties. The instance is rebuilt on every
+ * use, because the web server's port is assigned after the beans are created and changes on each
+ * restart.
  */
 final class ApplicationInstance {
   private final PacelineProperties properties;

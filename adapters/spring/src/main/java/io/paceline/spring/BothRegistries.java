@@ -38,7 +38,7 @@ record BothRegistries(
     return other.getStatus(registration);
   }
 
-  /** Does nothing, because both registries belong to the application's context. */
+  /** Does nothing, because the application context owns both registries. */
   @Override
   public void close() {}
 }

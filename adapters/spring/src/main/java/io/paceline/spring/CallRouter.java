@@ -11,8 +11,8 @@ import org.springframework.cloud.client.loadbalancer.RequestData;
 @FunctionalInterface
 public interface CallRouter {
   /**
-   * Returns the routing of a call to the named service, or {@link Routing#DEFAULT}. This method may
-   * run on an event loop, so it must not block.
+   * Returns the routing for a call to the named service, or {@link Routing#DEFAULT}. This method
+   * may run on an event loop, so it must not block.
    */
   Routing route(String service, RequestData request);
 }

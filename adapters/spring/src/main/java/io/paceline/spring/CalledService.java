@@ -131,9 +131,9 @@ final class CalledService {
   }
 
   /**
-   * Handles the case where no instance is available. An HTTP call fails with the reason, which
-   * Spring's empty response cannot carry. Code that only asks for an instance gets the empty
-   * response.
+   * Handles the case where no instance is available. HTTP calls fail with an exception, because
+   * Spring's empty response cannot carry the reason. Callers that only look up an instance receive
+   * the empty response.
    */
   Mono<Response<ServiceInstance>> noInstance(
       @Nullable Request<?> request, NoInstanceException reason) {

@@ -93,8 +93,8 @@ final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
   }
 
   /**
-   * Falls back to the other discovery clients, but only if the service is absent, because the
-   * fallback would bypass the filters.
+   * Falls back to the other discovery clients if the service is absent from the catalog. Falling
+   * back in any other case would bypass the filters.
    */
   private Mono<Response<ServiceInstance>> fromOthers(Request<?> request, Routing routing) {
     NoInstanceException reason = balancer.get().noInstance(routing);

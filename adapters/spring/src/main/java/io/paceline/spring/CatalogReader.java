@@ -14,7 +14,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.springframework.cloud.client.ServiceInstance;
 
-/** Reads the instances that are eligible for traffic, for both discovery clients. Thread-safe. */
+/**
+ * Reads the instances that are eligible for traffic. Used by both discovery clients. Thread-safe.
+ */
 final class CatalogReader {
   /** The service that lists the members or Consul servers. Gateways must not route to it. */
   static final String MEMBERS = "consul";
@@ -43,7 +45,8 @@ final class CatalogReader {
    * service and no earlier instances are cached.
    */
   CompletableFuture<List<ServiceInstance>> instances(String service) {
-    // Always wait for the local lookup, because another registry may add instances to it.
+    // Always wait for the local datacenter's instances to load, because another registry may
+    // contribute some.
     Scope awaited = choosers.selection(service).isEmpty() ? Scope.EVERYWHERE : Scope.LOCAL;
     return catalog
         .load(service, awaited)
@@ -60,8 +63,8 @@ final class CatalogReader {
   }
 
   /**
-   * Returns the service names. Names are removed only while the catalog is current. This never
-   * fails, because Spring's health indicator and gateways call it during startup.
+   * Returns the service names. Previously seen names are retained while the catalog is out of date.
+   * This method never fails, because Spring's health indicator and gateways call it during startup.
    */
   synchronized List<String> services() {
     CatalogSnapshot snapshot = catalog.snapshot();

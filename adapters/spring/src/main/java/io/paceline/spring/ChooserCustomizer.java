@@ -3,10 +3,10 @@ package io.paceline.spring;
 import io.paceline.catalog.balancer.ServiceChooser;
 
 /**
- * A bean that changes how the application's load-balanced calls choose an instance. For example, it
- * can add a listener, set which responses count as errors, or switch ejection off. It runs after
- * the properties are applied, before the first call to each service, and again after a restart of
- * the context. It does not affect the discovery clients.
+ * A bean that customizes how the application's load-balanced calls choose an instance. For example,
+ * it can add a listener, define which responses count as errors, or disable ejection. It runs
+ * before the first call to each service, once the properties have been applied, and runs again
+ * after a context restart. It does not affect the discovery clients.
  */
 @FunctionalInterface
 public interface ChooserCustomizer {

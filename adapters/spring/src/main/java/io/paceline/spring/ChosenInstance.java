@@ -16,20 +16,21 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * An instance that {@link CatalogLoadBalancer} chose. Spring passes it on to the HTTP client, which
- * reports the call through it. Nothing is recorded unless a request is sent.
+ * An instance chosen by {@link CatalogLoadBalancer}. Spring passes this object to the HTTP client,
+ * which uses it to report the call's outcome. Nothing is recorded unless a request is sent.
  */
 final class ChosenInstance implements ServiceInstance {
   /** A blocking request that can be sent to any instance of its service. */
   interface Exchange<T> {
-    /** Sends the request, and ends the attempt if there is a response. */
+    /** Sends the request and ends the attempt if a response arrives. */
     T send(ServiceInstance instance, CallAttempt attempt) throws IOException;
   }
 
   private final Chosen chosen;
   private final CatalogFront catalog;
   private final CalledService service;
-  private volatile @Nullable ServiceInstance details; // lazy, because few requests read them
+  // Created lazily, because few requests need the details.
+  private volatile @Nullable ServiceInstance details;
   private volatile @Nullable CallAttempt lastAttempt;
 
   ChosenInstance(Chosen chosen, CatalogFront catalog, CalledService service) {
@@ -55,7 +56,8 @@ final class ChosenInstance implements ServiceInstance {
           }
           next = attempt.retryAfter(e, delivery).orElseThrow(() -> e);
         } catch (CancellationException e) {
-          // On a timeout, Spring cancels the JDK call, and 6.2.7 sometimes leaks this exception.
+          // Spring cancels the JDK call on a timeout, and Spring 6.2.7 sometimes lets the resulting
+          // exception escape.
           attempt.end(CallOutcome.NO_RESPONSE);
           throw e;
         }
@@ -84,7 +86,7 @@ final class ChosenInstance implements ServiceInstance {
         && getPort() == url.getPort();
   }
 
-  /** Records the first attempt or a retry, and returns its instance. */
+  /** Records {@code attempt} as the latest attempt and returns its target instance. */
   ServiceInstance target(CallAttempt attempt) {
     lastAttempt = attempt;
     return attempt.entry().equals(chosen.entry())

@@ -2,9 +2,9 @@ package io.paceline.spring;
 
 import io.paceline.catalog.balancer.ServiceChooser;
 
-/** The rules that {@code paceline.discovery.*} and {@code paceline.zone} describe. */
+/** The discovery rules configured by {@code paceline.discovery.*} and {@code paceline.zone}. */
 record DiscoveryRules(PacelineProperties properties) {
-  /** Restricts a chooser to the instances that the discovery clients return. */
+  /** Applies the configured zone preference and health filter to a chooser. */
   ServiceChooser.Builder restrict(ServiceChooser.Builder chooser) {
     if (properties.discovery().preferZone()) {
       chooser.zone(properties.zone());

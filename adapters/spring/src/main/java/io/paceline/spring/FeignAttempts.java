@@ -20,10 +20,10 @@ import org.springframework.cloud.openfeign.loadbalancer.LoadBalancerFeignRequest
 import org.springframework.cloud.openfeign.loadbalancer.RetryableFeignBlockingLoadBalancerClient;
 
 /**
- * Reports and retries Feign calls. This class sits between Spring's load-balancing client and the
- * transport. That client exposes the chosen instance only to transformers, and then calls the
- * transport on the same thread. The application's transformers run here, for each attempt.
- * Thread-safe.
+ * Reports the outcomes of Feign calls and retries failed ones. This class sits between Spring's
+ * load-balancing client and the transport. It also acts as a transformer, because Spring exposes
+ * the chosen instance only to transformers before calling the transport on the same thread. The
+ * application's own transformers run here, once per attempt. Thread-safe.
  */
 final class FeignAttempts implements Client, LoadBalancerFeignRequestTransformer {
   /** The current thread's call. It is thread-local because Feign requests have no attributes. */
@@ -83,12 +83,14 @@ final class FeignAttempts implements Client, LoadBalancerFeignRequestTransformer
 
   private static Response balance(Client balancing, Request request, Request.Options options)
       throws IOException {
-    Call outer = CALL.get(); // a transformer may make a call of its own
+    // Save any enclosing call, because a transformer may make a nested call.
+    Call outer = CALL.get();
     CALL.set(new Call(request, null));
     try {
       return balancing.execute(request, options);
     } catch (UnsentCallException e) {
-      throw e.reason(); // Feign wraps it as it does any IOException
+      // Throw the cause, which Feign wraps like any other IOException.
+      throw e.reason();
     } finally {
       CALL.set(outer);
     }
@@ -104,7 +106,8 @@ final class FeignAttempts implements Client, LoadBalancerFeignRequestTransformer
   public Response execute(Request request, Request.Options options) throws IOException {
     Call call = CALL.get();
     if (call == null || call.chosen() == null) {
-      return transport.execute(request, options); // a client with a fixed URL
+      // The client has a fixed URL, so the call isn't load balanced.
+      return transport.execute(request, options);
     }
     ServiceInstance chosen = call.chosen();
     CALL.set(new Call(call.request(), null));
@@ -114,7 +117,8 @@ final class FeignAttempts implements Client, LoadBalancerFeignRequestTransformer
     return ours.send(
         isStreamed(request) ? Delivery.UNSENT : Delivery.ofMethod(request.httpMethod().name()),
         (instance, attempt) -> {
-          // Spring has put the first instance into the URL.
+          // Only retries need a new URL, because Spring has already pointed the request at the
+          // first instance.
           Request routed =
               instance instanceof ChosenInstance ? request : to(instance, call.request());
           Response response = transport.execute(transform(routed, instance), options);

@@ -15,17 +15,17 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * An instance that another discovery client lists.
+ * An instance reported by another discovery client.
  *
- * @param serviceId the name of its service, as the other registry spells it
- * @param endpoints the instance's host and the addresses that it resolves to, each combined with
- *     the port
+ * @param serviceId the service name as it appears in the other registry
+ * @param endpoints the host:port strings for the instance's host name and each of its resolved
+ *     addresses
  */
 record ForeignInstance(ServiceEntry entry, String serviceId, Set<String> endpoints) {
   /**
-   * Converts an instance. This blocks to resolve its host.
+   * Converts a Spring Cloud instance. Blocks while resolving its host name.
    *
-   * @throws IllegalArgumentException if a catalog cannot hold the instance
+   * @throws IllegalArgumentException if the instance cannot be represented in a catalog
    */
   static ForeignInstance of(
       String service, org.springframework.cloud.client.ServiceInstance listed, String datacenter) {
@@ -59,7 +59,8 @@ record ForeignInstance(ServiceEntry entry, String serviceId, Set<String> endpoin
         endpoints.add(endpoint(address.getHostAddress(), port));
       }
     } catch (UnknownHostException e) {
-      // Fall back to comparing host names. If calls cannot resolve it, the instance is ejected.
+      // Fall back to comparing host names. If calls can't resolve the host either, the instance
+      // will be ejected.
     }
     return endpoints;
   }

@@ -11,12 +11,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the instances that the other discovery clients list for one service, and merges them with
- * the catalog's view.
+ * Holds the instances that other discovery clients report for one service and merges them with the
+ * catalog's view.
  *
- * <p>If an instance is in both, the catalog wins, because it learns of a drain or a crash much
+ * <p>If an instance appears in both, the catalog wins, because it detects a drain or crash much
  * sooner. Once a process has left the catalog, the other registry cannot bring it back. A process
- * that never managed to join still receives traffic. Thread-safe.
+ * that never managed to join the cluster still receives traffic. Thread-safe.
  */
 final class ForeignListing {
   private record Union(ServiceView own, ServiceView result) {}
@@ -34,7 +34,8 @@ final class ForeignListing {
 
   /** Returns an updated listing, or this listing if the instances are unchanged. */
   synchronized ForeignListing with(List<ForeignInstance> instances) {
-    if (Set.copyOf(instances).equals(Set.copyOf(listed))) { // Eureka shuffles them
+    // Compare as sets, because Eureka shuffles the instances.
+    if (Set.copyOf(instances).equals(Set.copyOf(listed))) {
       return this;
     }
     ForeignListing next = new ForeignListing(instances);
@@ -42,7 +43,7 @@ final class ForeignListing {
     return next;
   }
 
-  /** Returns the service's name as the other registry spells it; Eureka uses upper case. */
+  /** Returns the service name as it appears in the other registry. Eureka uses upper case. */
   Optional<String> serviceId() {
     return listed.stream().map(ForeignInstance::serviceId).findFirst();
   }
@@ -52,7 +53,7 @@ final class ForeignListing {
   }
 
   /** Merges this listing into the view, without duplicates. The result is cached per view. */
-  @SuppressWarnings("ReferenceEquality") // only an empty view is replaced without a change
+  @SuppressWarnings("ReferenceEquality") // an unchanged, non-empty view is the same object
   ServiceView addTo(ServiceView own) {
     Union union = last;
     if (union == null || !(union.own == own || (own.isEmpty() && union.own.equals(own)))) {

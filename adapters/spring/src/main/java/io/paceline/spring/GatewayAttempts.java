@@ -37,9 +37,9 @@ import reactor.core.publisher.Mono;
 import reactor.netty.http.client.HttpClient;
 
 /**
- * Replaces Spring Cloud Gateway's routing filter to report and retry requests. The body is not
- * buffered, because an unsent attempt has not consumed it. Other filters run once per request.
- * Thread-safe.
+ * Replaces Spring Cloud Gateway's routing filter in order to report outcomes and retry failed
+ * requests. The body needs no buffering, because an attempt that fails before sending doesn't
+ * consume it. Other filters run once per request. Thread-safe.
  */
 final class GatewayAttempts extends NettyRoutingFilter {
   GatewayAttempts(

@@ -30,7 +30,8 @@ final class MissingPartAnalyzer extends AbstractFailureAnalyzer<ClassNotFoundExc
   protected @Nullable FailureAnalysis analyze(Throwable failure, ClassNotFoundException cause) {
     if (Stream.of(cause.getStackTrace())
         .noneMatch(it -> it.getClassName().startsWith("io.paceline."))) {
-      return null; // the application may use these libraries too
+      // Ignore failures outside Paceline, because the application may use these libraries too.
+      return null;
     }
     String missing = String.valueOf(cause.getMessage());
     for (Part part : PARTS) {

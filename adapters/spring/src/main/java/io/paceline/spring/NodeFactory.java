@@ -43,7 +43,8 @@ final class NodeFactory {
       SettingValues values = properties.read();
       hasSeeds = values.has(Settings.JOIN);
       addDefaults(values);
-      // Spring closes the node, after the beans that use it.
+      // Skip the shutdown hook, because Spring closes the node after destroying the beans that use
+      // it.
       Paceline.Builder builder = PacelineInternals.builder(values).shutdownHook(false);
       customizers.forEach(customizer -> customizer.customize(builder));
       return builder.prepare();

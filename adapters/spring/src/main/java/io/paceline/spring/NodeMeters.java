@@ -8,8 +8,8 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Keeps the meters of the running node in the application's registry. A {@code MeterBinder} would
- * be bound only once, but each start of the context creates a new node.
+ * Registers the running node's meters with the application's registry. A {@code MeterBinder} won't
+ * work because it is bound only once, whereas a new node is created every time the context starts.
  */
 final class NodeMeters implements SmartLifecycle {
   private final PacelineLifecycle lifecycle;

@@ -28,7 +28,8 @@ final class OtherRegistries {
   CatalogFront addTo(Paceline paceline) {
     CatalogFront own = PacelineInternals.runtime(paceline).catalog();
     if (stopped) {
-      return own; // a closing context may have destroyed the clients
+      // The context is shutting down and may already have destroyed the discovery clients.
+      return own;
     }
     List<DiscoveryClient> others =
         clients.orderedStream().filter(OtherRegistries::isOtherRegistry).toList();
@@ -50,7 +51,10 @@ final class OtherRegistries {
     }
   }
 
-  /** Excludes built-in clients. The simple client's static addresses are only a last resort. */
+  /**
+   * Returns whether the client represents another registry. Built-in clients don't count, including
+   * {@code SimpleDiscoveryClient}, whose static addresses are only a last resort.
+   */
   private static boolean isOtherRegistry(DiscoveryClient client) {
     return !(client instanceof PacelineDiscoveryClient
         || client instanceof CompositeDiscoveryClient

@@ -18,7 +18,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
 /**
- * Creates the application's node, and lets the node's instances receive traffic only while the
+ * Creates the application's node and ensures that its instances receive traffic only while the
  * application is ready.
  */
 @AutoConfiguration

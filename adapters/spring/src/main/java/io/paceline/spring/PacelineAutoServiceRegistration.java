@@ -37,7 +37,8 @@ final class PacelineAutoServiceRegistration implements AutoServiceRegistration, 
   public void start() {
     try {
       if (registration.getPort() == 0) {
-        return; // an application without a server is a client only
+        // An application without a web server is only a client, so there is nothing to register.
+        return;
       }
       context.publishEvent(new InstancePreRegisteredEvent(this, registration));
       registry.register(registration);
@@ -65,8 +66,8 @@ final class PacelineAutoServiceRegistration implements AutoServiceRegistration, 
   }
 
   /**
-   * Returns a phase in which this bean starts just before {@link TrafficGate} opens, and stops just
-   * after the gate has finished draining.
+   * Returns a phase that makes this bean start just before {@link TrafficGate} opens and stop just
+   * after the gate finishes draining.
    */
   @Override
   public int getPhase() {

@@ -3,9 +3,9 @@ package io.paceline.spring;
 import io.paceline.Paceline;
 
 /**
- * A bean that configures anything that the properties do not cover, such as a source of seeds. It
- * runs after the properties are applied, each time the context starts, on the thread that starts
- * the context. A {@code SpringBootTest} ignores it unless the test sets {@code paceline.join}.
+ * A bean for configuring options that have no property, such as a custom seed source. It runs on
+ * the startup thread each time the context starts, after the properties are applied. A {@code
+ * SpringBootTest} ignores it unless the test sets {@code paceline.join}.
  */
 @FunctionalInterface
 public interface PacelineCustomizer {

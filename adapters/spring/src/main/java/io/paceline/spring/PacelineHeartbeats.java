@@ -22,9 +22,10 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Publishes a {@link HeartbeatEvent} with an increasing number after the catalog has changed.
- * Listeners then query the discovery client again. A gateway reloads all its routes for each event,
- * so the events are rate-limited. Requests do not depend on these events to find their instances.
+ * Publishes a {@link HeartbeatEvent} with an increasing sequence number when the catalog changes,
+ * prompting listeners to query the discovery client again. Events are rate-limited because a
+ * gateway reloads all its routes on each one. Requests do not depend on these events to find their
+ * instances.
  *
  * <p>Events are published one at a time on a dedicated thread. Thread-safe.
  */
@@ -81,7 +82,7 @@ final class PacelineHeartbeats implements SmartLifecycle {
   }
 
   /**
-   * Schedules the events for one run of the node. The pacer's state is confined to its own thread.
+   * Schedules heartbeat events until the node stops. All state is confined to the pacer's thread.
    */
   private final class Pacer {
     final ScheduledExecutorService thread = new LoggingScheduler(PacelineHeartbeats::thread);
@@ -115,7 +116,10 @@ final class PacelineHeartbeats implements SmartLifecycle {
     }
   }
 
-  /** Maps each available service to whether it is also available with {@code only-passing}. */
+  /**
+   * Returns a map keyed by available service name. The value is true if the service would also be
+   * available with {@code only-passing} set.
+   */
   private static Map<String, Boolean> availableServices(CatalogSnapshot local) {
     return Stream.concat(Stream.of(local), local.remotes().stream().map(RemoteDatacenter::catalog))
         .flatMap(catalog -> catalog.services().stream())

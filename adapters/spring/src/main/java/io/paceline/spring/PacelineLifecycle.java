@@ -24,8 +24,9 @@ import org.springframework.core.SpringProperties;
 
 /**
  * The bean that owns the application's {@link Paceline}. Stopping the context closes the node and
- * all its sockets, and starting the context again starts a new node with the same registrations. So
- * inject this bean and call {@link #paceline} for each use. Listeners do not survive a restart.
+ * all its sockets; restarting it creates a new node with the same registrations. Because the node
+ * can change, inject this bean and call {@link #paceline} each time you need it. Listeners do not
+ * survive a restart.
  *
  * <p>This bean starts before other beans and stops after them, because they may call other
  * services. Thread-safe.
@@ -66,10 +67,12 @@ public final class PacelineLifecycle
     if (running != null) {
       return running;
     }
-    requireNotStopped(); // checked first, because stop() holds the lock for seconds
+    // Check before taking the lock, because stop() can hold it for seconds.
+    requireNotStopped();
     synchronized (this) {
       requireNotStopped();
-      return open(); // a bean needs it before the first start
+      // A bean needs the node before start() has been called, so open it now.
+      return open();
     }
   }
 
@@ -99,18 +102,20 @@ public final class PacelineLifecycle
   }
 
   /**
-   * Derives an object, such as a chooser, from the running {@code Paceline}, and derives it again
-   * after each restart. The supplier is thread-safe, and fails as {@link #paceline} does.
+   * Returns a supplier that derives an object, such as a chooser, from the running {@code Paceline}
+   * and recreates it after each restart. The supplier is thread-safe and throws under the same
+   * conditions as {@link #paceline}.
    *
-   * @param derive runs on the first call of the supplier after each start
+   * @param derive creates the object the first time the supplier is called after each start
    */
   public <T> Supplier<T> derived(Function<? super Paceline, ? extends T> derive) {
     return new Derived<>(derive);
   }
 
   /**
-   * Joins early, so that the catalog loads while other beans are being created. This is skipped if
-   * a JVM checkpoint is configured, because a checkpoint allows no open sockets.
+   * Joins the cluster early, so that the catalog loads while other beans are being created. Does
+   * nothing if a JVM checkpoint is configured, because a checkpoint can't be taken with open
+   * sockets.
    */
   @Override
   public void afterPropertiesSet() {
@@ -139,7 +144,10 @@ public final class PacelineLifecycle
     return paceline;
   }
 
-  /** Restores registrations before joining, so no instance gets traffic before it is ready. */
+  /**
+   * Restores the previous registrations and marks them critical. Runs before the node joins, so
+   * that no instance receives traffic until it is ready.
+   */
   private void restore(Paceline paceline) {
     List<RegisteredService> services = lastServices;
     try {
@@ -171,7 +179,8 @@ public final class PacelineLifecycle
 
   @Override
   public synchronized void onApplicationEvent(ContextClosedEvent event) {
-    if (event.getApplicationContext().equals(context)) { // not a child
+    // Ignore events from child contexts.
+    if (event.getApplicationContext().equals(context)) {
       closing = true;
       others.stopReading();
     }

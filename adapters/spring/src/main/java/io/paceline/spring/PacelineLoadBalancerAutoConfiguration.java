@@ -38,8 +38,9 @@ import org.springframework.context.annotation.Lazy;
 import reactor.netty.http.client.HttpClient;
 
 /**
- * Lets Spring Cloud LoadBalancer choose from the node's catalog, and lets its HTTP clients report
- * their calls (ADR 101). It replaces only Spring's defaults, never an application-defined bean.
+ * Configures Spring Cloud LoadBalancer to choose instances from the node's catalog, and its HTTP
+ * clients to report call outcomes (ADR 101). Only Spring's default beans are replaced, never the
+ * application's own.
  */
 @AutoConfiguration(
     after = PacelineDiscoveryAutoConfiguration.class,
@@ -164,7 +165,10 @@ public class PacelineLoadBalancerAutoConfiguration {
       };
     }
 
-    /** Returns the client that Spring has injected into a bean. An application may have several. */
+    /**
+     * Returns the HTTP client that Spring injected into the named bean. The application may define
+     * more than one client.
+     */
     private static Optional<HttpClient> clientOf(
         String bean, ConfigurableListableBeanFactory beans) {
       return Stream.of(beans.getDependenciesForBean(bean))
@@ -184,7 +188,10 @@ public class PacelineLoadBalancerAutoConfiguration {
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = "org.springframework.cloud.gateway.server.mvc.handler.ProxyExchange")
   static class ForServletGateway {
-    /** Wraps the proxy exchange, so that the gateway keeps the client that Spring built for it. */
+    /**
+     * Wraps the proxy exchange instead of replacing it, so that the gateway keeps its
+     * Spring-configured client.
+     */
     @Bean
     static BeanPostProcessor pacelineProxyExchangeReplacer(ConfigurableListableBeanFactory beans) {
       return new BeanPostProcessor() {
@@ -202,7 +209,10 @@ public class PacelineLoadBalancerAutoConfiguration {
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = "org.springframework.cloud.openfeign.FeignClient")
   static class ForFeign {
-    /** Post-processes the Feign client, because Spring has a different default per transport. */
+    /**
+     * Adds reporting and retries to the Feign client. Uses a post-processor because Spring defines
+     * a different default client for each transport.
+     */
     @Bean
     static BeanPostProcessor pacelineFeignClientReplacer(ConfigurableListableBeanFactory beans) {
       return new BeanPostProcessor() {

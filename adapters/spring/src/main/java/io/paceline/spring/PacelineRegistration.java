@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.serviceregistry.Registration;
 
 /**
- * A catalog instance as a Spring Cloud registration. An application registers additional services
- * by passing one to {@link PacelineServiceRegistry}.
+ * Adapts a catalog instance to a Spring Cloud registration. To register an additional service, pass
+ * its registration to {@link PacelineServiceRegistry}.
  *
- * <p>The application's own registration is a bean. Unless a port is configured, its port is 0 until
- * the web server has started. Its metadata may be changed until it is registered.
+ * <p>The application's own registration is available as a bean. Unless a port is configured, its
+ * port is 0 until the web server has started. Its metadata may be changed until it is registered.
  */
 public final class PacelineRegistration implements Registration {
   private final Supplier<ServiceInstance> instance;

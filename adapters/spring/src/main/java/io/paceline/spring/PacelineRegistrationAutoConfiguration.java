@@ -24,10 +24,11 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
 /**
- * Configures the service registry and the automatic registration of the application.
+ * Configures the service registry and automatic registration.
  *
- * <p>Spring Cloud injects a single registry and a single registration. These beans are fallbacks,
- * so that an application with Eureka or Consul still starts and gets the same beans as before.
+ * <p>Spring Cloud injects only one registry and one registration. These beans are marked as
+ * fallbacks so that an application that also uses Eureka or Consul still starts and keeps using its
+ * existing beans.
  */
 @AutoConfiguration(
     after = PacelineAutoConfiguration.class,
@@ -92,7 +93,7 @@ public class PacelineRegistrationAutoConfiguration {
       };
     }
 
-    @SuppressWarnings("unchecked") // Spring's endpoint pairs the same two beans
+    @SuppressWarnings("unchecked") // Spring's own endpoint uses the same registry and registration
     private static ServiceRegistryEndpoint endpoint(BeanFactory beans) {
       PacelineServiceRegistry own = beans.getBean(PacelineServiceRegistry.class);
       Registration primary = beans.getBean(Registration.class);

@@ -13,9 +13,9 @@ import org.springframework.cloud.client.DefaultServiceInstance;
 /**
  * A catalog instance converted to Spring Cloud's representation.
  *
- * <p>The metadata contains the instance's metadata, its TXT attributes, and three keys for Spring
- * Cloud LoadBalancer: {@code zone}, {@code weight} and {@code secure}. An instance of a linked
- * datacenter also has {@code datacenter} and {@code stale}.
+ * <p>The metadata map contains the instance's metadata, its TXT attributes, and three keys for
+ * Spring Cloud LoadBalancer: {@code zone}, {@code weight} and {@code secure}. For instances in a
+ * linked datacenter, it also contains {@code datacenter} and {@code stale}.
  */
 final class PacelineServiceInstance {
   static final String ZONE = "zone";
@@ -38,8 +38,8 @@ final class PacelineServiceInstance {
   }
 
   /**
-   * Returns the service name as the other registry spells it, because gateways derive public paths
-   * from this name.
+   * Returns the service name as it appears in the other registry. The case matters because gateways
+   * derive their public paths from this name.
    */
   private static String serviceId(String service, CatalogFront catalog) {
     return catalog.source() instanceof UnionSource union

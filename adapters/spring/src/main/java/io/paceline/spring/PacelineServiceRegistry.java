@@ -56,7 +56,7 @@ public final class PacelineServiceRegistry implements ServiceRegistry<PacelineRe
     lifecycle.paceline().registry().deregister(registration.getInstanceId()).join();
   }
 
-  /** Does nothing, because the node belongs to the application's context. */
+  /** Does nothing, because the application context owns the node. */
   @Override
   public void close() {}
 

@@ -20,7 +20,10 @@ final class ProcessMark {
 
   private ProcessMark() {}
 
-  /** Adds the ID as a property, because Eureka copies its metadata early and on each refresh. */
+  /**
+   * Adds the ID to the other registries' metadata. It is set through properties because Eureka
+   * copies its metadata early in startup and again on each refresh.
+   */
   static void addTo(ConfigurableEnvironment environment) {
     String mark = UUID.randomUUID().toString();
     environment

@@ -17,13 +17,13 @@ abstract class ReactiveAttempts<T> {
     this.chosen = chosen;
   }
 
-  /** Sends the request, and ends the attempt if there is a response. */
+  /** Sends the request and ends the attempt if a response arrives. */
   abstract Mono<T> send(ServiceInstance target, CallAttempt attempt);
 
   /** Returns whether the failure is attributable to this instance. */
   abstract boolean isOfInstance(Throwable failure, ServiceInstance target);
 
-  /** Returns what is known about the request after a failure. */
+  /** Returns the failed request's delivery state, which determines whether a retry is safe. */
   abstract Delivery delivery();
 
   final Mono<T> run() {

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 import reactor.netty.http.client.HttpClient;
 import reactor.netty.tcp.SslProvider;
 
-/** The application's TLS settings for Reactor Netty, with a {@link TlsName}. Immutable. */
+/**
+ * Wraps the application's Reactor Netty TLS settings to send and verify a {@link TlsName}.
+ * Immutable.
+ */
 final class ReactorNettyTls extends SslContext implements Consumer<SslHandler> {
   /*
    * Reactor Netty's own setting for the server name is not enough: the JDK would also accept a
@@ -31,7 +34,7 @@ final class ReactorNettyTls extends SslContext implements Consumer<SslHandler> {
     this.name = name;
   }
 
-  /** Returns a copy of the client that sends and verifies the name. */
+  /** Returns a copy of the client that uses {@code name} for SNI and certificate verification. */
   static HttpClient named(HttpClient client, TlsName name) {
     HttpClient secure = client.configuration().isSecure() ? client : client.secure();
     ReactorNettyTls tls =

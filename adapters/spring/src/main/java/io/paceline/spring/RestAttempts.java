@@ -14,7 +14,10 @@ import org.springframework.http.HttpRequest;
 import org.springframework.http.client.ClientHttpRequestExecution;
 import org.springframework.http.client.ClientHttpResponse;
 
-/** Reports and retries the calls of {@code RestClient} and {@code RestTemplate}. Thread-safe. */
+/**
+ * Adds outcome reporting and retries to {@code RestClient} and {@code RestTemplate} calls.
+ * Thread-safe.
+ */
 final class RestAttempts extends LoadBalancerRequestFactory {
   RestAttempts(LoadBalancerClient balancer, List<LoadBalancerRequestTransformer> transformers) {
     super(balancer, transformers);
@@ -34,7 +37,8 @@ final class RestAttempts extends LoadBalancerRequestFactory {
         if (!(instance instanceof ChosenInstance chosen)) {
           return send(instance);
         }
-        // Spring 6 runs the later interceptors only once, and one of them may replace the body.
+        // Don't retry requests with a body. A later interceptor may replace the body, and Spring 6
+        // wouldn't run that interceptor again.
         Delivery delivery =
             body.length == 0 ? Delivery.ofMethod(request.getMethod().name()) : Delivery.MAYBE_SENT;
         return chosen.send(

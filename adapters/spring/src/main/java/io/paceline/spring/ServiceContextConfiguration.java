@@ -65,9 +65,9 @@ public final class ServiceContextConfiguration {
   }
 
   /**
-   * Hides the parent's 35 s cache from Spring's suppliers, so that an application's own load
-   * balancer also sees changes immediately. The condition ignores the parent's default, which is
-   * not an autowire candidate.
+   * Overrides the parent context's 35-second instance cache with a no-op cache, so that custom load
+   * balancers also see changes immediately. The missing-bean condition ignores the parent's default
+   * cache because it is not an autowire candidate.
    */
   @Bean
   @ConditionalOnMissingBean

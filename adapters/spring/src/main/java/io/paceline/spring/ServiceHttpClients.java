@@ -27,8 +27,8 @@ public final class ServiceHttpClients {
   }
 
   /**
-   * Wraps a client, as {@link DiscoveryHttpClient} does. The result survives a restart of the
-   * context.
+   * Wraps a client in the same way as {@link DiscoveryHttpClient}. The returned client remains
+   * usable after a context restart.
    */
   public HttpClient wrap(HttpClient client) {
     return DiscoveryHttpClient.wrap(client, choosers, hosts);

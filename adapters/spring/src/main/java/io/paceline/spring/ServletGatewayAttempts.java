@@ -18,9 +18,9 @@ import org.springframework.web.util.UriComponentsBuilder;
 import reactor.core.publisher.Mono;
 
 /**
- * Wraps the proxy exchange of Spring Cloud Gateway Server MVC to report and retry requests. The
- * transport is not accessible, and a body can be read only once, so only idempotent requests
- * without a body are retried. Thread-safe.
+ * Adds outcome reporting and retries to Spring Cloud Gateway Server MVC's proxy exchange. Only
+ * idempotent requests without a body are retried, because the transport is not accessible and a
+ * body can be read only once. Thread-safe.
  */
 final class ServletGatewayAttempts implements ProxyExchange {
   /**
@@ -64,7 +64,9 @@ final class ServletGatewayAttempts implements ProxyExchange {
           return response;
         } catch (ResourceAccessException e) {
           if (!CallAttempt.isConnectFailure(e) && hasUnreadBody(request)) {
-            throw e; // otherwise any client could eject instances by aborting its uploads
+            // Don't count this against the instance, or any client could eject instances by
+            // aborting uploads.
+            throw e;
           }
           next = attempt.retryAfter(e, delivery).orElseThrow(() -> e);
         }

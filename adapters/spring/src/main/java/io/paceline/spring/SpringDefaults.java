@@ -9,11 +9,11 @@ final class SpringDefaults {
   private SpringDefaults() {}
 
   /**
-   * Returns whether the bean is one of Spring's defaults. This checks where the bean is defined,
-   * because applications copy bean names from Spring's guide.
+   * Returns whether the bean is one of Spring's defaults. Checks the declaring class rather than
+   * the name, because applications copy bean names from Spring's documentation.
    */
   static boolean include(ConfigurableListableBeanFactory beans, String name) {
-    // Asking for the type resolves the factory method.
+    // Calling getType() resolves the factory method as a side effect.
     if (!beans.containsBeanDefinition(name) || beans.getType(name) == null) {
       return false;
     }

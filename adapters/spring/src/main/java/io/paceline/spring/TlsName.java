@@ -6,21 +6,24 @@ import io.paceline.common.validation.Names;
 import javax.net.ssl.SSLParameters;
 
 /**
- * The name that TLS sends and verifies on the connections to one instance (ADR 133).
+ * The name used for SNI and certificate verification when connecting to an instance (ADR 133).
  *
- * @param name the host that the application has called
- * @param address the host in the URL of the attempt
+ * @param name the host name in the application's original request
+ * @param address the instance's host, as it appears in the rewritten URL
  */
 record TlsName(String name, String address) {
 
-  /** Returns the name to verify for this host. A redirect target is verified by its own name. */
+  /**
+   * Returns the name to verify when connecting to {@code host}. A redirect target is verified
+   * against its own host name.
+   */
   String forPeer(String host) {
     return canonical(host).equals(canonical(address)) ? name : host;
   }
 
   /**
-   * Sets the name as the SNI server name, and returns the parameters. By default, the JDK omits SNI
-   * if the name has no dot.
+   * Sets the SNI server name and returns the parameters. By default, the JDK omits SNI if the name
+   * has no dot.
    */
   SSLParameters withServerName(SSLParameters parameters, String host) {
     if (forPeer(host).equals(name)) {

@@ -28,12 +28,12 @@ import org.springframework.context.SmartLifecycle;
  * The gate uses node-level checks, which apply to every instance regardless of how it was
  * registered.
  *
- * <p>Health indicators count only if {@code paceline.health.group} names them. Most describe a
- * dependency that all instances share, so an outage of that dependency would remove the whole
- * service.
+ * <p>Health indicators are ignored unless they belong to the group named by {@code
+ * paceline.health.group}. Most indicators monitor a dependency shared by all instances, so a single
+ * outage would otherwise take down the whole service.
  *
- * <p>Beans in the default lifecycle phase stop first, so the drain ends before the web server
- * begins its shutdown. Thread-safe.
+ * <p>This bean uses the default lifecycle phase, which stops first, so draining finishes before the
+ * web server begins to shut down. Thread-safe.
  */
 final class TrafficGate
     implements SmartLifecycle, ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
@@ -82,7 +82,9 @@ final class TrafficGate
   public void start() {
     running = true;
     CompletableFuture<Void> firstCatalog = lifecycle.firstCatalog();
-    if (!firstCatalog.isDone()) { // it changes the readiness without an event
+    // Reconcile again when the first catalog arrives, because readiness then changes without an
+    // event.
+    if (!firstCatalog.isDone()) {
       firstCatalog.thenRunAsync(this::reconcile, SharedThreads.EXECUTOR);
     }
     reconcile();
@@ -104,7 +106,8 @@ final class TrafficGate
       }
       if (!isReady()) {
         change(TrafficGate::refuse);
-      } else if (check.isPresent() == health.isPresent()) { // otherwise another event follows
+        // A mismatch means that readiness has just changed, so another event will follow.
+      } else if (check.isPresent() == health.isPresent()) {
         change(
             draft -> {
               check.ifPresent(it -> draft.putCheck(NODE, it));
@@ -145,7 +148,9 @@ final class TrafficGate
   @Override
   public synchronized void stop() {
     running = false;
-    change(TrafficGate::refuse); // a drain alone leaves the last instance in use
+    // Mark the instances critical too, because a service's last instance still receives calls while
+    // draining.
+    change(TrafficGate::refuse);
     try {
       Acknowledgements receivers = registry().drainAll().join();
       if (!receivers.equals(Acknowledgements.NONE)) {

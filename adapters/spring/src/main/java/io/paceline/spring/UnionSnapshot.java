@@ -27,8 +27,8 @@ record UnionSnapshot(CatalogSnapshot own, Map<String, ForeignListing> listings, 
   }
 
   /**
-   * Returns a service's name as another registry spells it, or the given name if no other registry
-   * lists the service.
+   * Returns the service name as it appears in another registry, or {@code name} if no other
+   * registry lists the service.
    */
   String serviceId(String name) {
     return Optional.ofNullable(listings.get(Names.lowerCase(name)))

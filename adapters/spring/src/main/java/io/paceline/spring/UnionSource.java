@@ -33,8 +33,8 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
  * Merges the catalog with the application's other discovery clients, such as Eureka, so that one
  * chooser can balance, eject and retry across both registries.
  *
- * <p>Those clients may block, so one thread polls them for the services in use. If a read fails,
- * the last instances are kept. Thread-safe.
+ * <p>Those clients may block, so a dedicated thread polls them for the services in use. If a poll
+ * fails, the last known instances are kept. Thread-safe.
  */
 final class UnionSource implements CatalogSource {
   private static final Logger LOG = LoggerFactory.getLogger(UnionSource.class);
@@ -141,7 +141,10 @@ final class UnionSource implements CatalogSource {
     own.requestProbe(entry);
   }
 
-  /** Stops polling. The snapshots keep the last listings, and still follow the catalog. */
+  /**
+   * Stops polling. Later snapshots retain the last polled listings but continue to reflect catalog
+   * changes.
+   */
   @Override
   public void close() {
     poller.shutdownNow();
@@ -204,7 +207,8 @@ final class UnionSource implements CatalogSource {
     }
 
     private void publish(ForeignListing next) {
-      // Records which processes have joined, even when there are no calls.
+      // Merge eagerly to record which processes have joined, even if the service isn't being
+      // called.
       next.addTo(own.snapshot().service(service));
       if (!next.equals(listing)) {
         listing = next;

@@ -18,7 +18,10 @@ final class UnsentCallException extends ResourceAccessException {
     this.reason = reason;
   }
 
-  /** Creates the error here, so that the calling class can load without spring-web. */
+  /**
+   * Returns a {@code Mono} that fails with this exception. Defined here so that the calling class
+   * can be loaded without spring-web.
+   */
   static <T> Mono<T> signal(NoInstanceException reason) {
     return Mono.error(new UnsentCallException(reason));
   }

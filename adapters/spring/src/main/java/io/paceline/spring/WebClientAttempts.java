@@ -19,13 +19,13 @@ import org.springframework.web.reactive.function.client.WebClientRequestExceptio
 import reactor.core.publisher.Mono;
 
 /**
- * Reports and retries {@code WebClient} calls inside either of Spring's load-balancing filters.
+ * Adds outcome reporting and retries to both of Spring's load-balancing {@code WebClient} filters.
  * These filters expose the chosen instance only to transformers, so we install a single transformer
  * that attaches the instance to the request. The application's transformers then run for each
  * attempt. Thread-safe.
  *
- * <p>Only idempotent requests are retried. A later filter can drop any hook by building a new
- * request, so nothing here could prove that a request was not sent.
+ * <p>Only idempotent requests are retried. There is no reliable way to tell that a request wasn't
+ * sent, because a later filter can rebuild the request and discard any hooks attached to it.
  */
 final class WebClientAttempts {
   private static final String INSTANCE = WebClientAttempts.class.getName() + ".instance";
@@ -78,7 +78,8 @@ final class WebClientAttempts {
     return new ReactiveAttempts<ClientResponse>(chosen) {
       @Override
       Mono<ClientResponse> send(ServiceInstance target, CallAttempt attempt) {
-        // Spring has put the first instance into the URL.
+        // Only retries need a new URL, because Spring has already pointed the request at the first
+        // instance.
         ClientRequest request =
             target instanceof ChosenInstance
                 ? routed
@@ -89,7 +90,10 @@ final class WebClientAttempts {
             .doOnNext(response -> attempt.end(response.statusCode().value()));
       }
 
-      /** Ignores failures of a later filter's own requests, such as fetching a token. */
+      /**
+       * Returns whether the failed request was addressed to the target. Later filters may make
+       * requests of their own, for example to fetch a token.
+       */
       @Override
       boolean isOfInstance(Throwable failure, ServiceInstance target) {
         return failure instanceof WebClientRequestException transport

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** Compares what each node sees with the state of the cluster, and describes the differences. */
+/** Compares each node's view with the actual cluster state and describes the differences. */
 final class Convergence {
   /** The instance fields to compare. Check output is omitted because it may change on every run. */
   private static final Map<String, Function<ServiceInstance, Object>> FIELDS =
@@ -64,7 +64,8 @@ final class Convergence {
         expectAlive(node);
       }
     }
-    // Wait for the engine thread, which publishes the member list before the matching catalog.
+    // Let the engine thread finish its current task. It may have published the member list but not
+    // yet the matching catalog.
     TestNode.driverOf(observer.paceline()).execute(() -> {}).join();
     Freshness freshness =
         observer.paceline().gossip().orElseThrow().catalog().snapshot().freshness();

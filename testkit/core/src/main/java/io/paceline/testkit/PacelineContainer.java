@@ -38,8 +38,8 @@ public final class PacelineContainer extends GenericContainer<PacelineContainer>
   }
 
   /**
-   * Joins other agents in the container's network. The agent is not ready until one of them has
-   * responded, so start those first.
+   * Sets the agents to join on the container's network. Start them first, because this agent is not
+   * ready until one of them responds.
    *
    * @param seeds the other agents' network aliases, or anything else that {@code --join} accepts
    */

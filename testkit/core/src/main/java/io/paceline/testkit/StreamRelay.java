@@ -66,13 +66,15 @@ final class StreamRelay implements AutoCloseable {
   }
 
   /**
-   * Relays one connection. The client sees a refused connection as a closed one, but gossip treats
-   * both alike.
+   * Relays one connection. If the peer refuses it, the client sees a close rather than a refusal,
+   * which gossip handles the same way.
    */
   private void relay(Socket client) {
     Socket target = new Socket();
     Set<Socket> both = Set.of(client, target);
-    sockets.addAll(both); // if close() has missed them, the executor rejects the task below
+    // If close() missed these sockets, the executor rejects the task below, so they still get
+    // closed.
+    sockets.addAll(both);
     try (client;
         target) {
       gate.awaitOpen();
@@ -105,7 +107,10 @@ final class StreamRelay implements AutoCloseable {
     }
   }
 
-  /** Reads from a socket. A reset is treated as EOF, so that a partition holds it back too. */
+  /**
+   * Reads from a socket. A connection reset is treated as EOF, so that it is also delayed during a
+   * partition.
+   */
   private static int read(Socket from, byte[] buffer) {
     try {
       return from.getInputStream().read(buffer);
@@ -126,7 +131,7 @@ final class StreamRelay implements AutoCloseable {
     try {
       socket.close();
     } catch (IOException e) {
-      // The descriptor is released anyway.
+      // Ignore the error. The file descriptor is released regardless.
     }
   }
 }

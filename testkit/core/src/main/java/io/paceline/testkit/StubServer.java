@@ -16,7 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** The HTTP server of a stub service. Thread-safe. */
+/** The HTTP server behind a stub service. Thread-safe. */
 final class StubServer implements AutoCloseable {
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
@@ -75,7 +75,9 @@ final class StubServer implements AutoCloseable {
     }
   }
 
-  /** Closes all connections without a response. Idempotent. */
+  /**
+   * Stops the server, closing all connections without responding to pending requests. Idempotent.
+   */
   @Override
   public synchronized void close() {
     if (!executor.isShutdown()) {

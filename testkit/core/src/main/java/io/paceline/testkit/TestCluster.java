@@ -73,10 +73,10 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Configures a node that a framework starts, so that the node can be passed to {@link #around}.
-   * The node becomes a one-member cluster on a free loopback port, with fast timers and a random
-   * label. Call this method last, because it replaces the builder's seeds, keys, bind address,
-   * label and timers. Thread-safe.
+   * Configures a framework-managed node so that it can later be passed to {@link #around}. The node
+   * becomes a single-member cluster on a free loopback port, with fast timers and a random label.
+   * Call this method last, because it replaces the builder's seeds, keys, bind address, label and
+   * timers. Thread-safe.
    */
   public static void isolate(Paceline.Builder builder) {
     String label = newLabel();
@@ -130,12 +130,12 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Starts a node, and blocks as {@link #awaitConverged()} does. During a partition, the new node
-   * is on the side of the nodes that were not passed to {@link #partition}. Reusing the name of a
-   * stopped node simulates a restart on another port.
+   * Starts a node and then calls {@link #awaitConverged()}. During a partition, the new node joins
+   * the nodes that were not passed to {@link #partition}. Reusing a stopped node's name simulates a
+   * restart on another port.
    *
-   * @param settings adds to the cluster's settings, for example {@code builder -> builder.dns(0)}.
-   *     It runs on the calling thread
+   * @param settings applies additional settings, for example {@code builder -> builder.dns(0)}. It
+   *     runs on the calling thread
    * @throws IllegalArgumentException if a running node already has this name, or a setting is
    *     invalid
    * @throws IllegalStateException if the cluster is closed
@@ -158,12 +158,12 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Starts a stub service: an HTTP/1.1 server on a free port, and a node that registers it. The
-   * nodes of the "orders" service are named "orders-1", "orders-2" and so on. This method blocks
-   * and throws exceptions as {@link #start(String, UnaryOperator)} does.
+   * Starts a stub service, consisting of an HTTP/1.1 server on a free port and a node that
+   * registers it. Nodes are named after the service, as in "orders-1" and "orders-2". Blocking
+   * behavior and exceptions are the same as for {@link #start(String, UnaryOperator)}.
    *
-   * @param handler handles requests for all paths, on several threads. The exchange is closed when
-   *     the handler returns
+   * @param handler handles requests for all paths and may be called concurrently. The exchange is
+   *     closed when the handler returns
    */
   public TestNode startStub(String service, HttpHandler handler) {
     return startStub(nextName(service), service, requireNonNull(handler, "handler"));
@@ -214,7 +214,8 @@ public final class TestCluster implements AutoCloseable {
             gossip -> confine(gossip, label).join(seeds()));
     try {
       TestNode node = add(settings.apply(builder).prepare(), stub);
-      node.paceline().activate(); // after the routing is set, so that no stream bypasses it
+      // Activate only after add() has installed the test routing, so that no stream bypasses it.
+      node.paceline().activate();
       return node;
     } catch (IOException e) {
       throw new UncheckedIOException("could not start " + name, e);
@@ -241,7 +242,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Returns the node that was passed to {@link #around}, such as that of a Spring application.
+   * Returns the node that was passed to {@link #around}, such as a Spring application's node.
    *
    * @throws IllegalStateException if the cluster was not created with that method
    */
@@ -255,14 +256,14 @@ public final class TestCluster implements AutoCloseable {
   // ---- faults ----
 
   /**
-   * Blocks gossip traffic between the given nodes and all others, in both directions. The given
-   * nodes can still reach each other. Datagrams are lost, and connections hang without being
-   * closed, so a crash on the other side does not speed up failure detection. Each call creates
-   * another side of the partition. This method does not block.
+   * Partitions the given nodes from the rest of the cluster by blocking gossip in both directions.
+   * The given nodes can still reach each other. Datagrams are dropped and connections hang rather
+   * than close, so a crash on the other side does not speed up failure detection. Each call creates
+   * a separate group. This method does not block.
    *
-   * <p><b>Stub services keep answering</b>, because requests come from the test and not from a
-   * node. Health checks, DNS and links to other datacenters are not affected either. Use {@link
-   * TestNode#pause} to simulate a service that does not answer.
+   * <p><b>Stub services keep responding</b>, because their requests come from the test rather than
+   * from a node. Health checks, DNS and links to other datacenters are also unaffected. Use {@link
+   * TestNode#pause} to simulate an unresponsive service.
    *
    * @throws IllegalArgumentException if no node is given, or one belongs to another cluster
    * @throws IllegalStateException if the cluster is closed
@@ -294,20 +295,21 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Blocks until every running node that is not paused has an accurate view of the cluster:
+   * Blocks until every running, unpaused node has an accurate view of the cluster. For each such
+   * node:
    *
    * <ul>
-   *   <li>The nodes that it can reach are alive and not suspect. Its catalog has their instances,
-   *       with the health and the other fields that they have published, and is not loading.
-   *   <li>It sees nodes that are stopped, paused or partitioned from it as dead or left.
+   *   <li>All reachable peers are alive and not suspect. The catalog has finished loading and
+   *       matches their published instances, including health.
+   *   <li>All stopped, paused or partitioned peers are marked dead or left.
    * </ul>
    *
-   * <p>Lookups and choosers show that state afterwards; listeners may get it a little later. A node
-   * that has lost most of its peers hides their instances, and its catalog is stale, as in
-   * production.
+   * <p>Lookups and choosers reflect this state when the method returns, but listeners may be
+   * notified slightly later. As in production, a node that has lost most of its peers hides their
+   * instances and reports its catalog as stale.
    *
-   * @throws AssertionError if the timeout expires or the thread is interrupted first. The message
-   *     has a line for each difference
+   * @throws AssertionError if the timeout expires or the thread is interrupted. The message lists
+   *     the remaining differences
    * @throws IllegalStateException if the cluster is closed
    */
   public void awaitConverged(Duration timeout) {
@@ -342,10 +344,10 @@ public final class TestCluster implements AutoCloseable {
    * Stops all nodes and stubs without a graceful leave, and blocks until their ports are free and
    * their threads have exited. Idempotent.
    *
-   * <p>The {@link #application} keeps running. If there is one, this method takes about a second,
-   * until that node has declared the others dead and has forgotten them.
+   * <p>The {@link #application} node, if any, keeps running. This method waits for it to declare
+   * the other nodes dead and remove them, which takes about a second.
    *
-   * @throws AssertionError if the application's node does not forget the others within 30 seconds
+   * @throws AssertionError if the application's node does not remove the others within 30 seconds
    */
   @Override
   public void close() {
@@ -356,7 +358,8 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private void stopNodes() {
-    // Hold a lease, or the last node would wait for the test network's threads and time out.
+    // Hold a lease on the shared threads. Otherwise, the last node to stop would time out waiting
+    // for the test network's threads to exit.
     SharedThreads.Lease lease = SharedThreads.lease();
     try (lease) {
       for (TestNode node : nodes) {

@@ -20,8 +20,8 @@ public class TestClusterExtension implements ParameterResolver, AfterEachCallbac
   public TestClusterExtension() {}
 
   /**
-   * Creates the cluster for one test, on the thread of the first method that asks for it. Framework
-   * extensions override this to call {@link TestCluster#around}.
+   * Creates the cluster for a test. This is called when a method first needs the cluster, on that
+   * method's thread. Framework extensions override this to call {@link TestCluster#around}.
    */
   protected TestCluster create(ExtensionContext test) {
     return new TestCluster();

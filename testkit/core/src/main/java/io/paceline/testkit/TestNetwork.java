@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Simulates partitions between test nodes. The nodes share one IP address, so only the sender knows
- * both ends of a packet or stream. The sender therefore drops packets that would cross a partition,
- * and opens each stream through the {@link StreamRelay} for that peer. Thread-safe.
+ * Simulates partitions between test nodes. Partitions are enforced by the sender, because all nodes
+ * share one IP address and only the sender can identify both endpoints. It drops packets that would
+ * cross a partition, and routes streams through a per-peer {@link StreamRelay}. Thread-safe.
  */
 final class TestNetwork implements AutoCloseable {
   private static final int MAIN_SIDE = 0;
@@ -23,7 +23,8 @@ final class TestNetwork implements AutoCloseable {
 
   /** Returns the routing for a new node. After {@link #close}, traffic bypasses the relays. */
   synchronized PeerRouting attach(PeerAddress node) {
-    sides.remove(node); // a stopped node may have had the port
+    // Clear any partition left over from a stopped node that used the same port.
+    sides.remove(node);
     return new PeerRouting() {
       @Override
       public boolean deliversPacket(PeerAddress peer) {
@@ -40,7 +41,8 @@ final class TestNetwork implements AutoCloseable {
   synchronized void separate(List<PeerAddress> side) {
     int number = ++lastSide;
     side.forEach(node -> sides.put(node, number));
-    notifyAll(); // nodes that were partitioned may now be on the same side
+    // Wake the relays, because previously partitioned nodes may now be on the same side.
+    notifyAll();
   }
 
   synchronized void heal() {
@@ -76,6 +78,7 @@ final class TestNetwork implements AutoCloseable {
       relays.clear();
       heal();
     }
-    open.forEach(StreamRelay::close); // outside the lock, because the relay threads need it
+    // Close the relays outside the lock, because their threads need it in order to exit.
+    open.forEach(StreamRelay::close);
   }
 }

@@ -9,9 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of a {@link TestCluster}, with its stub service if it has one. Injected faults treat
- * both as one process. They do not affect servers that the test has started itself. Like the
- * cluster, a node must be used by one thread at a time.
+ * A member of a {@link TestCluster}, together with its stub service, if any. Injected faults affect
+ * both as if they were one process, but do not affect servers that the test started itself. Like
+ * the cluster, a node must be used by one thread at a time.
  */
 public final class TestNode {
   private final Paceline paceline;
@@ -20,8 +20,8 @@ public final class TestNode {
   private final @Nullable StubServer stub;
 
   /**
-   * A future for the end of the current pause, or null if the node is not paused. It completes with
-   * true if the node resumes, and with false if it crashes.
+   * Completes when the current pause ends: with true if the node resumes, or false if it crashes.
+   * Null while the node is not paused.
    */
   private @Nullable CompletableFuture<Boolean> pause;
 
@@ -42,7 +42,10 @@ public final class TestNode {
     return paceline.name();
   }
 
-  /** Returns the node itself, for registering and looking up services. The cluster closes it. */
+  /**
+   * Returns the underlying {@code Paceline}, for registering and looking up services. The cluster
+   * is responsible for closing it.
+   */
   public Paceline paceline() {
     return paceline;
   }
@@ -54,9 +57,9 @@ public final class TestNode {
   }
 
   /**
-   * Stops the node as {@code kill -9} would, even if it is paused. Gossip and stub connections are
-   * closed, requests in progress get no response, and new connections are refused. This method
-   * blocks until the ports are free, but not until peers have noticed. Idempotent.
+   * Simulates {@code kill -9}, even if the node is paused. Gossip and stub connections are closed,
+   * in-flight requests get no response, and new connections are refused. This method blocks until
+   * the ports are free, but does not wait for peers to detect the crash. Idempotent.
    */
   public void crash() {
     closeStub();
@@ -65,8 +68,8 @@ public final class TestNode {
   }
 
   /**
-   * Stops the node as SIGTERM would: it drains its services and leaves, and then the stub stops.
-   * This method blocks as {@link Paceline#close} does, for about a second. A paused node is resumed
+   * Simulates SIGTERM. The node drains its services, leaves the cluster and then stops its stub.
+   * Like {@link Paceline#close}, this method blocks for about a second. A paused node is resumed
    * first. Idempotent.
    */
   public void leave() {
@@ -76,13 +79,13 @@ public final class TestNode {
   }
 
   /**
-   * Freezes the node as SIGSTOP or a long garbage collection would. Its gossip threads and timers
-   * stop, while the kernel keeps its connections open and buffers incoming data. The stub accepts
-   * requests, but begins to handle them only after {@link #resume}, so callers need a timeout. This
-   * method blocks until the threads have stopped. Idempotent.
+   * Freezes the node, simulating SIGSTOP or a long GC pause. Its gossip threads and timers stop,
+   * while the kernel keeps its connections open and buffers incoming data. The stub accepts
+   * requests but does not handle them until {@link #resume}, so callers need a timeout. This method
+   * blocks until the threads have stopped. Idempotent.
    *
-   * <p>Lookups and DNS on a paused node answer from its last catalog. Its other operations, such as
-   * a registration or {@link Paceline#close}, wait until it resumes.
+   * <p>A paused node still answers lookups and DNS queries from its last known catalog. Other
+   * operations, such as registration and {@link Paceline#close}, block until it resumes.
    *
    * @throws IllegalStateException if the node is not running
    */
@@ -104,7 +107,8 @@ public final class TestNode {
         () -> {
           engineStopped.complete(null);
           if (!end.join()) {
-            driver.stop("the node has crashed"); // before it answers what is queued
+            // Stop the driver now, so that it does not respond to messages queued during the pause.
+            driver.stop("the node has crashed");
           }
         });
     driver

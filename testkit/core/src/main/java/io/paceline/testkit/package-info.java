@@ -1,6 +1,6 @@
 /**
- * Test support for applications: a {@link io.paceline.testkit.TestCluster} of real nodes in the
- * test's JVM, and the agent as a {@link io.paceline.testkit.PacelineContainer}.
+ * Test support for applications. {@link io.paceline.testkit.TestCluster} runs real nodes in the
+ * test's JVM, and {@link io.paceline.testkit.PacelineContainer} runs the agent in a container.
  */
 @NullMarked
 package io.paceline.testkit;

@@ -9,7 +9,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.test.context.TestContextManager;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
 
-/** Creates each test's cluster around the node of the application context. */
+/** Creates a cluster for each test, with the Spring application's node as its first member. */
 final class ApplicationClusterExtension extends TestClusterExtension {
   private static final Namespace NAMESPACE = Namespace.create(ApplicationClusterExtension.class);
 

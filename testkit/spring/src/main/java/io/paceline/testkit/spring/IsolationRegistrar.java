@@ -7,9 +7,9 @@ import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProce
 import org.springframework.beans.factory.support.RootBeanDefinition;
 
 /**
- * Adds the customizer that prepares the application's node for test clusters. That customizer must
- * run last. Customizers without an order run in definition order, so this one is defined after all
- * configuration classes have been read.
+ * Registers the customizer that isolates the application's node for testing. It must run last, and
+ * unordered customizers run in definition order, so it is registered after all configuration
+ * classes have been processed.
  */
 final class IsolationRegistrar implements BeanDefinitionRegistryPostProcessor {
   @Override

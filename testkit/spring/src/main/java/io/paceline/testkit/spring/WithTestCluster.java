@@ -13,16 +13,16 @@ import org.springframework.context.annotation.Import;
 import org.springframework.test.context.TestPropertySource;
 
 /**
- * Gives each test in a {@code @SpringBootTest} a {@link TestCluster} as a parameter. The
- * application's node is the cluster's first member, {@link TestCluster#application}, so the
- * application finds the stub services that the test starts.
+ * Injects a {@link TestCluster} parameter into each test in a {@code @SpringBootTest}. The
+ * application's node is the cluster's first member ({@link TestCluster#application}), so the
+ * application discovers any stub services that the test starts.
  *
- * <p>The context stays in Spring's cache. After each test, the application's node forgets the other
- * members. If the test has stopped that node, the context is discarded. Classes with this
- * annotation may share a context, so JUnit does not run them in parallel with each other.
+ * <p>The application context stays cached between tests, unless a test stops the application's
+ * node. After each test, the other members are removed from that node's member list. Because
+ * annotated classes may share a context, JUnit does not run them in parallel with each other.
  *
- * <p>The application's {@code PacelineCustomizer} beans run too. The node's seeds, keys, bind
- * address, label and timers are replaced, as {@link TestCluster#isolate} describes.
+ * <p>The application's {@code PacelineCustomizer} beans still run, but the node's seeds, keys, bind
+ * address, label and timers are replaced as described in {@link TestCluster#isolate}.
  */
 @Documented
 @Inherited
@@ -30,7 +30,7 @@ import org.springframework.test.context.TestPropertySource;
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(ApplicationClusterExtension.class)
 @Import(IsolationRegistrar.class)
-// Without this property, tests skip the customizers.
+// In tests, PacelineCustomizer beans are skipped unless this property is set.
 @TestPropertySource(properties = "paceline.join=")
 @ResourceLock("io.paceline.testkit.spring.WithTestCluster")
 public @interface WithTestCluster {}
