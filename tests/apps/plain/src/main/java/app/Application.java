@@ -17,8 +17,8 @@ import javax.naming.NamingException;
 import javax.naming.directory.InitialDirContext;
 
 /**
- * Uses each part of Paceline that needs another library, and prints a line for each that works.
- * Arguments: a directory with the files for TLS, and a Consul server.
+ * Exercises each Paceline feature that depends on another library, and prints a line for each
+ * success. The arguments are a directory of TLS files and a Consul server address.
  */
 public final class Application {
   private static final Duration PATIENCE = Duration.ofMinutes(2);

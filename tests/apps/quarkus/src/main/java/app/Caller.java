@@ -18,7 +18,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.eclipse.microprofile.rest.client.inject.RegisterRestClient;
 import org.eclipse.microprofile.rest.client.inject.RestClient;
 
-/** Calls "orders" with an injected, blocking client, and other services from the event loop. */
+/**
+ * Calls the "orders" service through an injected blocking client, and calls other services
+ * asynchronously from the event loop.
+ */
 @Path("/")
 public class Caller {
   @Path("/port")

@@ -15,7 +15,10 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestTemplate;
 
-/** Uses only Spring Cloud's interfaces, so its dependencies decide which registries it has. */
+/**
+ * An application that uses only Spring Cloud's interfaces, so the service registry is determined by
+ * its dependencies.
+ */
 @SpringBootApplication
 public class Caller {
   public static void main(String[] args) {

@@ -5,7 +5,10 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.web.reactive.function.client.WebClient;
 
-/** A gateway with a route to a fixed URL, which it calls with WebClient. */
+/**
+ * A gateway application with one route to a fixed URL. It sends requests through that route with
+ * WebClient.
+ */
 @EnableAutoConfiguration
 @EnableCaching
 public class Gateway {
@@ -26,7 +29,8 @@ public class Gateway {
               web.post().uri("/" + status).bodyValue(order).retrieve().toBodilessEntity().block());
       observer.finish(context);
     } finally {
-      System.exit(1); // the observer's thread would keep the process alive
+      // Exit explicitly, because the observer's thread would keep the JVM alive.
+      System.exit(1);
     }
   }
 }

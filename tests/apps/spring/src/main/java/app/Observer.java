@@ -13,11 +13,14 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.util.ClassUtils;
 
 /**
- * A plain server outside the catalog. It prints an application's beans and the requests that it
- * sends.
+ * A plain HTTP server that is not registered in the catalog. It prints the requests that it
+ * receives from an application, as well as the application's beans.
  */
 final class Observer {
-  /** JSON libraries differ in how they write null and angle brackets. */
+  /**
+   * A request body that exposes differences in how JSON libraries serialize nulls and angle
+   * brackets.
+   */
   public record Order(String item, String note) {}
 
   private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
@@ -31,7 +34,7 @@ final class Observer {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
-  /** Shows whether a client retries a request, follows a redirect, or keeps a cookie. */
+  /** Sends requests that reveal whether a client retries, follows redirects or stores cookies. */
   void observe(String client, BiConsumer<String, Order> post) {
     for (String status : List.of("200", "503", "303")) {
       try {

@@ -9,7 +9,10 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.client.RestClient;
 
-/** A servlet application with a cache, which calls a fixed URL with RestClient and with Feign. */
+/**
+ * A servlet application that has caching enabled and calls a fixed URL with both RestClient and
+ * Feign.
+ */
 @EnableAutoConfiguration
 @EnableCaching
 @EnableFeignClients
@@ -33,7 +36,8 @@ public class Servlet {
       observer.observe("Feign", context.getBean(Api.class)::post);
       observer.finish(context);
     } finally {
-      System.exit(1); // the observer's thread would keep the process alive
+      // Exit explicitly, because the observer's thread would keep the JVM alive.
+      System.exit(1);
     }
   }
 }

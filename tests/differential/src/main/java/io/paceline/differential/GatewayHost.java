@@ -17,7 +17,10 @@ public final class GatewayHost implements Host {
   private static final String GATEWAY = "spring.cloud.gateway.server.webflux.";
 
   static final class Beans {
-    /** Selects Netty, because Spring Boot would otherwise prefer the servlet gateway's Tomcat. */
+    /**
+     * Forces Netty as the server. Spring Boot would otherwise pick Tomcat, which is on the
+     * classpath for the servlet gateway.
+     */
     @Bean
     NettyReactiveWebServerFactory server() {
       return new NettyReactiveWebServerFactory();
@@ -59,7 +62,7 @@ public final class GatewayHost implements Host {
             Beans.class,
             "spring.main.web-application-type=reactive",
             GATEWAY + "enabled=true",
-            GATEWAY + "filter.json-to-grpc.enabled=false", // it needs the unshaded gRPC
+            GATEWAY + "filter.json-to-grpc.enabled=false", // this filter requires unshaded gRPC
             GATEWAY + "httpclient.pool.type=fixed",
             GATEWAY + "httpclient.pool.max-connections=" + settings.poolLimit(),
             GATEWAY + "httpclient.connect-timeout=" + settings.connectTimeout().toMillis(),

@@ -70,7 +70,8 @@ public final class GrpcHost implements Host {
                   List.of("UNAVAILABLE")));
 
   @Override
-  @SuppressWarnings("deprecation") // the alternative registers a resolver for the whole JVM
+  // The replacement for nameResolverFactory() would register the resolver JVM-wide.
+  @SuppressWarnings("deprecation")
   public Client open(Side side, Deployment deployment) {
     ClientSettings settings = deployment.settings();
     var credentials =
@@ -134,7 +135,10 @@ public final class GrpcHost implements Host {
     return server::shutdownNow;
   }
 
-  /** A dropped request fails only its stream, because the other requests share its connection. */
+  /**
+   * Responds to a request. A drop is simulated by failing just the stream, because the connection
+   * is shared with other requests.
+   */
   private static void respond(
       Backend backend, Order order, boolean filtered, StreamObserver<String> response) {
     try {

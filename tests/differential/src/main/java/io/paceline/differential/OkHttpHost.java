@@ -22,7 +22,8 @@ import okhttp3.RequestBody;
 import okhttp3.Response;
 
 /**
- * OkHttp, with the larger pool that the guide recommends. Its dispatcher applies the pool limit.
+ * OkHttp, with the enlarged connection pool that the guide recommends. The workload's pool limit is
+ * enforced by the dispatcher.
  */
 public final class OkHttpHost implements Host {
   @Override
@@ -61,7 +62,7 @@ public final class OkHttpHost implements Host {
     };
   }
 
-  /** Rebuilds the request, dropping the tags of the original. */
+  /** Rebuilds the request from scratch, which discards its tags. */
   private static Response rebuild(Interceptor.Chain chain) throws IOException {
     Request old = chain.request();
     return chain.proceed(

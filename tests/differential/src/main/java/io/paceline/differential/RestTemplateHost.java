@@ -11,7 +11,7 @@ import org.springframework.http.client.HttpComponentsClientHttpRequestFactory;
 import org.springframework.web.client.RestTemplate;
 
 /** Spring's {@link RestTemplate} on Apache HttpClient. */
-@SuppressWarnings({"deprecation", "removal"}) // many applications still use it
+@SuppressWarnings({"deprecation", "removal"}) // RestTemplate is still widely used
 public final class RestTemplateHost implements Host {
   static final class Beans {
     @Bean

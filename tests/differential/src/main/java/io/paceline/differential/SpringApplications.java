@@ -25,7 +25,7 @@ public final class SpringApplications {
   @EnableAutoConfiguration
   static final class Application {}
 
-  /** Returns an application without a web server, which knows the instances once it has started. */
+  /** Returns a builder for a non-web application that registers the given instances at startup. */
   public static SpringApplicationBuilder builder(Side side, List<ServiceInstance> instances) {
     SpringApplicationBuilder builder =
         new SpringApplicationBuilder(Application.class)
@@ -34,7 +34,8 @@ public final class SpringApplications {
                 "spring.main.web-application-type=none",
                 "spring.cloud.gateway.server.webflux.enabled=false",
                 "spring.cloud.gateway.server.webmvc.enabled=false",
-                // This part of the servlet gateway fails if the gateway is disabled.
+                // Exclude this auto-configuration, which fails when the servlet gateway is
+                // disabled.
                 "spring.autoconfigure.exclude=org.springframework.cloud.gateway.server.mvc.filter.FilterAutoConfiguration",
                 "spring.cloud.loadbalancer.retry.enabled=false",
                 "spring.cloud.loadbalancer.eager-load.clients=" + Deployment.SERVICE,
@@ -74,8 +75,8 @@ public final class SpringApplications {
   }
 
   /**
-   * Starts an application, whose beans may inject the deployment. The application is closed with
-   * the deployment.
+   * Starts an application with the deployment available as a bean. Closing the deployment also
+   * closes the application.
    */
   static ConfigurableApplicationContext start(
       Side side, Deployment deployment, Class<?> beans, String... properties) {

@@ -38,8 +38,8 @@ final class Transports {
   }
 
   /**
-   * Creates an Apache client with its built-in retries disabled, because it would retry even a POST
-   * one second after a 503.
+   * Creates an Apache client with automatic retries disabled. By default, it retries one second
+   * after a 503, even for a POST.
    */
   static CloseableHttpClient apache(Deployment deployment) {
     ClientSettings settings = deployment.settings();

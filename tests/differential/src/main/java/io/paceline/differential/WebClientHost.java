@@ -46,7 +46,7 @@ public final class WebClientHost implements Host {
     return true;
   }
 
-  /** Rebuilds the request, dropping the attributes and callbacks of the original. */
+  /** Rebuilds the request from scratch, which discards its attributes and callbacks. */
   private static ClientRequest rebuild(ClientRequest old) {
     var request = ClientRequest.create(old.method(), old.url()).header(Order.FILTER_HEADER, "yes");
     return (old.headers().getContentLength() > 0 ? request.body(old.body()) : request).build();

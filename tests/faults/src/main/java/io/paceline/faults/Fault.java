@@ -43,16 +43,20 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The faults that the nemesis can inject. Each has a target, a script, and the resources that it
- * claims exclusively. A fault ends on its own and leaves the system able to recover. The testbed
- * records the outages, so a new fault needs no change in the checker.
+ * The faults that the nemesis can inject. Each has a target, a script and a list of resources that
+ * it needs exclusively. Every fault ends on its own and leaves the system in a recoverable state.
+ * The testbed records the resulting outages, so adding a fault does not require changing the
+ * checker.
  */
 @SuppressWarnings("ImmutableEnumChecker") // the scripts capture nothing, and the list is immutable
 enum Fault {
   /** Sends SIGKILL. The restart may come before or after the peers detect the failure. */
   KILL(ANY_MORTAL, at -> at.machine().stopped("KILL", at.hold(0, 30)), PROCESS),
 
-  /** Kills an embedded member in an otherwise healthy cluster, so that the crash bound applies. */
+  /**
+   * Kills an embedded member in an otherwise healthy cluster, so that the time limit for crash
+   * detection can be checked.
+   */
   CRASH(THE_EMBEDDED, at -> at.machine().stopped("KILL", at.hold(4, 8)), WHOLE_POOL),
 
   /** A member leaves gracefully and starts again later. */
@@ -61,7 +65,10 @@ enum Fault {
   /** An agent restarts without leaving, as for an upgrade. Non-seed agents announce the restart. */
   RESTART(ANY_MORTAL_AGENT, at -> at.member().restarted(at.hold(0, 12)), PROCESS),
 
-  /** The applications die with their member, which is down for longer than their TTL. */
+  /**
+   * A member and its applications are killed together. The member stays down for longer than the
+   * applications' TTL.
+   */
   REBOOT(
       ANY_MORTAL,
       at -> at.machine().stopped("KILL", crashAnd(at, at.hold(13, 20))),
@@ -74,16 +81,16 @@ enum Fault {
   SCALE_DOWN(
       ALL_BUT_THE_SEED, at -> Machine.allStopped(at.machines(), "TERM", at.hold(10, 45)), PROCESS),
 
-  /** All members but one are killed. Their hosts stay up, and refuse connections. */
+  /** All members but one are killed. Their hosts stay up and refuse connections. */
   MAJORITY_KILLED(
       ALL_BUT_THE_SEED, at -> Machine.allStopped(at.machines(), "KILL", at.hold(35, 45)), PROCESS),
 
   PARTITION(ANY_MEMBER, at -> at.machine().partitioned(at.hold(5, 30)), NETWORK),
 
-  /** A member can send, but receives nothing. */
+  /** A member can send packets but not receive them. */
   DEAF(ANY_MEMBER, at -> at.machine().deaf(at.hold(5, 30)), NETWORK),
 
-  /** A member receives, but can send nothing. */
+  /** A member can receive packets but not send them. */
   MUTE(ANY_MEMBER, at -> at.machine().mute(at.hold(5, 30)), NETWORK),
 
   PACKET_LOSS(
@@ -92,13 +99,13 @@ enum Fault {
   /** A member starts during a network partition. */
   START_PARTITIONED(ANY_MORTAL, Fault::startPartitioned, PROCESS, NETWORK),
 
-  /** The address of a running member changes. */
+  /** A member's address changes while it is running. */
   NEW_ADDRESS(ANY_MOVABLE, Fault::newAddress, PROCESS, NETWORK),
 
-  /** A member is killed, and returns with another address. */
+  /** A member is killed and restarts at a different address. */
   RETURN_ELSEWHERE(ANY_MOVABLE, Fault::returnElsewhere, PROCESS, NETWORK),
 
-  /** The time of day jumps by up to an hour in either direction, and later jumps back. */
+  /** The wall clock jumps by up to an hour in either direction and is later restored. */
   CLOCK_JUMP(
       ANY_MEMBER,
       at -> at.machine().withWrongClock(at.between(-3_600, 3_600), at.hold(15, 30)),
@@ -110,22 +117,28 @@ enum Fault {
       DISK,
       APPLICATIONS),
 
-  /** Fills an agent with services up to its memory limit, which is higher than its peers' limit. */
+  /**
+   * Registers services on an agent until it reaches its memory limit, which is higher than its
+   * peers' limit.
+   */
   FULL_CATALOG(BERLINS_AGENT, at -> at.member().withFullCatalog(at.hold(10, 20)), PROCESS, DISK),
 
   /** Applications crash while many other checks hang. */
   HANGING_CHECKS(ANY_MEMBER, Fault::hangingChecks, APPLICATIONS),
 
-  /** The check of an instance fails, and later passes again. */
+  /** An instance's health check fails and later recovers. */
   RECOVERY(ANY_MEMBER, at -> withdraw(at, Withdrawal.FAILING_CHECK), APPLICATIONS),
 
-  /** An instance drains. This claims the process too, because a restart would cancel the drain. */
+  /**
+   * An instance is drained. This fault also needs exclusive use of the process, because a
+   * concurrent restart would cancel the drain.
+   */
   DRAIN(ANY_MEMBER, at -> withdraw(at, Withdrawal.DRAIN), APPLICATIONS, PROCESS),
 
-  /** An instance loses the tag that its clients require, and later gets it back. */
+  /** An instance temporarily loses the tag that its clients filter on. */
   NEW_TAG(ANY_MEMBER, at -> withdraw(at, Withdrawal.OTHER_TAG), APPLICATIONS),
 
-  /** An instance keeps its ID, and gets another port. */
+  /** An instance moves to a different port but keeps its ID. */
   NEW_PORT(ANY_MEMBER, Fault::newPort, APPLICATIONS),
 
   /** Registers service names that are used only once, as preview environments do. */
@@ -133,28 +146,28 @@ enum Fault {
 
   ROTATE_KEY(THE_DATACENTER, Fault::rotateKey, GOSSIP_KEYS),
 
-  /** A gateway reaches its own datacenter, but not the other one. */
+  /** A gateway can reach its own datacenter but not the remote one. */
   GATEWAY_FIREWALLED(ANY_GATEWAY, at -> at.machine().firewalled(at.hold(10, 30)), NETWORK),
 
   /** Both gateways are killed; only the embedded member is left. */
   GATEWAYS_LOST(
       BERLINS_GATEWAYS, at -> Machine.allStopped(at.machines(), "KILL", at.hold(5, 20)), PROCESS),
 
-  /** All members of a datacenter leave, and later start again. */
+  /** All members in a datacenter leave and later restart. */
   DATACENTER_SHUT_DOWN(BERLIN, Fault::datacenterShutDown, WHOLE_POOL, LINK),
 
-  /** The gateways drop the other datacenter from their list, and later add it again. */
+  /** The remote datacenter is temporarily removed from the gateways' list of linked datacenters. */
   UNLINK(BERLINS_GATEWAYS, Fault::unlink, WHOLE_POOL, LINK),
 
   /** A second cluster with the same datacenter name connects while the real one is partitioned. */
   TWIN(BERLINS_GATEWAYS, Fault::twin, PROCESS, NETWORK, LINK),
 
-  /** The multicast DNS device sends a goodbye packet, and announces another instance. */
+  /** The mDNS printer sends a goodbye packet and then announces a new instance. */
   NEW_PRINTER(BERLIN, Fault::newPrinter, WHOLE_POOL, PRINTER),
 
   WAN_PARTITION(THE_DATACENTER, at -> at.testbed().wan().partition(at.hold(5, 30)), LINK),
 
-  /** Replaces the CA. The last step closes the links that the old CA authenticated. */
+  /** Rotates the CA. The final step closes any links that were authenticated with the old CA. */
   ROTATE_CERTIFICATES(
       THE_DATACENTER,
       at -> {
@@ -180,10 +193,10 @@ enum Fault {
 
   CONSUL_DOWN(CONSUL, at -> killConsulServers(at, 3), CONSUL_SERVERS),
 
-  /** All servers start again without their data, which includes their keyring. */
+  /** All Consul servers restart with their data erased, including the keyring. */
   CONSUL_DATA_LOST(CONSUL, Fault::consulDataLost, CONSUL_SERVERS, GOSSIP_KEYS),
 
-  /** The members' token is deleted, and later created again. */
+  /** The members' Consul token is deleted and later recreated. */
   CONSUL_TOKEN_LOST(CONSUL, Fault::consulTokenLost, CONSUL_SERVERS);
 
   interface Script {
@@ -260,7 +273,7 @@ enum Fault {
             });
   }
 
-  /** Withdraws an instance for longer than the members may take to notice. */
+  /** Takes an instance out of service for long enough that every member should have noticed. */
   private static void withdraw(Scene at, Withdrawal how) throws IOException {
     at.applications().withdrawn(how, at.hold(30, 35));
   }
@@ -271,7 +284,10 @@ enum Fault {
     at.hold(3, 3).run();
   }
 
-  /** Targets the seed, which in Paris is never restarted, because a restart would hide a leak. */
+  /**
+   * Registers many single-use service names. This targets the seed because the Paris seed is never
+   * restarted, and a restart would hide a memory leak.
+   */
   private static void uniqueNames(Scene at) throws IOException {
     for (int i = 0; i < NAMES && at.pace(); i++) {
       at.member().useNameOnce();
@@ -303,8 +319,8 @@ enum Fault {
   }
 
   /**
-   * Runs the twin cluster once the real pool is linked, because a datacenter name belongs to the
-   * first pool that links under that name.
+   * Runs a second cluster with the same datacenter name. It first waits for the real cluster to
+   * link, because whichever links first claims the name.
    */
   private static void twin(Scene at) throws IOException {
     List<Machine> gateways = at.machines();
@@ -316,8 +332,8 @@ enum Fault {
   }
 
   /**
-   * Replaces the printer's instance and waits. The wait keeps other faults away from the importer
-   * until the goodbye has reached it.
+   * Replaces the printer's instance, then waits so that no other fault hits the importing member
+   * before it receives the goodbye packet.
    */
   private static void newPrinter(Scene at) throws IOException {
     at.testbed().applicationsOf(at.testbed().printer()).redeploy();

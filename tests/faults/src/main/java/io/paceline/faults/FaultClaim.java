@@ -15,7 +15,7 @@ enum FaultClaim {
   DISK,
   CLOCK,
   APPLICATIONS,
-  /** The processes and the networks of all members of the datacenter. */
+  /** Every member's process and network in the datacenter. */
   WHOLE_POOL,
   GOSSIP_KEYS,
   CERTIFICATES,

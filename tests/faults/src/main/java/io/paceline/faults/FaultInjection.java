@@ -42,19 +42,25 @@ import picocli.CommandLine.Option;
 public final class FaultInjection implements Callable<Integer> {
   private static final Duration POLL = Duration.ofSeconds(1);
 
-  /** CPU starvation is recorded a few seconds late, so the newest answers cannot be checked yet. */
+  /**
+   * How long to wait before checking an answer. The delay is needed because CPU starvation is only
+   * recorded a few seconds after it occurs.
+   */
   private static final Duration JUDGING_DELAY = Duration.ofSeconds(5);
 
   /**
-   * The minimum run time after the last fault. It lets every client query twice after the last
-   * deadline of guarantee 6.
+   * The minimum time to keep running after the last fault. It lets every client query twice after
+   * guarantee 6's recovery deadline has passed.
    */
   private static final long AFTER_HEAL_MILLIS_MIN = Bounds.RECOVERY_MILLIS + 5_000;
 
   /** The startup timeout. It is generous because six JVMs start at once on a possibly busy host. */
   private static final long SETTLE_MILLIS_MAX = 480_000;
 
-  /** The time for resource usage to settle. Thread pools keep idle threads for a minute. */
+  /**
+   * The maximum time to wait for resource usage to settle. It allows for thread pools, which keep
+   * idle threads for a minute.
+   */
   private static final long RESOURCES_MILLIS_MAX = 75_000;
 
   private static final int TIMELINES_PRINTED = 5;
@@ -109,7 +115,7 @@ public final class FaultInjection implements Callable<Integer> {
     System.exit(run(arguments));
   }
 
-  /** Returns the exit code: 0 if every guarantee held. */
+  /** Runs the test and returns the exit code, which is 0 if every guarantee held. */
   static int run(String... arguments) {
     return new CommandLine(new FaultInjection()).execute(arguments);
   }

@@ -12,14 +12,13 @@ import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Injects the faults of a {@link Plan}, each on a thread of its own. The faults of a round may
- * therefore end in any order, and a fault that waits for another fault's target cannot block that
- * other fault.
+ * Injects the faults in a {@link Plan}. Each fault runs on its own thread, so the faults in a round
+ * can end in any order, and one can wait for another's target to recover without deadlocking.
  *
- * @param run ends all waits early when it is cancelled
+ * @param run the current run; canceling it ends all waits early
  */
 record Nemesis(Testbed testbed, Recorder recorder, Coverage coverage, Background run) {
-  /** Injects the faults of a round, and returns when all of them have ended. */
+  /** Injects a round's faults and blocks until all of them have ended. */
   void play(Round round) {
     if (run.sleep(round.rest())) {
       CompletableFuture.allOf(

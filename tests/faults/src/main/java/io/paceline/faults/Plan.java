@@ -22,19 +22,19 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /**
- * Generates the faults of a run from its seed, round by round. In a round, each datacenter gets two
- * overlapping faults, so up to four are active at once. The plan prefers the least used faults, and
- * then unused pairs.
+ * Generates rounds of faults from a seed. Each round has two overlapping faults per datacenter, so
+ * up to four are active at once. The least used faults are chosen first, with ties broken in favor
+ * of untried pairs.
  *
- * <p>Guarantee 6 and the crash bound apply only after 30 s without an outage. Every other round
- * therefore follows a quiet period, starting with the first, and some faults last long enough for
- * the other fault's targets to recover. Not thread-safe.
+ * <p>Guarantee 6 and the crash detection bound only apply after 30 s without an outage. To exercise
+ * them, a quiet period precedes every odd-numbered round, and some faults are extended so that the
+ * other fault's targets have time to recover. Not thread-safe.
  */
 final class Plan {
   /**
-   * One fault of a round.
+   * A fault scheduled within a round.
    *
-   * @param delay the time from the start of the round to the fault
+   * @param delay when the fault starts, relative to the start of the round
    * @param extension how much longer than usual the fault lasts
    * @param seed the seed for the fault's random choices
    */
@@ -102,7 +102,10 @@ final class Plan {
     return new Round(rounds++ % 2 == 0 || hasCrash ? RECOVERY : SHORT_REST, List.copyOf(strikes));
   }
 
-  /** Adds two faults. The first is extended by the second's delay, to ensure that they overlap. */
+  /**
+   * Adds a pair of faults. To ensure that they overlap, the first fault is extended by the second
+   * fault's start delay.
+   */
   private void addPair(String datacenter, List<Strike> strikes) {
     Optional<Choice> first =
         choose(datacenter, strikes, Comparator.comparing(this::usesOf), Set.of());

@@ -46,7 +46,7 @@ final class Scene {
     return testbed.pool(strike.datacenter());
   }
 
-  /** Returns the victim of a fault that has only one. */
+  /** Returns the targeted member, for faults that have a single target. */
   MemberHost member() {
     return pool().member(strike.roles().get(0));
   }
@@ -69,8 +69,8 @@ final class Scene {
   }
 
   /**
-   * Returns a step that waits for a random time, or until the run ends. The first of these waits is
-   * lengthened by the extension that the plan has given the fault.
+   * Returns a step that sleeps for a random time, or until the run ends. The fault's first sleep
+   * also includes any extension assigned by the plan.
    */
   Machine.Step hold(int secondsMin, int secondsMax) {
     Duration time = Duration.ofMillis(between(secondsMin * 1000, secondsMax * 1000));

@@ -20,12 +20,15 @@ enum Target {
   ANY_MORTAL,
   ANY_MORTAL_AGENT,
   ANY_GATEWAY,
-  /** Any member except the seed, whose address the other members are configured with. */
+  /**
+   * Any member except the seed, which cannot move because the others are configured with its
+   * address.
+   */
   ANY_MOVABLE,
   THE_SEED,
   THE_EMBEDDED,
   ALL_BUT_THE_SEED,
-  /** The datacenter as a whole, or the link that leads to it. */
+  /** The whole datacenter, or its WAN link. */
   THE_DATACENTER,
   CONSUL,
   BERLIN,

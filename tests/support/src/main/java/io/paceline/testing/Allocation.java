@@ -5,7 +5,7 @@ import java.lang.management.ManagementFactory;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
-/** Measures what a piece of code allocates on the thread that runs it. */
+/** Measures how much memory a piece of code allocates on the calling thread. */
 public final class Allocation {
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
@@ -14,10 +14,10 @@ public final class Allocation {
   private Allocation() {}
 
   /**
-   * Runs code that must not allocate more than this many bytes.
+   * Runs the code and asserts that it allocates at most {@code bytesMax} bytes. Makes several
+   * attempts, because class loading and fuzzer instrumentation also allocate.
    *
-   * @throws AssertionError if every attempt exceeds the limit. The code is retried because class
-   *     loading and fuzzer instrumentation also allocate
+   * @throws AssertionError if every attempt exceeds the limit
    */
   public static <T extends @Nullable Object> T within(long bytesMax, Callable<T> code)
       throws Exception {

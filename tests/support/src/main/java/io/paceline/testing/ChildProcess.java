@@ -22,9 +22,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A program that a test or a benchmark runs as a process, such as an agent, with a file that
- * collects its output. A wait that fails throws an {@link IllegalStateException} that quotes the
- * end of that file. Thread-safe, except for {@link #startAgain}.
+ * A subprocess started by a test or benchmark, such as an agent. Its output is captured in a log
+ * file. If waiting on the process fails, an {@link IllegalStateException} is thrown with the tail
+ * of the log. Thread-safe, except for {@link #startAgain}.
  */
 public final class ChildProcess {
   /** A generous timeout, because tests run concurrently on one machine. */
@@ -33,17 +33,17 @@ public final class ChildProcess {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
   private static final int QUOTED_LINES = 50;
 
-  /** A condition that depends on the process. */
+  /** A condition to wait for while the process runs. */
   public interface Condition {
     /** Returns whether the condition holds. An {@link IOException} counts as false. */
     boolean holds() throws Exception;
   }
 
   /**
-   * One start of the program.
+   * A single run of the program.
    *
-   * @param logOffset the length of the output of earlier starts
-   * @param exit completes when the process has ended and all its output has been handled
+   * @param logOffset the position in the log where this run's output begins
+   * @param exit completes when the process has exited and all its output has been handled
    */
   private record Run(Process process, int logOffset, CompletableFuture<Integer> exit) {}
 
@@ -73,11 +73,11 @@ public final class ChildProcess {
   }
 
   /**
-   * Starts a program whose output is read as it arrives, for measurements. Each log line is
-   * timestamped, and starts and signals are also logged.
+   * Starts a program and reads its output as it arrives, so that the caller can take measurements.
+   * Log lines are timestamped, and process starts and signals are also logged.
    *
-   * @param reader gets each line on another thread, and returns true to keep the line out of the
-   *     log
+   * @param reader called on a background thread for each line; returns true to omit the line from
+   *     the log
    */
   public static ChildProcess start(ProcessBuilder command, Path log, Predicate<String> reader)
       throws IOException {
@@ -97,7 +97,7 @@ public final class ChildProcess {
     return command;
   }
 
-  /** Starts the same command again, after the process has ended. */
+  /** Reruns the command. The previous process must have exited. */
   public void startAgain() throws IOException {
     run = launch();
   }
@@ -153,7 +153,7 @@ public final class ChildProcess {
     }
   }
 
-  /** Returns the ID of the process. */
+  /** Returns the process ID. */
   public long pid() {
     return run.process.pid();
   }
@@ -168,10 +168,7 @@ public final class ChildProcess {
     return run.process.isAlive();
   }
 
-  /**
-   * Waits until the process has printed the given text since its latest start, and returns this
-   * object.
-   */
+  /** Waits until the given text appears in the current run's output. Returns this object. */
   public ChildProcess awaitOutput(String text) {
     await('"' + text + '"', () -> output().indexOf(text, run.logOffset) >= 0);
     return this;
@@ -180,7 +177,7 @@ public final class ChildProcess {
   /** Waits until a condition holds. Fails immediately if the process exits first. */
   public void await(String what, Condition condition) {
     long deadline = System.nanoTime() + WAIT_MAX.toNanos();
-    // The last output of a process may be what the condition waits for.
+    // Check once more after the process exits, because its final output may satisfy the condition.
     for (boolean ended = false; !holds(what, condition); ended = endsWithin(POLL_INTERVAL)) {
       if (ended || System.nanoTime() - deadline > 0) {
         throw failure((ended ? "ended" : "timed out") + " while waiting for " + what);
@@ -198,26 +195,25 @@ public final class ChildProcess {
     }
   }
 
-  /** Closes the standard input of the process. */
+  /** Closes the process's standard input. */
   public void closeInput() throws IOException {
     run.process.getOutputStream().close();
   }
 
-  /** Sends SIGTERM, and does not wait. */
+  /** Sends SIGTERM without waiting for the process to exit. */
   public void terminate() {
     note("SIGTERM");
-    run.process.toHandle().destroy(); // Process.destroy would also close the output
+    // Use the handle because Process.destroy would also close the output stream.
+    run.process.toHandle().destroy();
   }
 
-  /**
-   * Sends SIGKILL, and waits for the process to exit, even if the calling thread is interrupted.
-   */
+  /** Sends SIGKILL and waits uninterruptibly for the process to exit. */
   public void kill() {
     run.process.toHandle().destroyForcibly();
     run.exit.join();
   }
 
-  /** Sends any signal, such as {@code STOP}, and does not wait. */
+  /** Sends the named signal, such as {@code STOP}, without waiting for the process to react. */
   public void signal(String name) throws IOException {
     note("SIG" + name);
     Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid()).start();
@@ -231,7 +227,7 @@ public final class ChildProcess {
     return run.exit.copy();
   }
 
-  /** Waits for the process to exit, and returns the exit status. */
+  /** Waits for the process to exit and returns its exit status. */
   public int awaitExit() {
     if (!endsWithin(WAIT_MAX)) {
       throw failure("did not end");
@@ -256,7 +252,7 @@ public final class ChildProcess {
     }
   }
 
-  /** Returns an exception with the given message and the end of the log. */
+  /** Returns an exception with the given message followed by the tail of the log. */
   public IllegalStateException failure(String message) {
     List<String> lines = output().lines().toList();
     List<String> last = lines.subList(Math.max(0, lines.size() - QUOTED_LINES), lines.size());

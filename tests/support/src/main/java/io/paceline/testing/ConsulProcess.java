@@ -17,13 +17,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A real Consul agent or cluster: a server in development mode, a cluster of servers with data
- * directories, or a client agent. It runs as a process on free loopback ports (see {@link
- * RealProgram}). If {@code -Dpaceline.consul.image} names an image, servers run in the developer's
- * Docker instead, and only their HTTP API is reachable.
+ * A real Consul agent: a dev-mode server, a cluster server with a data directory, or a client
+ * agent. It runs as a local process on free loopback ports (see {@link RealProgram}). If {@code
+ * -Dpaceline.consul.image} is set, servers run in the developer's Docker engine instead, and only
+ * their HTTP API is reachable.
  *
- * <p>Development mode keeps everything in memory and gossips with very short timers, so use a
- * cluster for timing tests.
+ * <p>Dev mode keeps everything in memory and uses very short gossip timers, so use a cluster for
+ * timing tests.
  */
 public final class ConsulProcess implements AutoCloseable {
   private static final Duration UP_MAX = Duration.ofSeconds(60);
@@ -44,9 +44,8 @@ public final class ConsulProcess implements AutoCloseable {
   }
 
   /**
-   * Starts a server in development mode and waits until it is ready. A session may be as short as a
-   * second, and the server writes no coordinates into its Raft log, so an idle server writes
-   * nothing.
+   * Starts a dev-mode server and waits until it is ready. The minimum session TTL is one second.
+   * Network coordinates are disabled so that an idle server writes nothing to its Raft log.
    *
    * @param options additional command-line arguments
    */
@@ -68,7 +67,8 @@ public final class ConsulProcess implements AutoCloseable {
         new ArrayList<>(
             List.of(
                 "-dev",
-                // With the timers of -dev, a member that pauses for half a second is declared dead.
+                // Override the -dev gossip timers, which would declare a member dead after a
+                // half-second pause.
                 "-hcl=gossip_lan{probe_interval=\"1s\" probe_timeout=\"500ms\" suspicion_mult=4}",
                 SETTINGS,
                 "-hcl=session_ttl_min=\"1s\" disable_coordinates=true"
@@ -77,7 +77,7 @@ public final class ConsulProcess implements AutoCloseable {
     return words;
   }
 
-  /** Starts a cluster of this many servers and waits for a leader. */
+  /** Starts a cluster with the given number of servers and waits for a leader. */
   public static List<ConsulProcess> startCluster(int servers, String... options)
       throws IOException {
     List<String> words =
@@ -98,14 +98,14 @@ public final class ConsulProcess implements AutoCloseable {
     return cluster.stream().map(ConsulProcess::ready).toList();
   }
 
-  /** Starts a client agent, as Consul users run on each host. */
+  /** Starts a client agent, like the one on each host in a typical Consul deployment. */
   public static ConsulProcess startClient(String node, ConsulProcess server) throws IOException {
     List<String> words = new ArrayList<>(server.join());
     words.add(SETTINGS);
     return start(node, words, ProcessHost.freePorts()).ready();
   }
 
-  /** Starts a development server of another datacenter, and federates it with this one. */
+  /** Starts a dev-mode server in another datacenter and federates it with this server. */
   public ConsulProcess startFederated(String datacenter) throws IOException {
     return startDev(
         "-datacenter=" + datacenter,
@@ -113,7 +113,7 @@ public final class ConsulProcess implements AutoCloseable {
         "-retry-interval-wan=1s");
   }
 
-  /** The options with which another agent joins this one. */
+  /** Returns the options that another agent needs to join this one. */
   private List<String> join() {
     return List.of("-retry-join=" + host.gossip(), "-retry-interval=1s");
   }
@@ -135,8 +135,8 @@ public final class ConsulProcess implements AutoCloseable {
   }
 
   /**
-   * Returns whether the agent knows a leader and has registered itself. After that, the Raft log is
-   * idle.
+   * Returns whether the agent has found a leader and registered itself. From then on, the Raft log
+   * is idle.
    */
   private boolean isReady() {
     if (!host.isRunning()) {

@@ -21,7 +21,8 @@ final class ContainerHost implements ConsulHost {
   /**
    * Starts a container.
    *
-   * @param image the Consul image to pull; if absent, an image is built from the local program
+   * @param image the Consul image to pull; if absent, an image is built from the local Consul
+   *     binary
    */
   static ContainerHost start(Optional<String> image, String node, List<String> words) {
     GenericContainer<?> container =
@@ -36,7 +37,8 @@ final class ContainerHost implements ConsulHost {
     container
         .withCommand(command.toArray(String[]::new))
         .withExposedPorts(HTTP)
-        .withTmpFs(Map.of("/tmp", "rw")) // for snapshots; a scratch image has no /tmp
+        // Snapshots need /tmp, which a scratch image lacks.
+        .withTmpFs(Map.of("/tmp", "rw"))
         .start();
     return new ContainerHost(container);
   }

@@ -11,14 +11,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Forwards UDP datagrams, with a delay, to the same port of another loopback address. TCP is not
+ * Delays UDP datagrams and forwards them to the same port on another loopback address. TCP is not
  * forwarded.
  */
 public final class DelayingUdpProxy implements AutoCloseable {
-  /** The address that the slow member advertises. */
+  /** The proxy's listen address. The member behind the proxy advertises this address. */
   public static final String BEGIN = "127.0.0.3";
 
-  /** The address that the slow member binds. */
+  /** The proxy's target address. The member behind the proxy binds to this address. */
   public static final String END = "127.0.0.2";
 
   private final Duration delay;
@@ -53,7 +53,7 @@ public final class DelayingUdpProxy implements AutoCloseable {
     try {
       socket.send(packet);
     } catch (IOException lost) {
-      // UDP may drop datagrams
+      // Treat a failed send as ordinary UDP packet loss.
     }
   }
 

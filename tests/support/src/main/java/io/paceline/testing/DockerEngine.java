@@ -15,9 +15,9 @@ import org.testcontainers.utility.TestcontainersConfiguration;
 
 /**
  * A Docker engine private to this JVM, used by Testcontainers after the first {@link #require}. Its
- * contents are removed when the JVM ends, even if it is killed. The engine cannot pull images, so
- * they are built from local files. If no engine can run, the calling test is skipped with the
- * reason, as for any {@link RealProgram}.
+ * contents are removed when the JVM exits, even if it is killed. The engine cannot pull images, so
+ * they are built from local files. If the engine cannot run, the calling test fails, as it does for
+ * any missing {@link RealProgram}.
  */
 public final class DockerEngine {
   private static final Duration UP_MAX = Duration.ofSeconds(60);
@@ -54,7 +54,7 @@ public final class DockerEngine {
   }
 
   private static void start(Path dockerd) throws IOException {
-    // Don't use target/, because a socket path is limited to 107 bytes.
+    // Use a temp directory instead of target/ because Unix socket paths are limited to 107 bytes.
     Path folder = Files.createTempDirectory("paceline-docker");
     Path log = Files.createTempFile("paceline-docker", ".log");
     log.toFile().deleteOnExit();

@@ -7,9 +7,9 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Puts a test, or all tests of a class, into the {@linkplain Suite#EXTENDED extended suite}, which
- * runs every night. A test belongs there if it is inherently slow. It may use everything that an
- * {@link Interop} test may use.
+ * Assigns a test or test class to the nightly {@linkplain Suite#EXTENDED extended suite}. Use this
+ * for inherently slow tests. They may depend on anything that is available to {@link Interop}
+ * tests.
  */
 @Tag("extended")
 @Retention(RetentionPolicy.RUNTIME)

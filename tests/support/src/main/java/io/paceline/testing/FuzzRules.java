@@ -20,12 +20,12 @@ public final class FuzzRules {
    */
   private static final long PER_BYTE = 64;
 
-  /** A fixed allowance for the initial buffers and the exception. */
+  /** A fixed allowance, in bytes, for a decoder's initial buffers and any exception it throws. */
   private static final long ALWAYS = 64 << 10;
 
   /**
-   * Fuzzer instrumentation also allocates, up to 200 times as much for some inputs, so the limit is
-   * multiplied by this factor while fuzzing. The corpus is replayed without instrumentation.
+   * A multiplier for the allocation limit while fuzzing, because instrumentation inflates
+   * allocation by up to 200 times for some inputs. Corpus replay runs without instrumentation.
    */
   private static final int SLACK = Integer.getInteger("paceline.fuzzing.slack", 1);
 
@@ -38,11 +38,11 @@ public final class FuzzRules {
   }
 
   /**
-   * Runs a decoder, which must not throw an unchecked exception or allocate more than a fixed
-   * multiple of the input size.
+   * Runs a decoder and asserts that it neither throws an unchecked exception nor allocates more
+   * than a fixed multiple of the input size.
    *
-   * @param bytes the size of the input, including what it may decompress to
-   * @return null if the input was rejected
+   * @param bytes the input size, including any decompressed data
+   * @return the decoded value, or null if the input was rejected
    */
   public static <T extends @Nullable Object> @Nullable T decode(long bytes, Decoding<T> decoding) {
     try {
@@ -65,7 +65,7 @@ public final class FuzzRules {
     }
   }
 
-  /** Decodes the output of our own encoder, which must not be rejected. */
+  /** Decodes data produced by our own encoder. Fails the test if the decoder rejects it. */
   public static <T> T decodeOwn(Decoding<T> decoding) {
     try {
       return Objects.requireNonNull(decoding.run());
@@ -75,8 +75,8 @@ public final class FuzzRules {
   }
 
   /**
-   * Returns a test for each file in {@code src/test/fuzz/NAME}. The files are inputs derived from
-   * the test vectors, and inputs that exposed a bug.
+   * Returns a test for each corpus file in {@code src/test/fuzz/NAME}. Each file was either derived
+   * from a test vector or saved because it exposed a bug.
    */
   public static DynamicNode replay(String name, Consumer<byte[]> target) throws IOException {
     List<DynamicTest> tests = new ArrayList<>();

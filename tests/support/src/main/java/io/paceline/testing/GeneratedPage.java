@@ -8,10 +8,11 @@ import java.nio.file.Path;
 import org.opentest4j.AssertionFailedError;
 
 /**
- * Keeps a file, or a region of a Markdown page, equal to text that a test generates from the code.
+ * Keeps a file, or a region of a Markdown page, in sync with text that a test generates from the
+ * code.
  *
- * <p>The page is committed, so that it can be read without a build. If it differs from the text,
- * the test fails and names the command that updates it: the same test, run with {@code
+ * <p>The page is committed so that it can be read without a build. If it is out of date, the test
+ * fails with instructions to update it by rerunning the test with {@code
  * -Dpaceline.docs.update=true}. Paths are relative to the test's module.
  */
 public final class GeneratedPage {

@@ -19,18 +19,18 @@ public final class Http {
 
   private Http() {}
 
-  /** Sends a GET request, and returns the body of the response, which must have status 200. */
+  /** Sends a GET request and returns the response body. Throws if the status is not 200. */
   public static String get(String url) throws IOException {
     return ok(send("GET", url, ""));
   }
 
-  /** Sends a PUT request, and returns the body of the response, which must have status 200. */
+  /** Sends a PUT request and returns the response body. Throws if the status is not 200. */
   public static String put(String url, String body) throws IOException {
     return ok(send("PUT", url, body));
   }
 
   /**
-   * Sends a request, and returns the response whatever its status.
+   * Sends a request and returns the response regardless of its status.
    *
    * @param headers alternating names and values
    */

@@ -7,9 +7,9 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Puts a test, or all tests of a class, into the {@linkplain Suite#INTEROP interop suite}. A test
- * belongs there if it needs another program, root, Linux, POSIX permissions or signals, a certain
- * JDK, or an address other than 127.0.0.1.
+ * Assigns a test or test class to the {@linkplain Suite#INTEROP interop suite}. Use this for tests
+ * that need an external program, root, Linux, POSIX permissions or signals, a specific JDK, or an
+ * address other than 127.0.0.1.
  */
 @Tag("interop")
 @Retention(RetentionPolicy.RUNTIME)

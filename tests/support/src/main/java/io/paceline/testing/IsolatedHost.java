@@ -32,10 +32,10 @@ public final class IsolatedHost implements AutoCloseable {
       </busconfig>
       """;
 
-  /** Keeps the namespaces alive. */
+  /** An idle process that keeps the namespaces alive. */
   private final Process anchor;
 
-  /** The actions that kill the started processes, one per process. */
+  /** A kill action for each process started on this host. */
   private final Queue<Runnable> kills = new ConcurrentLinkedQueue<>();
 
   private final AtomicInteger logs = new AtomicInteger();
@@ -63,11 +63,15 @@ public final class IsolatedHost implements AutoCloseable {
     return command.toArray(String[]::new);
   }
 
-  /** Connects two hosts. The new interface has the same name on both, and no IPv4 address yet. */
+  /**
+   * Connects this host to another with a veth pair. Both ends are named {@code link} and start
+   * without an IPv4 address.
+   */
   public void connect(IsolatedHost other, String link) throws IOException {
     ip("link add name " + link + " type veth peer name " + link + " netns " + other.anchor.pid());
     for (IsolatedHost host : List.of(this, other)) {
-      // Duplicate address detection would delay each IPv6 address by up to 2 s.
+      // Disable duplicate address detection, which leaves each new IPv6 address unusable for up to
+      // 2 s.
       host.check("sh", "-c", "echo 0 > /proc/sys/net/ipv6/conf/" + link + "/accept_dad");
       host.ip("link set dev " + link + " up");
     }
@@ -78,7 +82,7 @@ public final class IsolatedHost implements AutoCloseable {
     check("sh", "-c", "\"$0\" " + arguments, RealProgram.IP.path().toString());
   }
 
-  /** Writes a file below this host's {@code /run}, and returns its path on this host. */
+  /** Writes a file under this host's {@code /run} and returns its path as seen from the host. */
   public String write(String name, String content) throws IOException {
     Path file = runDirectory().resolve(name);
     check("mkdir", "-p", Path.of("/run", name).resolveSibling(".").toString());
@@ -117,7 +121,7 @@ public final class IsolatedHost implements AutoCloseable {
     return program.output();
   }
 
-  /** Runs a program that must succeed. */
+  /** Runs a program and throws if it exits with a nonzero status. */
   public void check(String... command) throws IOException {
     ChildProcess program = start(command);
     if (program.awaitExit() != 0) {
@@ -125,7 +129,7 @@ public final class IsolatedHost implements AutoCloseable {
     }
   }
 
-  /** Starts a program in the background. Its log is removed with the host. */
+  /** Starts a program in the background. Its log is deleted when the host is closed. */
   public ChildProcess start(String... command) throws IOException {
     return start(List.of(command), runDirectory().resolve(logs.getAndIncrement() + ".log"));
   }
@@ -150,7 +154,8 @@ public final class IsolatedHost implements AutoCloseable {
    */
   public Process start(ProcessBuilder builder) throws IOException {
     Process process = onHost(builder).start();
-    CompletableFuture<Process> exit = process.onExit(); // the PID may be reused after exit
+    // Get the future now, because the PID may be reused once the process has exited.
+    CompletableFuture<Process> exit = process.onExit();
     kills.add(
         () -> {
           process.destroyForcibly();

@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The fenced code blocks of a documentation page, for tests that run what the page shows.
+ * Extracts the fenced code blocks from a documentation page so that tests can run its examples.
  * Immutable.
  */
 public final class MarkdownPage {
@@ -22,10 +22,10 @@ public final class MarkdownPage {
   private final List<Block> blocks = new ArrayList<>();
 
   /**
-   * A fenced block.
+   * A fenced code block.
    *
-   * @param heading the nearest heading above it, of any level, without the {@code #} signs
-   * @param text its lines, each with a line feed and without the indentation of the fence
+   * @param heading the nearest preceding heading of any level, without the {@code #} signs
+   * @param text the block's newline-terminated lines, with the fence's indentation removed
    */
   public record Block(String heading, String language, String text) {}
 
@@ -52,7 +52,7 @@ public final class MarkdownPage {
     }
   }
 
-  /** All blocks, from top to bottom. */
+  /** Returns all code blocks in document order. */
   public List<Block> blocks() {
     return List.copyOf(blocks);
   }

@@ -6,24 +6,25 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 
 /**
- * Ports for tests that must know a port before it is bound, or that need one that stays closed.
+ * Allocates ports for tests that need a port number before binding it, or a port that nothing
+ * listens on.
  *
- * <p>A port that the kernel chose and the test released can go to any concurrent test. These ports
- * are below the kernel's ephemeral range, and each JVM has its own block of them. Thread-safe.
+ * <p>Binding and releasing an ephemeral port is racy because the kernel may hand it to a concurrent
+ * test. Instead, each JVM reserves its own block of ports below the ephemeral range. Thread-safe.
  */
 public final class Ports {
   private static final int FIRST = 20_000;
   private static final int END = 32_000;
   private static final int BLOCK_SIZE = 200;
 
-  /** Holds the first port of the block until the JVM ends, so that other JVMs skip the block. */
+  /** Keeps the block's first port bound until the JVM exits so that other JVMs skip this block. */
   private static final ServerSocket RESERVATION = reserveBlock();
 
   private static int offset;
 
   private Ports() {}
 
-  /** The next port of this JVM's block that is free for TCP and UDP. */
+  /** Returns the next port in this JVM's block that is free for both TCP and UDP. */
   public static synchronized int free() {
     for (int i = 0; i < BLOCK_SIZE; i++) {
       offset = (offset + 1) % BLOCK_SIZE;

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Measures how long the threads of the given processes waited for a CPU, using Linux's {@code
- * schedstat}. The load average is too coarse for a trial of 15 seconds.
+ * Measures how long threads in the given processes wait for a CPU, using Linux's {@code schedstat}.
+ * The load average would be too coarse for a 15-second trial.
  */
 public final class ProcessorWait {
   private final List<Path> processes;
@@ -56,7 +56,7 @@ public final class ProcessorWait {
       if (Files.exists(thread)) {
         throw e;
       }
-      return 0; // the thread has ended
+      return 0; // the thread has exited
     }
   }
 }

@@ -6,13 +6,13 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a test as evidence for numbered promises: the rules of {@code docs/specification.md}, and
- * those of {@code docs/explanation/security.md}. The build fails if a promise has no such test, or
- * if a test names a promise that does not exist.
+ * Links a test to the numbered promises it verifies, which are the rules in {@code
+ * docs/specification.md} and {@code docs/explanation/security.md}. The build fails if a promise has
+ * no test, or if a test refers to an unknown promise.
  */
 @Retention(RetentionPolicy.SOURCE)
 @Target(ElementType.METHOD)
 public @interface Promise {
-  /** The numbers of the promises, such as {@code "T3"}. */
+  /** The promise IDs, such as {@code "T3"}. */
   String[] value();
 }

@@ -7,8 +7,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Marks a test that gets its number of random rounds from {@link Suite#rounds}. Every build runs a
- * few rounds, and the {@linkplain Suite#EXTENDED extended suite} runs many.
+ * Marks a randomized test whose number of rounds comes from {@link Suite#rounds}. Every build runs
+ * a few rounds, and the {@linkplain Suite#EXTENDED extended suite} runs many.
  */
 @Tag("randomized")
 @Retention(RetentionPolicy.RUNTIME)

@@ -9,14 +9,15 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * An external program used by tests. It is located through its environment variable, or otherwise
- * in the install directory of {@code .ci/install-peers}. The PATH is searched only if any version
- * will do; the other programs are pinned because tests need features of that version. A test whose
- * program is missing fails. So does a test that lacks {@link Interop}, even if the program is
- * installed.
+ * An external program used by tests. Its location is taken from an environment variable if set, and
+ * otherwise from the {@code .ci/install-peers} install directory. Some programs are pinned because
+ * tests rely on version-specific features; the PATH is searched only for unpinned programs.
+ *
+ * <p>A test that uses a program fails if the program is missing or the test is not annotated with
+ * {@link Interop}.
  */
 public enum RealProgram {
-  // the versions are those of .ci/install-peers
+  // These versions must match .ci/install-peers.
   SERF("serf", "0.11.0", "SERF_BIN"),
   SERF_OLD("serf", "0.9.4", "SERF_OLD_BIN"),
   CONSUL("consul", "1.14.11", "CONSUL_BIN"),
@@ -86,7 +87,7 @@ public enum RealProgram {
     this.variable = variable;
   }
 
-  /** The program's path. If it is missing, the calling test fails. */
+  /** Returns the program's path, or fails the calling test if the program is missing. */
   public Path path() {
     if (!Suite.INTEROP.isRunning() && !Suite.EXTENDED.isRunning()) {
       throw new AssertionError("a test that runs " + command + " needs @Interop");
@@ -106,8 +107,8 @@ public enum RealProgram {
   }
 
   /**
-   * Locates the program. An explicitly configured path has no fallback, because falling back would
-   * test a different program.
+   * Locates the program. If its environment variable is set, only that path is tried, so that a
+   * wrong setting can't silently select a different binary.
    */
   private Optional<Path> find() {
     String named = System.getenv(variable);
@@ -125,7 +126,8 @@ public enum RealProgram {
     for (String folder : path.split(Pattern.quote(File.pathSeparator))) {
       found.add(Path.of(folder, command));
     }
-    found.add(Path.of("/usr/sbin", command)); // Debian's daemons; not in every user's PATH
+    // Debian installs daemons here, but the directory isn't on every user's PATH.
+    found.add(Path.of("/usr/sbin", command));
     return found;
   }
 

@@ -3,7 +3,7 @@ package io.paceline.testing;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The checkout in which the tests run. */
+/** Locates the source checkout that the tests run in. */
 public final class Repository {
   /** The absolute path of the repository root. */
   public static final Path ROOT = findRoot();

@@ -6,25 +6,24 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Hosts in network namespaces, joined by a router. As in a cloud, the router drops the packets of a
- * lost host without an ICMP error, so that host's address stops responding. Needs root. Only the
- * methods that change rules are thread-safe.
+ * A set of hosts in separate network namespaces, connected by a router. To simulate a failed host,
+ * the router drops its packets without sending ICMP errors, as cloud networks do. Requires root.
+ * Only the methods that change routing rules are thread-safe.
  */
 public final class RoutedNetwork implements AutoCloseable {
   /**
    * A host with its own /24 subnet.
    *
-   * @param link the name of its interface
-   * @param subnet the first three bytes of its addresses; the router has the address that ends in
-   *     .1
+   * @param link the name of its network interface
+   * @param subnet the first three octets of the subnet; the router is at .1
    */
   public record Host(IsolatedHost namespace, String link, String subnet) {
-    /** Returns the address with which the host was created. */
+    /** Returns the host's initial address. */
     public String address() {
       return subnet + ".2";
     }
 
-    /** Assigns the host an address in its subnet, and sets the default route. */
+    /** Assigns the host an address in its subnet and sets the default route. */
     public void configure(String address) throws IOException {
       namespace.ip("address add " + address + "/24 dev " + link);
       namespace.ip("route add default via " + subnet + ".1");
@@ -74,7 +73,7 @@ public final class RoutedNetwork implements AutoCloseable {
     change("del", rules);
   }
 
-  /** Applies the rule changes in a single process, so that they take effect together. */
+  /** Applies the rule changes in a single {@code ip} batch so that they take effect together. */
   private void change(String verb, List<String> rules) throws IOException {
     if (!rules.isEmpty()) {
       String batch =

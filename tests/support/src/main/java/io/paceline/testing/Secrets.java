@@ -5,7 +5,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Files with keys or tokens, which the agent rejects if other users may read them. */
+/**
+ * Writes key and token files with restricted permissions, because the agent rejects secrets that
+ * other users can read.
+ */
 public final class Secrets {
   private Secrets() {}
 

@@ -12,11 +12,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs commands as if a user had typed them in the repository root. Closing the shell kills the
- * commands.
+ * Runs commands as if a user had typed them in the repository root. Closing the shell kills any
+ * commands that are still running.
  */
 public final class Shell implements AutoCloseable {
-  /** The JDK that runs this test, regardless of the PATH. */
+  /**
+   * The {@code bin} directory of the JDK running this test, which may differ from the JDK on the
+   * PATH.
+   */
   private static final Path JAVA_BIN = Path.of(System.getProperty("java.home"), "bin");
 
   private static final Duration TIME_MAX = Duration.ofMinutes(10);
@@ -54,12 +57,12 @@ public final class Shell implements AutoCloseable {
     this.environment = environment;
   }
 
-  /** Runs a command that must succeed, and returns its output. */
+  /** Runs a command, asserts that it succeeds, and returns its output. */
   public String run(String command) throws IOException {
     return start(command).awaitExit(0);
   }
 
-  /** Starts a bash command line. The default suite must not use this. */
+  /** Starts a command in bash. Not available to tests in the default suite. */
   public Job start(String command) throws IOException {
     ProcessBuilder bash = new ProcessBuilder(RealProgram.BASH.path().toString(), "-c", command);
     useThisJava(bash);

@@ -1,19 +1,22 @@
 package io.paceline.testing;
 
 /**
- * The test suites. Maven selects the tests of a suite by their tags, and names the suite in the
- * system property {@code paceline.suite}. Without that property, as in an IDE, all suites run.
+ * The test suites. Maven selects a suite's tests by tag and passes the suite name in the {@code
+ * paceline.suite} system property. If the property is unset, as in an IDE, all suites run.
  */
 public enum Suite {
-  /** {@code mvn verify}: needs only a JDK and 127.0.0.1. */
+  /** Run by {@code mvn verify}. Requires only a JDK and 127.0.0.1. */
   DEFAULT,
 
-  /** {@code .ci/interop}: needs Linux, root and real programs, and fails if one is missing. */
+  /**
+   * Run by {@code .ci/interop}. Requires Linux, root and external programs, and fails if any of
+   * them is unavailable.
+   */
   INTEROP,
 
   /**
-   * {@code .ci/extended}: has the same requirements as the interop suite, and is too slow to run
-   * for every change.
+   * Run by {@code .ci/extended}. Has the same requirements as the interop suite but is too slow to
+   * run on every change.
    */
   EXTENDED;
 

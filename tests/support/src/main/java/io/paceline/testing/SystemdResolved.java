@@ -16,8 +16,8 @@ import org.awaitility.Awaitility;
  */
 public final class SystemdResolved {
   /**
-   * The host's user database. It includes the user that the daemon switches to, which otherwise
-   * exists only if the daemon's package is installed.
+   * The contents of the host's {@code /etc/passwd}. The daemon runs as {@code systemd-resolve}, a
+   * user that normally exists only if the daemon's package is installed.
    */
   private static final String USERS =
       "root:x:0:0::/root:/bin/sh\nsystemd-resolve:x:64999:64999::/:/bin/false\n";
@@ -31,11 +31,12 @@ public final class SystemdResolved {
   /**
    * Starts the daemon and waits until it responds.
    *
-   * @param settings lines for the section {@code [Resolve]} of resolved.conf
+   * @param settings lines to add to the {@code [Resolve]} section of resolved.conf
    */
   public static SystemdResolved start(IsolatedHost host, String settings) throws IOException {
     host.replace("/etc/passwd", USERS);
-    if (!Files.isSymbolicLink(Path.of("/etc/resolv.conf"))) { // a link leads into the private /run
+    // A symlink doesn't need replacing because it already points into the host's private /run.
+    if (!Files.isSymbolicLink(Path.of("/etc/resolv.conf"))) {
       host.replace("/etc/resolv.conf", "nameserver 127.0.0.53\n");
     }
     host.write("systemd/resolved.conf.d/test.conf", "[Resolve]\nLLMNR=no\n" + settings + "\n");

@@ -8,9 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
 
-/** A new certificate authority, which writes PEM files into a directory. */
+/** A throwaway certificate authority that writes PEM files to a directory. */
 public final class TestCa {
-  /** A certificate and its private key, which only its owner may read. */
+  /** A certificate file and its private key file. The key file is readable only by its owner. */
   public record Issued(Path certificate, Path key) {}
 
   private final Path directory;
@@ -31,7 +31,7 @@ public final class TestCa {
     file = write(name, authority).certificate();
   }
 
-  /** The authority's own certificate. */
+  /** Returns the path to the CA certificate. */
   public Path file() {
     return file;
   }

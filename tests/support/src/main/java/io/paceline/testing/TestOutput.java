@@ -16,10 +16,10 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 
 /**
- * Prints one line for each test class, and the reason for each skipped test. What a class writes to
- * standard output and standard error goes to {@code target/test-output/CLASS.txt}; if one of its
- * tests fails, the end of that file is printed, too. JUnit discovers this listener through the
- * service loader. The listener does nothing outside Maven.
+ * Prints a summary line for each test class and the reason for each skipped test. Each class's
+ * standard output and error are redirected to {@code target/test-output/CLASS.txt}, and the tail of
+ * that file is printed if a test fails. JUnit discovers this listener through the service loader.
+ * It does nothing outside Maven.
  */
 public final class TestOutput implements TestExecutionListener {
   private static final int LINES_OF_A_FAILURE = 200;
@@ -27,8 +27,8 @@ public final class TestOutput implements TestExecutionListener {
   private @Nullable ClassRun running;
 
   /**
-   * Returns whether Maven is running the tests. Maven sets the module's base directory. An IDE does
-   * not, and it shows each test's output itself.
+   * Returns whether the tests are running under Maven, which sets the {@code basedir} property.
+   * IDEs don't set it, and they already display each test's output.
    */
   private static boolean isMaven() {
     return System.getProperty("basedir") != null;
@@ -64,7 +64,8 @@ public final class TestOutput implements TestExecutionListener {
   }
 
   /**
-   * The run of one top-level class. Its output goes to a file from construction until the run ends.
+   * Tracks the execution of one top-level test class, redirecting its output to a file until it
+   * finishes.
    */
   private static final class ClassRun {
     /** The maximum length of a skip reason, so that long reasons do not flood the console. */

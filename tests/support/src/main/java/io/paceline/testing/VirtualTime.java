@@ -7,10 +7,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * The event loop of a test that drives engines in one thread. Time jumps to the next scheduled
- * action or to the engines' next deadline. At the same instant, actions run in the order in which
- * they were scheduled. They run before the engines' timers, just as a real driver reads its sockets
- * first.
+ * A single-threaded event loop for testing protocol engines in virtual time. The clock jumps
+ * straight to the next scheduled action or engine deadline. Actions due at the same instant run in
+ * FIFO order and before any engine timers, because a real driver also reads its sockets before it
+ * fires timers.
  */
 public final class VirtualTime {
   private record Event(long atNanos, long order, Runnable action) {}
@@ -23,10 +23,10 @@ public final class VirtualTime {
   private long order;
 
   /**
-   * Creates a clock that advances only when it is run.
+   * Creates a clock that advances only during {@code runFor} and {@code runUntil}.
    *
-   * @param nextDeadline supplies the time at which the first timer of any engine is due, or {@link
-   *     Long#MAX_VALUE}
+   * @param nextDeadline supplies the earliest timer deadline across all engines, or {@link
+   *     Long#MAX_VALUE} if there is none
    * @param onDeadline runs all timers that are due
    */
   public VirtualTime(long startNanos, LongSupplier nextDeadline, Runnable onDeadline) {
@@ -50,7 +50,7 @@ public final class VirtualTime {
     runUntil(() -> false, time);
   }
 
-  /** Advances time until a condition holds, and returns false if the timeout comes first. */
+  /** Advances time until the condition holds. Returns false if the timeout elapses first. */
   public boolean runUntil(BooleanSupplier condition, Duration timeout) {
     long endNanos = nowNanos + timeout.toNanos();
     while (!condition.getAsBoolean()) {

@@ -1,8 +1,6 @@
 package io.paceline.testing;
 
-/**
- * Reads the examples of docs/reference/wire.md, so that the document cannot fall behind the code.
- */
+/** Reads the examples in docs/reference/wire.md so that tests can check them against the code. */
 public final class WireDocument {
   private WireDocument() {}
 

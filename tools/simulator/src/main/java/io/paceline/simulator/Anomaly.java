@@ -1,10 +1,11 @@
 package io.paceline.simulator;
 
-/** A way in which a node temporarily stops processing messages (Lifeguard, section V-D). */
+/** A fault that temporarily stops a node from processing messages (Lifeguard, section V-D). */
 public enum Anomaly {
   /**
-   * Sending and receiving block, as in the paper. The node runs until it blocks on a probe. When
-   * the anomaly ends, overdue timers fire before any input is read, as they do in memberlist.
+   * Sends and receives block, as in the Lifeguard paper. The node keeps running until it tries to
+   * send a probe. When the anomaly ends, overdue timers fire before any input is read, as in
+   * memberlist.
    */
   BLOCKED,
 
@@ -12,8 +13,8 @@ public enum Anomaly {
   DELAYED,
 
   /**
-   * The process stops, as in a garbage collection. Afterwards it reads its sockets before its
-   * timers run, as the real driver does.
+   * The whole process is suspended, as in a GC pause. On resuming, it reads its sockets before
+   * firing timers, like the production driver.
    */
   PAUSED;
 

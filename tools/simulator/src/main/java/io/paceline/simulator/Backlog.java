@@ -7,13 +7,13 @@ import io.paceline.simulator.ScheduledEvent.Task;
 import java.util.ArrayDeque;
 
 /**
- * The messages to and from one process that an {@link Anomaly} holds back. Without an anomaly they
- * pass immediately. Not thread-safe.
+ * Queues a process's inbound and outbound messages during an {@link Anomaly}. At other times,
+ * messages pass straight through. Not thread-safe.
  */
 final class Backlog {
   /**
-   * The assumed time to read a message. If it were zero, even a 1 ms gap between anomalies would
-   * clear any backlog.
+   * The simulated time it takes to read one message. It must be nonzero, or a backlog of any size
+   * would drain in a 1 ms gap between anomalies.
    */
   private static final long READ_NANOS = 100_000;
 

@@ -8,10 +8,11 @@ import io.paceline.gossip.message.Message;
 import java.util.List;
 
 /**
- * One invariant of the protocol, checked throughout a simulation. It throws {@link
- * InvariantViolation} on a violation, changes nothing, and is called on the simulation's thread,
- * never within an engine's transition (except for {@link #onSent}, which must not look into the
- * engine).
+ * Checks one protocol invariant throughout a simulation and throws {@link InvariantViolation} if it
+ * is violated. Implementations must not modify the simulation.
+ *
+ * <p>Callbacks run on the simulation thread, between engine state transitions. The exception is
+ * {@link #onSent}, which runs during a transition and therefore must not inspect the engine.
  */
 public interface Checker {
   /** Called when a node starts or restarts with a fresh engine. */

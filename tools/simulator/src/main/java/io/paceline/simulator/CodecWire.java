@@ -13,8 +13,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Encodes and decodes each message. Verifies that the round trip preserves it and that datagrams
- * stay within their budget. Stream data is delivered in fragments.
+ * Passes each message through the codec, verifying that it round-trips unchanged and that datagrams
+ * stay within the size limit. Stream data is fed to the decoder in fragments.
  */
 final class CodecWire implements Wire {
   private static final int CHECKSUM_BYTES = 5;

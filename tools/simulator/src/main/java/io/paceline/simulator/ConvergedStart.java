@@ -15,8 +15,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts a large cluster with converged membership. Joining one by one would pass n² broadcasts
- * through n queues before the first measurement. All engines share one record of each member.
+ * Starts a large cluster in which every node already knows all the others. This avoids the n²
+ * broadcasts it would take for n nodes to join one by one before anything could be measured. Member
+ * records are shared by all engines.
  */
 public final class ConvergedStart implements Engines {
   private static final Map<String, String> TAGS =

@@ -20,7 +20,7 @@ interface Engines {
   GossipEngine create(
       Simulation simulation, VirtualNode node, long lastEpoch, SeededRandom random, Outbox outbox);
 
-  /** Starts an engine that this object has created. */
+  /** Starts an engine created by this factory. */
   default void start(GossipEngine engine, long nowNanos) {
     engine.start(nowNanos);
   }
@@ -31,7 +31,7 @@ interface Engines {
     return layered(simulation, config(simulation, node, lastEpoch).build(), random, outbox);
   }
 
-  /** The configuration of the node's engine. */
+  /** Returns a configuration builder for the node's engine. */
   static EngineConfig.Builder config(Simulation simulation, VirtualNode node, long lastEpoch) {
     return EngineConfig.builder(node.name(), node.address(), Map.of(), simulation.options().swim())
         .lastEpoch(lastEpoch)

@@ -4,17 +4,19 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pending events, ordered by time and then by scheduling order. Not thread-safe.
+ * A priority queue of pending events, ordered by time with ties broken in scheduling order. Not
+ * thread-safe.
  *
- * <p>This is an indexed 4-ary heap, because a node's timer moves on almost every input and must not
- * leave stale entries. It stores integer handles ("tickets") to avoid cache misses: each move would
- * otherwise touch five event objects.
+ * <p>It is an indexed 4-ary heap because a node's timer is rescheduled on almost every input, and
+ * rescheduling must not leave stale entries behind. To avoid cache misses, the heap stores integer
+ * handles ("tickets") instead of references; each sift step would otherwise touch five event
+ * objects.
  */
 final class EventHeap {
   private static final int CHILDREN = 4;
   private static final int CAPACITY = 1024;
 
-  // Indexed by heap position. Entries from index size onward hold the free tickets.
+  // Indexed by heap position. Unused tickets are kept in the slots past the end of the heap.
   private long[] times = new long[CAPACITY];
   private int[] tickets = numbers(0, new int[CAPACITY]);
 

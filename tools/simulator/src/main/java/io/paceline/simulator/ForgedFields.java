@@ -23,14 +23,18 @@ final class ForgedFields {
   private static final long[] LIMITS = {0, 1L << 31, (1L << 32) - 3, 1L << 62, Long.MAX_VALUE};
   private static final double[] REALS = {-1, 0, 9, 1e3, 1e100, Double.NaN};
 
-  /** The longest header that can precede a msgpack body, which is the catalog message header. */
+  /**
+   * The maximum number of header bytes before a msgpack body. Catalog messages have the longest
+   * header.
+   */
   private static final int HEADER_BYTES_MAX = 3;
 
   private final Simulation simulation;
   private final SeededRandom random;
 
   /**
-   * Remembers replacements so that equal numbers can change together, keeping the message valid.
+   * Maps original numbers to their replacements, so that fields that were equal can stay equal and
+   * the message remains valid.
    */
   private final Map<Long, Long> replaced = new HashMap<>();
 
@@ -43,7 +47,8 @@ final class ForgedFields {
   }
 
   /**
-   * Returns a copy with random fields changed. If none change, the copy acts as a replay.
+   * Returns a copy of the message with random fields changed. The copy may be identical, which
+   * amounts to a replay attack.
    *
    * @throws IllegalArgumentException if the result is not a valid message
    */
@@ -106,7 +111,8 @@ final class ForgedFields {
         switch (random.nextInt(8)) {
           case 0, 1, 2 ->
               Math.max(0, LIMITS[random.nextInt(LIMITS.length)] + random.nextInt(-2, 2));
-          case 3 -> (1L << 62) + simulation.nowNanos() / 1_000 - 1; // the last Lamport time
+          // The highest Lamport time that is currently accepted.
+          case 3 -> (1L << 62) + simulation.nowNanos() / 1_000 - 1;
           default -> Math.max(0, value + STEPS[random.nextInt(STEPS.length)]);
         };
     replaced.put(value, forged);
@@ -121,7 +127,10 @@ final class ForgedFields {
     return simulation.nodes().get(random.nextInt(simulation.nodes().size()));
   }
 
-  /** Corrupts a byte field: as msgpack if it holds a map, otherwise as a name or opaque data. */
+  /**
+   * Corrupts a byte field. A msgpack map is corrupted value by value; anything else is treated as a
+   * name or opaque data.
+   */
   private byte[] bytes(byte[] value) {
     for (int header = 0; header <= HEADER_BYTES_MAX && header < value.length; header++) {
       if (isMap(value[header] & 0xff)) {
@@ -163,7 +172,8 @@ final class ForgedFields {
 
     void value() throws WireFormatException {
       if (in.remaining() == 0) {
-        in.skip(); // throws
+        // The input is truncated, so let the reader throw WireFormatException.
+        in.skip();
       }
       int format = bytes[bytes.length - in.remaining()] & 0xff;
       if (isMap(format)) {

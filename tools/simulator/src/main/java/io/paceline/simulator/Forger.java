@@ -45,7 +45,9 @@ public final class Forger {
     this.fields = new ForgedFields(simulation, random);
   }
 
-  /** Sends this many forgeries at random times within the duration, starting now. */
+  /**
+   * Schedules the given number of forged messages at random times over the next {@code duration}.
+   */
   public void attack(int forgeries, Duration duration) {
     activeUntilNanos = simulation.nowNanos() + duration.toNanos();
     for (int i = 0; i < forgeries; i++) {
@@ -53,7 +55,10 @@ public final class Forger {
     }
   }
 
-  /** Sends the target forged crash reports about a member, impersonating all other members. */
+  /**
+   * Sends {@code target} forged reports that {@code member} has crashed, impersonating each of the
+   * other members.
+   */
   public void reportCrash(VirtualNode member, VirtualNode target) {
     long incarnation = member.localMember().incarnation();
     for (VirtualNode watcher : simulation.nodes()) {
@@ -83,7 +88,8 @@ public final class Forger {
   }
 
   /**
-   * Detects a name conflict ping. Forging one could make the forger shut itself down on the ack.
+   * Returns whether the message is a ping that checks for a name conflict. These pings are never
+   * altered, because the resulting ack could make the forger shut itself down.
    */
   private boolean checksOwnName(Message message) {
     return message instanceof Ping ping && node.name().equals(ping.node());
@@ -98,7 +104,9 @@ public final class Forger {
     return message.type().name();
   }
 
-  /** Sends forgeries of one recorded message to one or more members, altering each separately. */
+  /**
+   * Picks a recorded message and sends independently corrupted copies of it to one or more members.
+   */
   private void forge() {
     Recording recording = pick(pick(List.copyOf(recordings.values())));
     do {

@@ -3,14 +3,15 @@ package io.paceline.simulator;
 import java.time.Duration;
 
 /**
- * How the virtual network treats packets without injected faults.
+ * The virtual network's baseline behavior, before any faults are injected.
  *
- * @param delayMin the minimum packet delay. Each link's base delay is one to two times this value
- * @param delayMean the mean of the additional delay, exponentially distributed
- * @param loss probability that a packet is lost
- * @param duplication probability that a packet arrives twice
- * @param reorder probability that a packet is held up so long that others overtake it
- * @param streamFailure probability that a stream breaks half-way
+ * @param delayMin the minimum packet delay; each link's base delay is between one and two times
+ *     this value
+ * @param delayMean the mean of an additional, exponentially distributed delay
+ * @param loss the probability that a packet is lost
+ * @param duplication the probability that a packet arrives twice
+ * @param reorder the probability that a packet is delayed enough to arrive out of order
+ * @param streamFailure the probability that a stream fails partway through
  */
 public record NetworkOptions(
     Duration delayMin,
@@ -43,7 +44,7 @@ public record NetworkOptions(
     return new NetworkOptions(min, mean, loss, duplication, reorder, streamFailure);
   }
 
-  /** Whether every packet and every stream arrives. */
+  /** Returns whether packet loss and stream failures are both disabled. */
   boolean isLossless() {
     return loss == 0 && streamFailure == 0;
   }

@@ -15,14 +15,15 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * Starts engines that already know the members of a converged cluster. The engines do not verify,
- * broadcast or report these members. All engines share one copy of each layer's immutable index, so
- * an engine needs memory only for its own later changes (ADR 51).
+ * Starts engines preloaded with the member list of a converged cluster. Preloaded members trigger
+ * no verification, broadcasts or events. All engines share each layer's immutable index, so an
+ * engine uses additional memory only for later changes (ADR 51).
  *
- * <p>The production engine cannot be started this way, so this class writes to its private fields.
+ * <p>The production engine has no API for preloading, so this class sets its private fields by
+ * reflection.
  */
 final class PreloadedMembers {
-  /** Marks the end of an ordered list of slots in the member table. */
+  /** The end-of-list sentinel used by the member table's slot lists. */
   private static final int END = -1;
 
   private final SwimMember[] bySlot;
@@ -56,7 +57,10 @@ final class PreloadedMembers {
     }
   }
 
-  /** Starts a {@link LayeredEngine}, and adds the members between the two startup steps. */
+  /**
+   * Starts a {@link LayeredEngine}, loading the members after its catalog starts and before its
+   * membership protocol starts.
+   */
   void start(GossipEngine layered, long nowNanos) {
     Internals engine = new Internals(layered);
     engine.call("startCatalog", nowNanos);

@@ -9,11 +9,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The partitions and clogged links of the network, as a switch or a firewall would cause them. Not
+ * Tracks which network links are blocked or stalled, to simulate switch and firewall faults. Not
  * thread-safe.
  */
 final class Reachability {
-  /** The receivers that each sender cannot reach, by protocol; never iterated. */
+  /**
+   * For each transport, maps a sender to the receivers it cannot reach. Never iterated, so hash
+   * order cannot affect determinism.
+   */
   private final Map<Transport, Map<Integer, BitSet>> blocked = new EnumMap<>(Transport.class);
 
   private final Map<Long, Long> clogUntilNanos = new HashMap<>();
@@ -27,7 +30,7 @@ final class Reachability {
     return unreachable == null || !unreachable.get(to);
   }
 
-  /** Whether a datagram that is sent now is neither dropped nor held back. */
+  /** Returns whether the link currently passes datagrams without dropping or stalling them. */
   boolean isClear(int from, int to, long nowNanos) {
     return connects(from, to, Transport.UDP) && arrival(from, to, nowNanos) == nowNanos;
   }
@@ -59,7 +62,7 @@ final class Reachability {
     block(other, one);
   }
 
-  /** Partitions the groups from each other. A node in no group reaches all nodes. */
+  /** Partitions the groups from each other. Nodes that aren't in any group are unaffected. */
   void split(List<? extends Collection<Integer>> groups) {
     for (int g = 0; g < groups.size(); g++) {
       for (int h = g + 1; h < groups.size(); h++) {

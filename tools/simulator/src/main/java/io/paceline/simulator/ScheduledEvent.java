@@ -17,7 +17,7 @@ abstract class ScheduledEvent {
     return ticket != NOT_SCHEDULED;
   }
 
-  /** An event that runs some code. */
+  /** An event that runs a {@code Runnable}. */
   static final class Task extends ScheduledEvent {
     private final Runnable code;
 

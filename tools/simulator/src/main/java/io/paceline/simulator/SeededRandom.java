@@ -3,11 +3,11 @@ package io.paceline.simulator;
 import java.util.random.RandomGenerator;
 
 /**
- * A random generator whose numbers are the same on every JVM and in every release of Java:
- * SplitMix64 (Steele, Lea, Flood, OOPSLA 2014). Not cryptographically secure or thread-safe.
+ * A SplitMix64 generator (Steele, Lea, Flood, OOPSLA 2014) that produces the same sequence on every
+ * JVM and Java release. Not cryptographically secure or thread-safe.
  *
- * <p>The JDK specifies the output of {@code nextLong}, but not how bounded integers and doubles are
- * derived from it. Both must be stable for old seeds to stay reproducible.
+ * <p>The JDK specifies the output of {@code nextLong} but not how bounded integers and doubles are
+ * derived from it. This class implements those methods itself so that old seeds stay reproducible.
  */
 public final class SeededRandom implements RandomGenerator {
   private static final long GOLDEN_GAMMA = 0x9e3779b97f4a7c15L;
@@ -75,17 +75,19 @@ public final class SeededRandom implements RandomGenerator {
     return nextLong() < 0;
   }
 
-  /** Returns true with the given probability. A probability of 0 consumes no random number. */
+  /**
+   * Returns true with the given probability. Doesn't advance the generator if the probability is 0.
+   */
   boolean happens(double probability) {
     return probability > 0 && nextDouble() < probability;
   }
 
-  /** Returns an exponentially distributed value, capped at 8.3 times the mean. */
+  /** Returns an exponentially distributed value, capped at about 9 times the mean. */
   long exponential(long mean) {
     return (long) (mean * EXPONENTIAL[(int) (nextLong() >>> 52)]);
   }
 
-  /** A well mixed 64-bit hash of a 64-bit value. */
+  /** Returns a well-mixed 64-bit hash of the value. */
   public static long mix(long value) {
     long z = (value ^ (value >>> 30)) * 0xbf58476d1ce4e5b9L;
     z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;

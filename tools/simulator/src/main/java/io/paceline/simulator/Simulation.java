@@ -105,7 +105,7 @@ public final class Simulation {
     return trace.hash();
   }
 
-  /** All nodes, up or down, in the order in which they were added. */
+  /** Returns all nodes, including stopped ones, in the order they were added. */
   public List<VirtualNode> nodes() {
     return Collections.unmodifiableList(nodes);
   }
@@ -124,9 +124,9 @@ public final class Simulation {
   }
 
   /**
-   * Returns whether pings between two nodes are acked on time: neither process lags, and no traffic
-   * is dropped, delayed or forged. On an unreliable network TCP must work too, because a few
-   * datagrams prove little.
+   * Returns whether pings between two nodes will be acked on time, meaning that both processes are
+   * responsive and no traffic is dropped, delayed or forged. Under degraded network conditions, TCP
+   * must also work, because a few UDP pings aren't a reliable test.
    */
   public boolean isReachable(VirtualNode from, VirtualNode to) {
     NetworkOptions net = network.options();
@@ -182,13 +182,13 @@ public final class Simulation {
     checkers.add(checker);
   }
 
-  /** Lets a node record all traffic from now on, so that it can forge messages. */
+  /** Turns a node into an attacker that records all subsequent traffic and can forge messages. */
   public Forger corrupt(VirtualNode node) {
     forger = new Forger(this, node, random.split());
     return forger;
   }
 
-  /** Partitions the groups from each other. A node in no group reaches all nodes. */
+  /** Partitions the groups from each other. Nodes that aren't in any group are unaffected. */
   public void split(List<List<VirtualNode>> groups) {
     note("network: split into " + groups);
     network.reachability().split(groups.stream().map(Simulation::indexes).toList());
@@ -243,9 +243,9 @@ public final class Simulation {
   }
 
   /**
-   * Runs until the condition holds. The condition is evaluated whenever a node's view changes.
+   * Runs until the condition holds, re-evaluating it whenever a node's view changes.
    *
-   * @return false if the condition did not hold within the bound
+   * @return false if {@code bound} elapses first
    */
   public boolean runUntil(BooleanSupplier condition, Duration bound) {
     long end = nowNanos + bound.toNanos();
@@ -282,7 +282,7 @@ public final class Simulation {
     return true;
   }
 
-  // For nodes and the network
+  // Internal methods used by nodes and the network
 
   long nowNanos() {
     return nowNanos;

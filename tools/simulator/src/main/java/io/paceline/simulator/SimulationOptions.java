@@ -5,14 +5,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a simulation, apart from injected faults.
+ * Simulation settings, excluding injected faults.
  *
- * @param swim every node's configuration
- * @param network how packets travel
- * @param wire whether packets travel as records or as bytes
+ * @param swim the SWIM configuration used by every node
+ * @param network the network conditions, such as latency and loss
+ * @param wire whether messages are passed as objects or encoded as bytes
  * @param checks how often the checkers run
  * @param clockDriftPpm the maximum clock drift, in parts per million
- * @param dataDirectories whether nodes remember the epoch of their catalog across restarts
+ * @param dataDirectories whether nodes persist their catalog epoch across restarts
  * @param trace receives one line per event, or null to disable tracing
  */
 public record SimulationOptions(

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records a run as a rolling 64-bit hash and, if there is a listener, as lines of text. Two runs
- * with the same hash did the same things at the same times with the same contents. Not thread-safe.
+ * Records a run as a rolling 64-bit hash and, if there is a listener, as lines of text. Equal
+ * hashes indicate that two runs had identical events, timing and message contents. Not thread-safe.
  */
 final class Trace {
   private static final long PRIME = 0x9e3779b97f4a7c15L;

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Counts what the nodes of a simulation send. Not thread-safe. */
+/** Counts the packets, streams and bytes sent by simulated nodes. Not thread-safe. */
 public final class Traffic {
   /** The size of a compound packet's header, and of each part's length prefix. */
   private static final int FRAMING_BYTES = 2;
@@ -33,14 +33,14 @@ public final class Traffic {
     return of(simulation, node -> true);
   }
 
-  /** Counts only what some nodes send. */
+  /** Starts counting uncompressed traffic from the nodes that match {@code senders}. */
   public static Traffic of(Simulation simulation, Predicate<VirtualNode> senders) {
     return attach(simulation, new Traffic(senders, false));
   }
 
   /**
-   * Counts the bytes that remain after the default compression. This is much slower than counting
-   * uncompressed bytes.
+   * Starts counting traffic, measuring sizes after the default compression. This is much slower
+   * than counting uncompressed bytes.
    */
   public static Traffic compressed(Simulation simulation, Predicate<VirtualNode> senders) {
     return attach(simulation, new Traffic(senders, true));

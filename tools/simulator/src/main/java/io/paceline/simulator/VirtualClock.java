@@ -11,7 +11,10 @@ record VirtualClock(long startNanos, int driftPpm) {
   private static final long MILLION = 1_000_000;
   private static final long WRAP_WITHIN_NANOS = 100_000_000_000L;
 
-  /** Returns a clock with a random origin and drift. One in four clocks wraps around soon. */
+  /**
+   * Returns a clock with a random origin and drift. One in four clocks starts close enough to the
+   * maximum value to overflow early in the run.
+   */
   static VirtualClock drawn(SeededRandom random, int driftPpmMax) {
     long start = random.nextLong();
     if (random.nextInt(4) == 0) {
@@ -25,13 +28,14 @@ record VirtualClock(long startNanos, int driftPpm) {
     return startNanos + elapsed(virtualNanos);
   }
 
-  /** The first virtual time at which the clock shows at least {@code localNanos}. */
+  /** Returns the earliest virtual time at which this clock reads at least {@code localNanos}. */
   long virtual(long localNanos) {
     long elapsed = localNanos - startNanos;
     if (driftPpm == 0) {
       return elapsed;
     }
-    // Divided in two steps, since the product would overflow after a few virtual hours.
+    // Scale the quotient and remainder separately, because elapsed * MILLION would overflow after a
+    // few virtual hours.
     long rate = MILLION + driftPpm;
     long virtualNanos = elapsed / rate * MILLION + elapsed % rate * MILLION / rate;
     while (elapsed(virtualNanos) < elapsed) {

@@ -32,7 +32,8 @@ final class VirtualNetwork {
   private final Wire wire;
   private final long linkSalt;
   private final Map<PeerAddress, VirtualNode> byAddress =
-      new HashMap<>(); // never iterated, for determinism
+      // Never iterate over this map, because its order is nondeterministic.
+      new HashMap<>();
   private final Reachability reachability = new Reachability();
   private final List<Traffic> meters = new ArrayList<>();
 
@@ -92,7 +93,7 @@ final class VirtualNetwork {
     }
   }
 
-  /** Opens a stream to the node at that address. */
+  /** Opens a stream to the node at the given address. */
   VirtualStream stream(VirtualNode from, StreamId id, PeerAddress to) {
     VirtualStream.BreakPoint breaks = VirtualStream.BreakPoint.NOWHERE;
     if (random.happens(options.streamFailure())) {
@@ -134,7 +135,8 @@ final class VirtualNetwork {
   private long delay(VirtualNode from, VirtualNode to) {
     long delay = delayMinNanos + random.exponential(delayMeanNanos);
     if (delayMinNanos > 0) {
-      long link = (long) from.index() * to.index() + from.index() + to.index(); // symmetric
+      // The formula is symmetric so that both directions get the same base delay.
+      long link = (long) from.index() * to.index() + from.index() + to.index();
       delay += (SeededRandom.mix(linkSalt ^ link) >>> 1) % delayMinNanos;
     }
     return delay + from.distanceNanos() + to.distanceNanos();

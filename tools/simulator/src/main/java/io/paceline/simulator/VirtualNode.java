@@ -118,12 +118,12 @@ public final class VirtualNode {
     return leaveRequested;
   }
 
-  /** All members as this node sees them. */
+  /** Returns this node's view of the member list. */
   public List<Member> members() {
     return process().engine().members();
   }
 
-  /** One member as this node sees it. */
+  /** Returns this node's view of the named member. */
   public Optional<Member> member(String memberName) {
     return Members.find(members(), memberName);
   }
@@ -137,7 +137,10 @@ public final class VirtualNode {
     return process().engine().catalog();
   }
 
-  /** Returns the names of the peers for which the node has found this protocol blocked. */
+  /**
+   * Returns the names of the peers that this node has found to be unreachable over the given
+   * transport.
+   */
   public List<String> blockedPeers(Transport transport) {
     return process().engine().blockedPeers(transport);
   }
@@ -200,8 +203,8 @@ public final class VirtualNode {
   /**
    * Kills the process without a graceful leave.
    *
-   * @param systemAnswers whether the host stays up, so that it closes the process's connections and
-   *     refuses new traffic
+   * @param systemAnswers whether the host OS keeps running, in which case it closes the process's
+   *     connections and rejects new traffic
    */
   public void crash(boolean systemAnswers) {
     simulation.note(name + (systemAnswers ? " crashes" : " loses power"));
@@ -215,7 +218,10 @@ public final class VirtualNode {
     hostAnswers = false;
   }
 
-  /** Resets this node's inbound and outbound watch connections, and returns how many there were. */
+  /**
+   * Resets this node's inbound and outbound watch connections. Returns the number of connections
+   * reset.
+   */
   public int resetWatches() {
     simulation.note("the watches of " + name + " are reset");
     List<VirtualStream> watches = process().keptStreams();
@@ -258,7 +264,7 @@ public final class VirtualNode {
     onTimer();
   }
 
-  /** Adds this much to the round trip between this node and any other. */
+  /** Adds the given latency to every round trip between this node and any other. */
   public void distance(Duration roundTrip) {
     distanceNanos = roundTrip.toNanos() / 2;
   }
@@ -288,7 +294,7 @@ public final class VirtualNode {
     leaveRequested = true;
   }
 
-  /** Persists state for the next run, if the node has a data directory. */
+  /** Saves the catalog epoch for the next run, if the node has a data directory. */
   void remember(long catalogEpoch) {
     if (simulation.options().dataDirectories()) {
       lastEpoch = catalogEpoch;
@@ -343,7 +349,10 @@ public final class VirtualNode {
     return runState == RunState.UP && lagNanos == 0 && process().backlog().isEmpty();
   }
 
-  /** Whether the host of the stopped process reports that the port is closed. */
+  /**
+   * Returns whether the host actively refuses traffic, rather than silently dropping it, while the
+   * process is down.
+   */
   boolean hostAnswers() {
     return hostAnswers;
   }
@@ -357,7 +366,7 @@ public final class VirtualNode {
     }
   }
 
-  /** Like {@link #whenAwake}, for an input that a full socket buffer does not drop. */
+  /** Like {@link #whenAwake}, but queues the input even if the socket buffer is full. */
   void whenAwakeWithoutLoss(Runnable input) {
     if (isPaused()) {
       inbox.add(input);

@@ -252,7 +252,8 @@ final class VirtualProcess implements Outbox {
       throw simulation.broken(node, "it replies on its own " + stream);
     }
     VirtualStream open = streams.get(stream);
-    if (open != null) { // else it broke meanwhile
+    // The stream may have failed since the request arrived.
+    if (open != null) {
       open.reply(simulation.intercept(node, message));
     }
   }

@@ -111,7 +111,8 @@ final class VirtualStream {
       hop(to, opener.node, () -> hop(opener.node, to, () -> accept(to, first)));
     } else if (to.isUp() || to.hostAnswers()) {
       hop(to, opener.node, () -> opener.closed(CloseReason.REFUSED));
-    } // a host that is gone says nothing: the opener times out
+      // Otherwise the host is down and doesn't respond, so the connection attempt times out.
+    }
   }
 
   private void accept(VirtualNode to, Message first) {
@@ -160,7 +161,7 @@ final class VirtualStream {
         });
   }
 
-  /** Closes one end. The peer sees the close after all data sent before it. */
+  /** Closes one end. The peer receives any data already sent before it sees the close. */
   void close(StreamId by) {
     End end = by.outgoing() ? opener : acceptor;
     if (end == null || !end.isOpen()) {

@@ -21,7 +21,7 @@ interface Wire {
   /** Transmits one stream message in either direction. */
   Message stream(Message message, boolean byOpener);
 
-  /** Bytes that this wire adds to every datagram. */
+  /** Returns the per-datagram encoding overhead in bytes. */
   int overheadBytes();
 
   /** Returns the encoded size of a message, which the engine uses to fill packets. */

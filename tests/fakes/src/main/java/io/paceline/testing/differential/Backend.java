@@ -3,12 +3,14 @@ package io.paceline.testing.differential;
 /** The protocol-independent application logic of one instance. */
 @FunctionalInterface
 public interface Backend {
-  /** The reply that stands for status 503. */
+  /** A special reply that makes the server respond with status 503. */
   String REJECT = "rejected";
 
-  /** The reply that stands for a connection that closes without a response. */
+  /** A special reply that makes the server close the connection without responding. */
   String DROP = "dropped";
 
-  /** Blocks while the request runs, and returns its receipt, {@link #REJECT} or {@link #DROP}. */
+  /**
+   * Handles a request synchronously. Returns the response body, {@link #REJECT} or {@link #DROP}.
+   */
   String handle(Order order, boolean filtered) throws InterruptedException;
 }

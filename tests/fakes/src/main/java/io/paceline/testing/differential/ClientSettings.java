@@ -3,14 +3,15 @@ package io.paceline.testing.differential;
 import java.time.Duration;
 
 /**
- * How the application has configured its client. A host ignores the settings that it does not
+ * The application's client configuration. Each client library ignores the settings that it does not
  * support.
  *
  * @param poolLimit the maximum number of connections per instance
  * @param timeout the response timeout
- * @param retries whether the host's own retries are on, for idempotent requests
- * @param filter whether a filter rebuilds each request, and adds {@link Order#FILTER_HEADER}
- * @param async whether to use the asynchronous API of a client that has both
+ * @param retries whether the library's built-in retries are enabled for idempotent requests
+ * @param filter whether to install a filter that rebuilds each request and adds {@link
+ *     Order#FILTER_HEADER}
+ * @param async whether to use the asynchronous API, if the client offers a choice
  */
 public record ClientSettings(
     boolean tls,
@@ -20,9 +21,9 @@ public record ClientSettings(
     boolean retries,
     boolean filter,
     boolean async) {
-  /** A pool limit that no workload reaches. */
+  /** A pool limit high enough that no workload reaches it. */
   public static final int UNLIMITED = 1_000;
 
-  /** A timeout that no request reaches, even on a loaded machine. */
+  /** A timeout long enough that it never expires, even on a heavily loaded machine. */
   static final Duration PATIENCE = Duration.ofSeconds(90);
 }

@@ -4,7 +4,10 @@ import io.paceline.testing.differential.Order.Kind;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Compares the two outcomes of a workload. It compares only counts, never timings. */
+/**
+ * Compares a workload's outcomes with and without Paceline. Only counts are compared, never
+ * timings.
+ */
 record Comparison(Workload workload, Outcome plain, Outcome paceline) {
   /** Returns the ways in which Paceline did worse than the plain client, if any. */
   List<String> violations() {
@@ -15,7 +18,9 @@ record Comparison(Workload workload, Outcome plain, Outcome paceline) {
     if (paceline.failures().size() > plain.failures().size()) {
       violations.add("more failures: " + paceline.someFailures());
     }
-    // The plain side's failures at that instance must not hide failures at the healthy ones.
+    // When an instance is down, require every GET to succeed. Comparing totals is not enough,
+    // because the plain client's failures on that instance could mask Paceline failures on healthy
+    // ones.
     if (workload.fault().isInstanceDown()
         && paceline.failures().keySet().stream().anyMatch(Order::isGet)) {
       violations.add("a GET was not retried at a healthy instance: " + paceline.someFailures());
@@ -36,8 +41,9 @@ record Comparison(Workload workload, Outcome plain, Outcome paceline) {
   }
 
   /**
-   * Adds a margin for noise to a count. A pool grows to the peak number of concurrent requests, so
-   * two runs of the same client differ too. The margin does not grow with the number of requests.
+   * Returns the count plus a noise margin. Counts vary even between runs of the same client,
+   * because pool sizes depend on peak concurrency. The margin is independent of the number of
+   * requests.
    */
   private long about(long count) {
     return count + count / 2 + workload.concurrency() + 8;
@@ -47,7 +53,7 @@ record Comparison(Workload workload, Outcome plain, Outcome paceline) {
     return outcome.failures().keySet().stream().anyMatch(order -> order.kind() == Kind.OVERDUE);
   }
 
-  /** Formats each count, first without and then with Paceline. */
+  /** Summarizes the counts, showing the plain client's value followed by Paceline's. */
   String summary() {
     return "failures %s -> %s, duplicates %s -> %s, connections %s -> %s, threads %s -> %s"
         .formatted(

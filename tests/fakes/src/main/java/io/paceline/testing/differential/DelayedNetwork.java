@@ -31,7 +31,10 @@ final class DelayedNetwork {
     host.ip("link set mirror txqueuelen 10000 up");
   }
 
-  /** The address that clients connect to. A round trip of 0 needs only loopback. */
+  /**
+   * Returns the address at which clients reach an instance with the given round-trip time. A time
+   * of 0 uses plain loopback.
+   */
   static String address(int instance, int roundTripMillis) {
     return roundTripMillis == 0
         ? "127.0.0.1"

@@ -27,9 +27,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * The running instances of the {@code orders} service, for one side of one workload. A drained
- * instance keeps serving, so the plain side can use a fixed list, which is its best case.
- * Thread-safe.
+ * The {@code orders} instances for one run of a workload, with or without Paceline. Drained
+ * instances keep serving, so the plain client can use a fixed instance list, which is the best case
+ * for it. Thread-safe.
  */
 public final class Deployment implements Closeable {
   public static final String SERVICE = "orders";
@@ -53,7 +53,10 @@ public final class Deployment implements Closeable {
   private final Set<Order> duplicates = ConcurrentHashMap.newKeySet();
   private final CountDownLatch shortOrdersDone = new CountDownLatch(1);
 
-  /** Starts the instances. Their certificate has the service's name and their addresses. */
+  /**
+   * Starts the instances. They share a certificate that is valid for the service name and all of
+   * their addresses.
+   */
   public Deployment(Host host, Workload workload) throws Exception {
     this.workload = workload;
     CertificateBuilder certificate =
@@ -86,7 +89,9 @@ public final class Deployment implements Closeable {
     return source.front();
   }
 
-  /** Replaces the action that drains an instance. Use this if the host has its own catalog. */
+  /**
+   * Overrides how an instance is drained. Use this if the client under test has its own catalog.
+   */
   public void onDrain(Consumer<ServiceInstance> action) {
     drainer = action;
   }
@@ -102,8 +107,8 @@ public final class Deployment implements Closeable {
   }
 
   /**
-   * Returns the URL for a client without a balancer. On the plain side, the URL rotates through the
-   * instances in round-robin order.
+   * Returns the request URL for a client that has no load balancer of its own. Without Paceline,
+   * successive calls cycle through the instances in round-robin order.
    */
   public String url(Side side, Order order) {
     return (side == Side.PACELINE
@@ -112,7 +117,7 @@ public final class Deployment implements Closeable {
         + order.path();
   }
 
-  /** Returns a context for both clients and servers. */
+  /** Returns the TLS context shared by clients and servers. */
   public SSLContext tls() {
     return tls;
   }
@@ -180,7 +185,7 @@ public final class Deployment implements Closeable {
       case OVERDUE -> Thread.sleep(settings().timeout().toMillis() * 3);
       case DRAINING -> {
         drainer.accept(instances.get(instance));
-        Thread.sleep(300); // the rest of the request's work
+        Thread.sleep(300); // simulate the request's remaining work
       }
       case SHORT, REJECTED_ONCE, DROPPED -> {}
     }

@@ -19,10 +19,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The differential test: sends the same workloads through a host with and without Paceline. It uses
- * a JVM and a network namespace of its own, to count all threads and connections.
+ * A differential test that runs the same workloads through a client library with and without
+ * Paceline. It runs in a dedicated JVM and network namespace, so that it can count all threads and
+ * connections.
  */
-@Timeout(value = 12, unit = TimeUnit.HOURS) // each workload has a limit of its own
+@Timeout(value = 12, unit = TimeUnit.HOURS) // workloads have their own timeouts
 public abstract class DifferentialContract {
   private final List<Class<? extends Host>> hosts;
 

@@ -4,7 +4,7 @@ import io.paceline.common.concurrent.SharedThreads;
 import io.paceline.testing.differential.Workload.Fault;
 import java.util.List;
 
-/** The process that runs the comparisons of {@link DifferentialContract}, one at a time. */
+/** The child process that runs {@link DifferentialContract}'s comparisons sequentially. */
 final class DifferentialMain {
   private DifferentialMain() {}
 
@@ -13,7 +13,8 @@ final class DifferentialMain {
    * further argument names a workload: near, far or a seed.
    */
   public static void main(String[] args) {
-    SharedThreads.lease(); // as a running member does
+    // Keep the shared threads alive, as a running member would.
+    SharedThreads.lease();
     boolean passed = false;
     try {
       int violations = 0;
@@ -36,11 +37,15 @@ final class DifferentialMain {
     } catch (Exception | LinkageError e) {
       e.printStackTrace(System.out);
     } finally {
-      System.exit(passed ? 0 : 1); // some clients leave threads behind
+      // Exit explicitly, because some clients leave threads running.
+      System.exit(passed ? 0 : 1);
     }
   }
 
-  /** Prints the result, and returns the number of violations. */
+  /**
+   * Runs the workload with and without Paceline, prints the comparison, and returns the number of
+   * violations.
+   */
   private static int compare(Host host, Workload workload) throws Exception {
     if (workload.fault() == Fault.REJECTING_INSTANCE && !host.retriesElsewhere()) {
       return 0;

@@ -5,9 +5,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The threads that the test provides itself, and does not count against either side. */
+/**
+ * Thread pools owned by the test harness. Their threads are excluded from the measured thread
+ * counts.
+ */
 public final class HarnessThreads {
-  /** The name of each thread that runs a server. */
+  /** The name given to server threads. */
   public static final String SERVER_NAME = "backend";
 
   private static final AtomicInteger started = new AtomicInteger();
@@ -22,7 +25,7 @@ public final class HarnessThreads {
 
   private HarnessThreads() {}
 
-  /** Returns how many other threads this JVM has started so far. */
+  /** Returns the number of non-harness threads that this JVM has started so far. */
   static long othersStarted() {
     return ManagementFactory.getThreadMXBean().getTotalStartedThreadCount() - started.get();
   }

@@ -6,9 +6,9 @@ import java.net.InetSocketAddress;
 import javax.net.ServerSocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Binds one client library or gateway to the differential test. */
+/** Adapts a client library or gateway for use in the differential test. */
 public interface Host {
-  /** Returns a new client for the deployment. The client has the same settings on both sides. */
+  /** Creates a client for the deployment, using the same settings with and without Paceline. */
   Client open(Side side, Deployment deployment) throws Exception;
 
   /** Starts the server for one instance. The default implementation serves HTTP/1.1. */
@@ -22,8 +22,8 @@ public interface Host {
   }
 
   /**
-   * Returns whether the host's own retry avoids the instance that has just failed. If not, the cost
-   * of a rejecting instance is a matter of chance, and is not compared.
+   * Returns whether the library's built-in retry avoids the instance that just failed. If not,
+   * workloads with a rejecting instance are skipped, because their failure counts would be random.
    */
   default boolean retriesElsewhere() {
     return false;
@@ -33,8 +33,8 @@ public interface Host {
   @FunctionalInterface
   interface Client {
     /**
-     * Sends the request, blocks, and returns the response body. May throw if the response has an
-     * error status.
+     * Sends the request synchronously and returns the response body. May throw if the response has
+     * an error status.
      */
     @Nullable String send(Order order) throws Exception;
   }

@@ -1,13 +1,13 @@
 package io.paceline.testing.differential;
 
 /**
- * One request. Its path tells the server what to do, so the request is handled the same way on both
- * sides.
+ * A test request. Its path tells the server how to behave, so it is handled identically with and
+ * without Paceline.
  *
  * @param body the request body, or an empty string if the request has none
  */
 public record Order(int id, Kind kind, String method, String body) {
-  /** The header that a client's filter adds, with any value. */
+  /** The header added by a client's filter. Only its presence is checked. */
   public static final String FILTER_HEADER = "x-filtered";
 
   /** What the server does with a request. */
@@ -25,7 +25,7 @@ public record Order(int id, Kind kind, String method, String body) {
     DROPPED
   }
 
-  /** Reads a request as a server receives it. */
+  /** Reconstructs an order from an incoming request. */
   public static Order parse(String method, String path, String body) {
     String[] parts = path.split("/", -1);
     return new Order(Integer.parseInt(parts[2]), Kind.valueOf(parts[1]), method, body);
@@ -39,7 +39,7 @@ public record Order(int id, Kind kind, String method, String body) {
     return method.equals("GET");
   }
 
-  /** The body of the response, which shows what the server has received. */
+  /** Returns the response body, which echoes the request as the server received it. */
   String receipt(boolean filtered) {
     return method + " " + id + " [" + body + "] filtered=" + filtered;
   }

@@ -13,15 +13,18 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The result of running a workload on one side.
+ * The result of one workload run, with or without Paceline.
  *
- * @param failures the exception or the wrong response of each failed request
+ * @param failures the exception or unexpected response for each failed request
  * @param duplicates the requests that were executed more than once
- * @param connections the TCP connections that were established
- * @param threads the threads that were started while the requests ran
+ * @param connections the number of TCP connections established
+ * @param threads the number of threads started while the requests ran
  */
 record Outcome(Map<Order, String> failures, Set<Order> duplicates, long connections, long threads) {
-  /** Runs the workload. Nothing else may run in this JVM or its network namespace meanwhile. */
+  /**
+   * Runs the workload. For accurate counts, nothing else may be running in this JVM or its network
+   * namespace.
+   */
   static Outcome measure(Host host, Side side, Workload workload) throws Exception {
     try (Deployment deployment = new Deployment(host, workload)) {
       Host.Client client = host.open(side, deployment);

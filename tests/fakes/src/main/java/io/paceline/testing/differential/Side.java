@@ -1,8 +1,11 @@
 package io.paceline.testing.differential;
 
-/** The two sides of a comparison. */
+/** Whether a workload runs with or without Paceline. */
 public enum Side {
-  /** The host's own balancer, or a round robin over the bare client if it has none. */
+  /**
+   * The baseline without Paceline. It uses the library's own load balancer, or simple round robin
+   * if there is none.
+   */
   PLAIN,
   PACELINE
 }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * A service, a client's settings and a list of requests. A workload has one kind of fault, so that
- * the requests that have to fail do not depend on timing.
+ * Describes the service instances, client settings and requests for a test run. Each workload
+ * injects only one kind of fault, so that the set of expected failures does not depend on timing.
  *
  * @param roundTripMillis the round-trip time, which must be a multiple of 10
  * @param concurrency the number of short requests in flight, not counting the long requests
@@ -32,7 +32,7 @@ public record Workload(
     NONE,
     REFUSING_INSTANCE,
     UNREACHABLE_INSTANCE,
-    /** One instance responds to every GET with 503. The host's retries are on. */
+    /** One instance responds to every GET with 503. The client's built-in retries are enabled. */
     REJECTING_INSTANCE,
     REJECTED_REQUESTS,
     DROPPED_REQUESTS,
@@ -56,7 +56,10 @@ public record Workload(
           Fault.DROPPED_REQUESTS,
           new ClientSettings(false, UNLIMITED, PATIENCE, PATIENCE, false, true, false));
 
-  /** High-latency instances with TLS, a small pool and the host's retries. One instance is down. */
+  /**
+   * High-latency instances with TLS, a small connection pool and client retries enabled. One
+   * instance is down.
+   */
   static final Workload FAR =
       new Workload(
           0,
@@ -90,7 +93,8 @@ public record Workload(
   static Workload random(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     Fault fault = Fault.values()[Math.floorMod(seed, Fault.values().length)];
-    // Where a timeout has to expire it is short, so no other request may wait in a queue.
+    // These faults need a short timeout. Avoid queuing in that case, so that other requests don't
+    // time out too.
     boolean expires = fault == Fault.UNREACHABLE_INSTANCE || fault == Fault.OVERDUE_REQUEST;
     int roundTrip = oneOf(random, 0, 0, 10, 50, 150, 280, 400);
     int instances = oneOf(random, 2, 3, 6, 12, 50);
@@ -109,7 +113,8 @@ public record Workload(
                 : 2 + concurrency / 8,
             Duration.ofSeconds(fault == Fault.UNREACHABLE_INSTANCE ? 5 : oneOf(random, 30, 60)),
             Duration.ofSeconds(fault == Fault.OVERDUE_REQUEST ? 10 : oneOf(random, 60, 90)),
-            // OkHttp's own retries would resend a dropped POST.
+            // Disable retries when requests are dropped, because OkHttp would resend a dropped
+            // POST.
             fault == Fault.REJECTING_INSTANCE
                 || (fault != Fault.DROPPED_REQUESTS && random.nextBoolean()),
             random.nextBoolean(),
@@ -131,7 +136,7 @@ public record Workload(
     return values[random.nextInt(values.length)];
   }
 
-  /** The requests that share {@link #concurrency} callers. */
+  /** Returns the short requests, which are sent by a pool of {@link #concurrency} threads. */
   List<Order> shortOrders() {
     SplittableRandom random = new SplittableRandom(seed);
     List<Order> orders = new ArrayList<>();
@@ -153,7 +158,7 @@ public record Workload(
     return orders;
   }
 
-  /** The requests that each have a caller of their own. */
+  /** Returns the long-running requests, each of which is sent on its own thread. */
   List<Order> longOrders() {
     List<Order> orders = new ArrayList<>();
     for (int i = 0; i < longRequests; i++) {
@@ -166,9 +171,9 @@ public record Workload(
   }
 
   /**
-   * Creates a request. If an instance is down and the host's retries are on, all requests must be
-   * retryable, because retries disturb the round robin and a random number of requests hit that
-   * instance.
+   * Creates a request, turning it into a retryable GET if an instance is down and client retries
+   * are enabled. Retries disturb the round-robin order, so an unpredictable number of POSTs would
+   * otherwise hit that instance and fail.
    */
   private Order order(int id, Kind kind, String method, String body) {
     return fault.isInstanceDown() && client.retries()

@@ -1,4 +1,4 @@
-/** The workload generator, the servers and the checker of the differential test. */
+/** The differential test's workload generator, servers and result checker. */
 @NullMarked
 package io.paceline.testing.differential;
 

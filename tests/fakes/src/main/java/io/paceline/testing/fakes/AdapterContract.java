@@ -55,52 +55,58 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The rules that every adapter must follow, tested with real sockets. Each client has a subclass,
- * which implements {@link #send}, and sets its adapter up with {@link #configure}, {@link #HOSTS}
- * and {@link #trust}. If a client cannot follow a rule, its subclass overrides and disables that
- * test, with the reason.
+ * Contract tests that every adapter must pass, run against real sockets. Each client has a subclass
+ * that implements {@link #send} and sets up its adapter with {@link #configure}, {@link #HOSTS} and
+ * {@link #trust}. If a client cannot pass a test, its subclass overrides and disables the test,
+ * stating the reason.
  *
- * <p>Each test has its own service, so all tests can share one application.
+ * <p>Each test uses its own service, so all tests can share one application.
  */
 @Timeout(120)
 public abstract class AdapterContract {
-  /** A timeout that no call reaches. */
+  /** A timeout long enough that it should never expire. */
   public static final Duration PATIENCE = Duration.ofSeconds(60);
 
   /** The body of every request. */
   public static final String BODY = "order";
 
-  /** The domain in which each host stands for a service. */
+  /** The domain under which host names map to services. */
   public static final String DOMAIN = "svc.example.com";
 
   /** A service name that is not valid in a URL. */
   public static final String ODD_NAME = "Order service_v2.1/ü";
 
-  /** The host that stands for {@link #ODD_NAME}. */
+  /** A host name alias for {@link #ODD_NAME}. */
   public static final String ALIAS = "orders.example.org";
 
-  /** The hosts for the adapter. */
+  /** The host-to-service mapping that the adapter must be configured with. */
   public static final ServiceHosts HOSTS =
       ServiceHosts.DEFAULT.withDomain(DOMAIN).withAlias(ALIAS, ODD_NAME);
 
   private static final String LOOPBACK = "127.0.0.1";
 
-  /** The zone that gets all calls, so that a test knows where a call goes first. */
+  /**
+   * The caller's own zone. Its instances are preferred, which lets a test control where a call goes
+   * first.
+   */
   private static final String NEAR = "near";
 
   private static final String FAR = "far";
 
-  /** The tag of an instance that is registered, but not eligible. */
+  /** A tag that makes a registered instance ineligible for calls. */
   private static final String EXCLUDED = "excluded";
 
   private static final AtomicInteger serials = new AtomicInteger();
   private static final Set<String> ejectedIds = ConcurrentHashMap.newKeySet();
   private static final X509Bundle AUTHORITY = authority();
 
-  /** The catalog, unless a subclass overrides {@link #register} and {@link #deregister}. */
+  /**
+   * The catalog that tests register instances in, unless a subclass overrides {@link #register} and
+   * {@link #deregister}.
+   */
   protected final FakeSource catalog = new FakeSource();
 
-  /** The connect timeout that {@link #send} gives its client. */
+  /** The connect timeout that {@link #send} must apply to its client. */
   protected volatile Duration connectTimeout = PATIENCE;
 
   private volatile boolean needsPost;
@@ -136,9 +142,9 @@ public abstract class AdapterContract {
   // Hooks for subclasses.
 
   /**
-   * Starts a call through the adapter. The result is the body of a successful response. Any other
-   * response is a failure with the body in one of its exception messages. {@code cancel(true)}
-   * cancels the call.
+   * Starts a call through the adapter. On success, the future returns the response body. For any
+   * other response, it must fail with an exception that includes the body in its own or a cause's
+   * message. {@code cancel(true)} must cancel the call.
    */
   protected abstract Future<String> send(Request request);
 
@@ -158,35 +164,38 @@ public abstract class AdapterContract {
     return new ScriptedHttpServer(name, address, tls.getServerSocketFactory());
   }
 
-  /** Adds or replaces an instance, and returns when the adapter's catalog has it. */
+  /** Adds or replaces an instance, blocking until it is visible in the adapter's catalog. */
   protected void register(ServiceInstance instance) {
     catalog.put(instance.id(), instance);
   }
 
-  /** Removes an instance, and returns when the adapter's catalog no longer has it. */
+  /** Removes an instance, blocking until it is gone from the adapter's catalog. */
   protected void deregister(ServiceInstance instance) {
     catalog.remove(instance.toBuilder().node(instance.id()).build());
   }
 
   /**
-   * Asserts how the client reports a failure of this kind. By default, this method checks the type
-   * of the first {@link IOException} among the causes.
+   * Asserts that the client reported the expected kind of failure. The default implementation
+   * checks the type of the first {@link IOException} in the cause chain.
    */
   protected void assertKind(Throwable failure, Class<? extends IOException> kind) {
     assertThat(firstIoException(failure)).isInstanceOf(kind);
   }
 
-  /** Returns whether the client can send a server name (SNI) that has no dot. */
+  /** Returns whether the client can send a single-label host name in SNI. */
   protected boolean sendsServerNamesWithoutDot() {
     return true;
   }
 
-  /** Returns whether the client can prove that a request was not sent. */
+  /** Returns whether the client can reliably tell that a failed request was never sent. */
   protected boolean provesUnsent() {
     return true;
   }
 
-  /** Returns whether HTTPS verifies the called host, and not the instance's address. */
+  /**
+   * Returns whether HTTPS verifies the certificate against the host in the URL rather than the
+   * instance's address.
+   */
   protected boolean verifiesServiceName() {
     return true;
   }
@@ -194,16 +203,16 @@ public abstract class AdapterContract {
   // Helpers for subclasses.
 
   /**
-   * Returns whether to send a POST. A client that cannot prove that a request was unsent uses GET
-   * in tests that expect retries.
+   * Returns whether to send a POST rather than a GET. Tests that expect retries use GET if the
+   * client cannot tell whether a failed request was sent.
    */
   protected final boolean isPost() {
     return needsPost || provesUnsent();
   }
 
   /**
-   * Applies the settings that the tests expect to a chooser. The chooser's clock is fixed far
-   * enough in the future that no adapter timer fires.
+   * Configures a chooser as the tests expect. Its clock is frozen far enough in the future that no
+   * adapter timer fires.
    */
   public static ServiceChooser.Builder configure(ServiceChooser.Builder chooser) {
     return chooser
@@ -250,7 +259,10 @@ public abstract class AdapterContract {
     return server instanceof ScriptedHttpServer http ? http : abort("the rule is about HTTP");
   }
 
-  /** Starts and registers an instance that gets calls only while the near ones are ejected. */
+  /**
+   * Starts and registers an instance in a remote zone. It only receives calls while the local
+   * zone's instances are ejected.
+   */
   protected final InstanceServer far(String name) throws Exception {
     return instance(name, FAR);
   }
@@ -301,7 +313,8 @@ public abstract class AdapterContract {
     InstanceServer a = instance("a", NEAR);
     instance("b", NEAR);
     awaitAnswers(request(), "a", "b");
-    // An instance that connected late may have had only one call so far.
+    // Send more calls before checking for connection reuse, because an instance that connected late
+    // may have received only one.
     answers(request());
     assertThat(a.bodies()).containsOnly(BODY);
     assertThat(a.accepted()).isLessThan(a.bodies().size());
@@ -360,7 +373,8 @@ public abstract class AdapterContract {
   @Test
   protected void a_call_that_was_sent_is_not_retried_if_its_instance_is_killed() throws Exception {
     needsPost = true;
-    InstanceServer a = connected("a"); // the clients retry by themselves on a pooled connection
+    // Establish a pooled connection first, because that is when clients tend to retry on their own.
+    InstanceServer a = connected("a");
     InstanceServer b = far("b");
     a.freeze();
     Future<String> inFlight = send(request());
@@ -379,7 +393,8 @@ public abstract class AdapterContract {
     a.respond(request -> response("303 See Other\r\nLocation: " + dead, ""));
     InstanceServer b = far("b");
     Future<String> call = send(request());
-    until(call::isDone); // it succeeds with a client that does not follow the redirect
+    // Ignore the result, because the call succeeds if the client does not follow redirects.
+    until(call::isDone);
     assertThat(a.bodies()).hasSize(1);
     assertThat(b.bodies()).isEmpty();
   }
@@ -387,7 +402,8 @@ public abstract class AdapterContract {
   @Test
   protected void a_timeout_ejects_and_the_call_is_not_retried() throws Exception {
     needsPost = true;
-    InstanceServer a = connected("a"); // so that loading classes does not use up the timeout
+    // Warm up first, so that class loading does not count against the timeout.
+    InstanceServer a = connected("a");
     InstanceServer b = far("b");
     a.freeze();
     failureOf(send(new Request("http", service, "/", Routing.DEFAULT, Duration.ofMillis(500))));
@@ -448,7 +464,8 @@ public abstract class AdapterContract {
     a.recover();
     assertThat(call()).isEqualTo("a");
     a.close();
-    until(stream::isDone); // HttpURLConnection does not notice that the body is too short
+    // Ignore the result, because HttpURLConnection does not detect a truncated body.
+    until(stream::isDone);
     assertThat(ejected()).isEmpty();
   }
 
@@ -605,7 +622,8 @@ public abstract class AdapterContract {
     assertThat(owners.values()).contains("a", "b", "c");
     assertThat(ownersOfKeys()).isEqualTo(owners);
 
-    // The same instance now refuses, so the first of its keys is retried.
+    // Make instance "a" refuse connections. The first call routed to it is then retried on another
+    // instance.
     put("a", draft(NEAR, Ports.free()));
     Map<String, String> moved = ownersOfKeys();
     assertThat(ownersOfKeys()).isEqualTo(moved).doesNotContainValue("a");
@@ -637,7 +655,8 @@ public abstract class AdapterContract {
     connected("a");
     put("b", draft(FAR, start("b", LOOPBACK, null).port()).tags("canary"));
     put("c", draft(FAR, Ports.free()).tags("broken"));
-    answers(request().with(Routing.only(tag("canary")))); // a slow handshake must not move calls
+    // Warm up the connection, so that a slow handshake does not divert calls to another instance.
+    answers(request().with(Routing.only(tag("canary"))));
     assertThat(answers(request().with(Routing.prefer(tag("canary"))))).containsExactly("b");
     assertThat(answers(request().with(Routing.prefer(tag("broken"))))).containsExactly("a");
     assertThat(answers(request().with(Routing.prefer(tag("missing"))))).containsExactly("a");
@@ -652,8 +671,8 @@ public abstract class AdapterContract {
   }
 
   /**
-   * Starts a near instance, and calls it once, so that a slow first handshake does not affect the
-   * test.
+   * Starts an instance in the local zone and calls it once, so that a slow first handshake does not
+   * affect the test.
    */
   private InstanceServer connected(String name) throws Exception {
     InstanceServer server = instance(name, NEAR);

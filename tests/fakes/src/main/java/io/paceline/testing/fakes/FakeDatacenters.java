@@ -27,11 +27,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * A local catalog (dc1) and linked datacenters that a test fills. In datacenter dcN, instances run
- * on node {@code n} at 10.0.0.N. Only one thread may modify this object.
+ * A fake local catalog (dc1) and linked datacenters for a test to populate. In datacenter dcN,
+ * instances run on node {@code n} at 10.0.0.N. Only one thread may modify this object.
  */
 public final class FakeDatacenters implements RemoteCatalogs {
-  /** The entry that records a request for all services. */
+  /** The placeholder name recorded when all services are requested. */
   public static final String ALL = "(all services)";
 
   private record Remote(
@@ -64,10 +64,10 @@ public final class FakeDatacenters implements RemoteCatalogs {
     }
   }
 
-  /** The names of all imports so far. */
+  /** The names of the services that have been requested for import. */
   public final Set<String> imported = ConcurrentHashMap.newKeySet();
 
-  /** The names of the open subscriptions. */
+  /** The names of the services that currently have an open subscription. */
   public final List<String> retained = new CopyOnWriteArrayList<>();
 
   private final Map<String, SnapshotBuilder> builders = new TreeMap<>();
@@ -79,15 +79,15 @@ public final class FakeDatacenters implements RemoteCatalogs {
   private volatile Freshness freshness = Freshness.CURRENT;
   private volatile CompletableFuture<Void> imports = CompletableFuture.completedFuture(null);
 
-  /** The production catalog over these sources. */
+  /** A real catalog backed by these fake datacenters. */
   public final CatalogFront catalog = over(local);
 
-  /** Returns a catalog with these linked datacenters, and the given source for the local one. */
+  /** Returns a catalog that combines the given local source with these linked datacenters. */
   public CatalogFront over(CatalogSource source) {
     return CatalogFront.open(source, this);
   }
 
-  /** An instance of {@code web}. */
+  /** Returns a builder for a {@code web} instance with the given health. */
   public static ServiceInstance.Builder web(HealthStatus health) {
     return ServiceInstance.builder("web")
         .port(80)
@@ -129,7 +129,7 @@ public final class FakeDatacenters implements RemoteCatalogs {
     return publish();
   }
 
-  /** Sets whether the linked datacenters are known. */
+  /** Sets the freshness of the list of linked datacenters. */
   public FakeDatacenters freshness(Freshness value) {
     freshness = value;
     return publish();

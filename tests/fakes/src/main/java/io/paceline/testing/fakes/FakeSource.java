@@ -50,17 +50,17 @@ public final class FakeSource implements CatalogSource {
     return publish();
   }
 
-  /** Adds or replaces an instance, on a node that was added before. */
+  /** Adds or replaces an instance. Its node must already exist. */
   public FakeSource instance(ServiceInstance.Builder instance) {
     return instance(instance.build());
   }
 
-  /** Adds or replaces an instance, on a node that was added before. */
+  /** Adds or replaces an instance. Its node must already exist. */
   public FakeSource instance(ServiceInstance instance) {
     return instance(instance.toBuilder(), Suspicion.NONE);
   }
 
-  /** Adds or replaces an instance that is under the given suspicion. */
+  /** Adds or replaces an instance with the given suspicion state. */
   public synchronized FakeSource instance(ServiceInstance.Builder draft, Suspicion suspicion) {
     ServiceInstance instance = draft.build();
     NodeEntry node = builder.node(instance.node().orElseThrow()).orElseThrow();
@@ -88,7 +88,7 @@ public final class FakeSource implements CatalogSource {
     return publish();
   }
 
-  /** Sets whether answers are pending, which makes every load wait. */
+  /** Sets whether the source is still loading. While it is, all loads wait. */
   public void pending(boolean value) {
     pending = value;
     published.notifyListeners();

@@ -8,13 +8,14 @@ import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.SSLSession;
 
 /**
- * A server on a real socket, in any protocol, that responds with its name until a test breaks it.
+ * A protocol-independent test server on a real socket. It responds with its own name unless a test
+ * injects a fault.
  */
 public interface InstanceServer extends AutoCloseable {
-  /** Returns the port that it listens on. */
+  /** Returns the port that the server listens on. */
   int port();
 
-  /** Returns the bodies of the requests so far. */
+  /** Returns the request bodies received so far. */
   List<String> bodies();
 
   /**
@@ -26,7 +27,7 @@ public interface InstanceServer extends AutoCloseable {
   /** Returns the server names (SNI) of the TLS connections that have carried a request. */
   List<String> serverNames();
 
-  /** Returns the server names that the client of a session has sent. */
+  /** Returns the SNI server names that the client requested in the given session. */
   static List<String> serverNames(SSLSession session) {
     return ((ExtendedSSLSession) session)
         .getRequestedServerNames().stream()
@@ -34,7 +35,7 @@ public interface InstanceServer extends AutoCloseable {
             .toList();
   }
 
-  /** Returns whether the clients have stopped waiting for all requests that got no response. */
+  /** Returns whether clients have abandoned every unanswered request. */
   boolean isAbandoned();
 
   /** Makes the server hang: it accepts connections and requests, but never responds. */

@@ -22,11 +22,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages and files that each release wrote, and that every later version must read. They are
- * in {@code src/test/releases/VERSION}, and {@code -Dpaceline.freeze=VERSION} writes that folder.
+ * Backward compatibility fixtures: messages and files written by past releases, which all later
+ * versions must be able to read. They are stored in {@code src/test/releases/VERSION}; run with
+ * {@code -Dpaceline.freeze=VERSION} to generate that directory.
  *
- * <p>Never change the files or the samples of a published release. To cover a new field or message,
- * append a sample. Each file has one line for each sample that existed at its release.
+ * <p>Never change a published release's files or samples. To cover a new field or message, append a
+ * sample. Each file has one line per sample that existed at the time of the release.
  */
 public final class ReleasedData {
   /** An instance in which every field differs from its default. */
@@ -72,7 +73,7 @@ public final class ReleasedData {
 
   private ReleasedData() {}
 
-  /** Returns the file or directory of this name from each release that has one. */
+  /** Returns each release's copy of the named file or directory, skipping releases that lack it. */
   public static List<Path> ofEachRelease(String name, SampleWriter writer) throws IOException {
     String version = System.getProperty("paceline.freeze");
     if (version != null) {
@@ -85,7 +86,7 @@ public final class ReleasedData {
     }
   }
 
-  /** Asserts that the samples, as each release encoded them, still decode to the same values. */
+  /** Asserts that every release's encoding of the samples still decodes to the same values. */
   public static <T> void assertDecodes(
       String name, List<T> samples, Function<T, Bytes> encoder, SampleDecoder decoder)
       throws Exception {

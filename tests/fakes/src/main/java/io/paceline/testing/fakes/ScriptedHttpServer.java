@@ -24,7 +24,10 @@ import javax.net.ssl.SSLSocket;
  * default responds with its name. Thread-safe.
  */
 public final class ScriptedHttpServer implements InstanceServer {
-  /** A request: its first line without the version, its Host header and its body. */
+  /**
+   * A received request, consisting of the request line (without the HTTP version), the Host header
+   * and the body.
+   */
   public record Received(String line, String host, String body) {}
 
   private final String name;
@@ -37,7 +40,7 @@ public final class ScriptedHttpServer implements InstanceServer {
   private final Set<Socket> unanswered = new HashSet<>();
   private volatile Function<Received, String> script;
 
-  /** Listens on a free port of the address. */
+  /** Starts a server on a free port at the given address. */
   public ScriptedHttpServer(String name, String address, ServerSocketFactory sockets)
       throws IOException {
     this.name = name;
@@ -92,7 +95,7 @@ public final class ScriptedHttpServer implements InstanceServer {
     return used.size();
   }
 
-  /** Sets the bytes that are written after each request. */
+  /** Sets the function that produces the raw response to each request. */
   public void respond(Function<Received, String> value) {
     script = value;
   }
@@ -112,7 +115,7 @@ public final class ScriptedHttpServer implements InstanceServer {
     respond(request -> "");
   }
 
-  /** Closes the connections, and returns when the kernel has closed them. */
+  /** Closes all connections, blocking until the underlying sockets are actually closed. */
   public void closeConnections() throws IOException {
     for (Socket socket : connections) {
       socket.close();
@@ -128,8 +131,8 @@ public final class ScriptedHttpServer implements InstanceServer {
   }
 
   /**
-   * Waits for a thread to exit. A socket stays open until the thread that is blocked on it has
-   * returned.
+   * Waits for a thread to exit. This is needed because a socket is not fully closed while a thread
+   * is still blocked on it.
    */
   private static void join(Thread thread) {
     try {

@@ -11,16 +11,17 @@ import java.util.List;
 import org.junit.jupiter.api.condition.OS;
 
 /**
- * A loopback port that neither accepts nor refuses a connection, like the address of a lost host.
- * It is a listener whose queue is full, so the kernel drops further SYNs. Needs Linux.
+ * Simulates an unreachable host with a loopback port that neither accepts nor refuses connections.
+ * It works by filling a listener's accept queue, so that the kernel drops further SYNs. Requires
+ * Linux.
  */
 public final class SilentHost implements AutoCloseable {
   private final ServerSocket listener;
   private final List<SocketChannel> queued = new ArrayList<>();
 
   /**
-   * Opens a free port. Linux queues two connections on the port, and further connection attempts
-   * keep retrying.
+   * Listens on a free port and fills its accept queue. Linux queues two connections, after which
+   * connection attempts hang.
    */
   public SilentHost() throws IOException {
     assumeTrue(

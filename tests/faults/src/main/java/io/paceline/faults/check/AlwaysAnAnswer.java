@@ -13,15 +13,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks guarantee 6. Once a member, a service's owners and the path between them have had no
- * outage for 30 s, the member's answer is current and complete, regardless of unrelated failures.
+ * Checks guarantee 6: a member's answer is current and complete once the member, the service's
+ * owners and the path between them have had no outage for 30 s, regardless of unrelated failures.
  *
- * <p>The path includes Consul if the member reads from it. It includes the WAN link unless a local
- * instance is known to be healthy. The link depends on the gateways, and on Consul if they read
- * from it.
+ * <p>The path includes Consul if the member reads from Consul. Unless a local instance is known to
+ * be healthy, it also includes the WAN link, the gateways and any Consul servers that they read
+ * from.
  *
- * <p>There is one exception. Gossip removes a replaced instance immediately, but the replacement
- * appears only once Consul has it. A service with no other instance may be unknown in between.
+ * <p>There is one exception. When an instance is replaced, gossip removes the old one immediately,
+ * but the new one only appears once it has been written to Consul. In between, a service with no
+ * other instances may be reported as unknown.
  */
 final class AlwaysAnAnswer implements Guarantee {
   private record Key(Observer observer, String service) {}
@@ -48,7 +49,7 @@ final class AlwaysAnAnswer implements Guarantee {
     return tally.findings();
   }
 
-  /** What one client may expect about one service. */
+  /** The expectations for one client's queries about one service. */
   private static final class Promise {
     private final String datacenter;
     private final List<Instance> instances;
@@ -83,14 +84,16 @@ final class AlwaysAnAnswer implements Guarantee {
               instance + " has been healthy since " + Timeline.time(healthy.fromMillis());
           established.add(new Span(fromMillis, healthy.untilMillis(), instance, reason));
           if (truth.readsConsul(instance.owner())) {
-            // The change is recorded when its request has ended, which may be after its effect.
+            // Start the period early, because a change is only recorded when its request completes
+            // and may have taken effect before that.
             long startMillis = healthy.fromMillis() - Bounds.OWNER_MILLIS;
             long writtenMillis = healthy.fromMillis() + Bounds.CONSUL_WRITE_MILLIS;
             unwritten.add(new Span(startMillis, writtenMillis, instance, reason));
           }
         }
       }
-      // A member knows the remote service names, so a WAN partition affects only those services.
+      // Members already know which services exist remotely, so a WAN partition does not affect
+      // local-only services.
       boolean isImported = !instances.stream().allMatch(this::isLocal);
       truth.disruptions(Outage.WAN).stream()
           .filter(outage -> isImported || outage.kind() != Outage.Kind.PARTITIONED)
@@ -98,7 +101,10 @@ final class AlwaysAnAnswer implements Guarantee {
       truth.gateways().forEach(gateway -> addGateway(truth, gateway));
     }
 
-    /** Adds a gateway's outages. The other gateway takes over, so only the failovers count. */
+    /**
+     * Records a gateway's outages as link outages. Except for packet loss, only the start and end
+     * of an outage count, because the other gateway takes over in between.
+     */
     private void addGateway(GroundTruth truth, String gateway) {
       for (Outage outage : truth.disruptions(gateway, Outage.linkOf(gateway))) {
         if (outage.kind() == Outage.Kind.LOSSY) {

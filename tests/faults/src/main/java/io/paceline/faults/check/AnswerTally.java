@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Collects the findings of a guarantee that checks individual answers. */
+/** Accumulates the results for a guarantee that is checked one answer at a time. */
 final class AnswerTally {
   /** The minimum number of checked answers per client. A two-minute run checks at least 100. */
   static final int CHECKED_MIN = 10;

@@ -7,16 +7,19 @@ public final class Bounds {
    */
   static final long DETECTION_MILLIS = 15_000;
 
-  /** A member that pauses for less than this refutes a suspicion before it is declared dead. */
+  /**
+   * The threshold below which a pause is harmless, because the member can refute the suspicion
+   * before it is declared dead.
+   */
   static final long HARMLESS_PAUSE_MILLIS = 3_000;
 
   /** The time for peers to hide the instances of a crashed embedded member, on a busy machine. */
   static final long CRASH_MILLIS = 1_000;
 
   /**
-   * The crash bound on simulated links that are too slow for {@link #CRASH_MILLIS}. The closed
-   * connection and the watcher's report each travel for half a round trip, and the watcher and the
-   * receiver each spend three round trips on their checks.
+   * The crash detection bound in round trips, for simulated links that are too slow for {@link
+   * #CRASH_MILLIS}. It takes half a round trip for the watcher to see the connection close, three
+   * to verify the crash, half to report it, and three for the receiving peer to verify it too.
    */
   static final long CRASH_ROUND_TRIPS = 7;
 
@@ -63,7 +66,7 @@ public final class Bounds {
   /** The time for an answer to become current and complete after the last relevant outage. */
   public static final long RECOVERY_MILLIS = 30_000;
 
-  /** The {@code --restart-grace} of the agents that have one. */
+  /** The {@code --restart-grace} value for agents that use the option. */
   public static final long RESTART_GRACE_MILLIS = 25_000;
 
   /** The allowed heap growth, which covers lazily loaded classes, caches and tombstones. */

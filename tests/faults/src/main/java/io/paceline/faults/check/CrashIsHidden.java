@@ -11,8 +11,8 @@ import java.util.List;
 
 /**
  * Checks that a crashed embedded member's instances disappear from all answers in its datacenter,
- * including stale ones, long before it is declared dead. This relies on established watches, so it
- * applies only if no member of that datacenter had an outage in the previous 30 s.
+ * even stale ones, long before the member is declared dead. Fast detection needs established watch
+ * connections, so the check only applies if the datacenter had no outage in the previous 30 s.
  */
 final class CrashIsHidden implements Guarantee {
   /** The fault that kills an embedded member in an otherwise healthy cluster. */
@@ -87,8 +87,8 @@ final class CrashIsHidden implements Guarantee {
   }
 
   /**
-   * Returns whether the crash bound applies to an answer. It stops applying once the member must
-   * have been declared dead, or the answering member has an outage itself.
+   * Returns whether the crash detection bound applies to an answer. It no longer applies after the
+   * normal failure detection time, or once the answering member has had an outage of its own.
    */
   private static boolean isDue(
       GroundTruth truth, Answered answer, Outage down, List<String> peers) {

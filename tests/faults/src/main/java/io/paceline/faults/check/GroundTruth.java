@@ -27,12 +27,15 @@ import java.util.stream.Stream;
 
 /** An indexed history that tells the checkers what was actually running at any time. Immutable. */
 public final class GroundTruth {
-  /** A time later than any in a run. Adding a bound to it does not overflow. */
+  /**
+   * A sentinel time that is later than any real timestamp, yet small enough that adding a bound
+   * cannot overflow.
+   */
   static final long NEVER = Long.MAX_VALUE / 2;
 
   private final List<Fact> history;
   private final List<Phase> phases;
-  private final Map<String, String> datacenters; // of each member
+  private final Map<String, String> datacenters; // keyed by member
   private final List<Configured> configured;
   private final long roundTripMillis;
   private final List<Outage> outages;
@@ -41,6 +44,8 @@ public final class GroundTruth {
   private final Map<String, List<Addressed>> addresses;
 
   /**
+   * Indexes a history.
+   *
    * @param history the facts in chronological order
    */
   public GroundTruth(List<Fact> history) {
@@ -94,7 +99,7 @@ public final class GroundTruth {
         .orElse(NEVER);
   }
 
-  /** Returns the longest round trip of a simulated cluster, or 0 for a real run. */
+  /** Returns the longest round-trip time in a simulated cluster, or 0 for a real run. */
   long roundTripMillis() {
     return roundTripMillis;
   }
@@ -103,7 +108,7 @@ public final class GroundTruth {
     return changes.keySet();
   }
 
-  /** Every instance that the service ever had. */
+  /** Returns all instances that the service had at any point in the run. */
   List<Instance> instances(String service) {
     return instances.getOrDefault(service, List.of());
   }
@@ -131,7 +136,7 @@ public final class GroundTruth {
     return addresses.getOrDefault(host, List.of());
   }
 
-  /** The other members of a member's datacenter. */
+  /** Returns the other members in the given member's datacenter. */
   List<String> peers(String host) {
     String own = datacenters.get(host);
     return datacenters.keySet().stream()
@@ -156,7 +161,7 @@ public final class GroundTruth {
     return configured.stream().filter(one -> one.part() == part).map(Configured::host).toList();
   }
 
-  /** The announced restart of which this outage is a part, if there is one. */
+  /** Returns the announced restart that contains this outage, if any. */
   Optional<Outage> restartAround(Outage outage) {
     return outages(outage.host()).stream()
         .filter(one -> one.kind() == Outage.Kind.RESTARTING)
@@ -165,14 +170,19 @@ public final class GroundTruth {
         .findFirst();
   }
 
-  /** Returns the outages of the given hosts and of the whole machine, ordered by start time. */
+  /**
+   * Returns the outages that affect the given hosts, including machine-wide outages, ordered by
+   * start time.
+   */
   List<Outage> outages(String... hosts) {
     List<String> wanted = new ArrayList<>(List.of(hosts));
     wanted.add(Outage.ALL_HOSTS);
     return outages.stream().filter(outage -> wanted.contains(outage.host())).toList();
   }
 
-  /** Returns the outages of the given hosts, except for short pauses, which only cause delays. */
+  /**
+   * Returns the given hosts' outages. Short pauses are excluded, because they only cause delays.
+   */
   List<Outage> disruptions(String... hosts) {
     return outages(hosts).stream().filter(outage -> !isShortPause(outage)).toList();
   }
@@ -183,7 +193,8 @@ public final class GroundTruth {
   }
 
   /**
-   * Returns the time at which a bound expires, given that it restarts after each matching outage.
+   * Returns when a time bound expires. If a matching outage begins before then, the countdown
+   * restarts when that outage ends.
    */
   long deadline(long fromMillis, long boundMillis, Predicate<Outage> restarts, String... hosts) {
     long startMillis = fromMillis;

@@ -5,6 +5,8 @@ public interface Guarantee {
   /** Returns the guarantee's name, as used in the documentation. */
   String name();
 
-  /** Checks a history, without reading the clock or any file. */
+  /**
+   * Checks the guarantee against a history. Implementations must not read the clock or any files.
+   */
   Findings check(GroundTruth truth);
 }

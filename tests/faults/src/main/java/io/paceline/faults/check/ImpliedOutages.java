@@ -11,12 +11,15 @@ import java.util.TreeSet;
 import java.util.function.LongPredicate;
 
 /**
- * The outages that no single fault causes, but that follow when faults overlap. A member that has
- * lost most of its peers is outnumbered, and a datacenter that has lost all its gateways has lost
- * the link.
+ * Derives the additional outages that result from overlapping faults. A member is outnumbered while
+ * it has lost most of its peers, and the WAN link is down while a datacenter has lost all of its
+ * gateways.
  */
 final class ImpliedOutages {
-  /** The outages in which a peer does not respond at all, not even by refusing connections. */
+  /**
+   * The kinds of outage in which a peer is completely unresponsive and does not even refuse
+   * connections.
+   */
   private static final Set<Outage.Kind> SILENT =
       Set.of(Outage.Kind.PAUSED, Outage.Kind.PARTITIONED, Outage.Kind.LOSSY);
 
@@ -25,9 +28,9 @@ final class ImpliedOutages {
   private ImpliedOutages() {}
 
   /**
-   * Returns the recorded outages together with those that they imply.
+   * Returns both the recorded and the implied outages.
    *
-   * @param datacenters the datacenter of each member
+   * @param datacenters maps each member to its datacenter
    */
   static List<Outage> addTo(
       List<Outage> recorded, Map<String, String> datacenters, List<String> gateways) {
@@ -45,9 +48,9 @@ final class ImpliedOutages {
   }
 
   /**
-   * Returns the periods in which a member lacks a majority. If the hosts of all lost peers refuse
-   * connections, the member knows that they crashed and must not stay stale, so the outage has zero
-   * length.
+   * Returns the periods in which a member cannot reach a majority. The period has zero length if
+   * every lost peer refuses connections, because the member then knows that they crashed and must
+   * not keep reporting its catalog as stale.
    */
   private static List<Outage> outnumbered(String member, List<String> pool, List<Outage> all) {
     List<String> peers = pool.stream().filter(peer -> !peer.equals(member)).toList();
@@ -56,7 +59,8 @@ final class ImpliedOutages {
             .filter(one -> peers.contains(one.host()) && one.kind() != Outage.Kind.OVERFULL)
             .toList();
     List<Outage> silent = ofPeers.stream().filter(one -> SILENT.contains(one.kind())).toList();
-    int lostMin = Math.max(2, (peers.size() + 1) / 2); // the loss of one peer is always a crash
+    // Require at least two lost peers, because losing a single peer is always treated as a crash.
+    int lostMin = Math.max(2, (peers.size() + 1) / 2);
     LongPredicate mostAreLost =
         millis ->
             ofPeers.stream().filter(one -> lasts(one, millis)).map(Outage::host).distinct().count()
@@ -115,7 +119,8 @@ final class ImpliedOutages {
       if (holds && fromMillis == null) {
         fromMillis = moment;
       } else if (!holds && fromMillis != null) {
-        // The bound after an outage already includes the time to rejoin.
+        // Subtract the rejoin time, because the bounds that apply after an outage already include
+        // it.
         long untilMillis = Math.max(fromMillis, moment - Bounds.REJOIN_MILLIS);
         intervals.add(new Interval(fromMillis, untilMillis));
         fromMillis = null;

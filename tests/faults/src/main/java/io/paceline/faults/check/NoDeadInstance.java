@@ -18,10 +18,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks guarantee 2: a current answer contains no dead instance once the applicable bound has
- * expired. An instance counts as dead if it has failed or was deregistered, is draining, has an
- * owner that is down, has an outdated address, or is in an unlinked datacenter. The same applies to
- * the Consul catalog, whose bound restarts after each Consul outage.
+ * Checks guarantee 2: once the applicable bound has expired, a current answer contains no dead
+ * instances. An instance counts as dead if it is failed, deregistered or draining, if its owner is
+ * down, if its address is outdated, or if its datacenter is unlinked. The Consul catalog is checked
+ * too, with the bound restarting after each Consul outage.
  */
 final class NoDeadInstance implements Guarantee {
   private static final String OWNER_ENDED = "its owner ended";
@@ -155,9 +155,10 @@ final class NoDeadInstance implements Guarantee {
     }
 
     /**
-     * Returns the time by which the owner's session must have expired, or 0 if detection does not
-     * depend on the session. Detection depends on the session if the owner goes down before it has
-     * to report the dead instance. A new Consul leader resets the TTL of every session.
+     * Returns the time by which the owner's Consul session must have expired, or 0 if the session
+     * is irrelevant. The session only matters if the owner goes down before its deadline for
+     * reporting the dead instance. The countdown restarts after a Consul outage, because a new
+     * leader resets all session TTLs.
      */
     private long sessionEnd(long deadMillis, long reportedMillis) {
       return truth.outages(instance.owner()).stream()
@@ -176,9 +177,10 @@ final class NoDeadInstance implements Guarantee {
     }
 
     /**
-     * Returns whether the observer learns of the failure only when the session expires. A member
-     * that has lost most of its peers reports none of them to Consul. This affects the Consul
-     * catalog, and any reader that was down and therefore missed the failure.
+     * Returns whether the observer can only learn of the failure through session expiry. This
+     * happens when a member loses most of its peers, because it then does not report their failures
+     * to Consul. It affects the Consul catalog itself, and any member that reads from Consul and
+     * was down at the time.
      */
     private boolean needsSessionEnd(Outage death) {
       String host = observer.host();

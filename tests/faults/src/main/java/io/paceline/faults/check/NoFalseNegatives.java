@@ -17,15 +17,16 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Checks guarantee 1: no member reports a service as absent while it has a healthy instance on a
- * running, connected member. A member that has just started, is partitioned or has lost a source
- * must answer "unknown" instead. An announced restart of the owner suspends the guarantee only
- * after the grace period, unless another outage interferes.
+ * Checks guarantee 1: no member reports a service as absent while the service has a healthy
+ * instance on a running, connected member. A member that has just started, is partitioned or has
+ * lost a source must answer "unknown" instead. If the owner announces a restart, the guarantee
+ * continues to hold during the grace period, unless another outage interferes.
  *
- * <p>There are two exceptions. A member that is partitioned from its only remaining peer treats
- * that peer as crashed (rule F4). The resulting false negative can spread through a gateway to the
- * other datacenter, and to a peer that starts just as the partition heals. Also, a member need not
- * know about services that were added in another datacenter while the link was down (rule X4).
+ * <p>There are two exceptions. First, a member that is partitioned from its only remaining peer
+ * treats that peer as crashed (rule F4). The resulting false negative can spread through a gateway
+ * to the other datacenter, and to a peer that starts just as the partition heals. Second, a member
+ * need not know about services that were added in another datacenter while the link was down (rule
+ * X4).
  */
 final class NoFalseNegatives implements Guarantee {
   private static final Set<Outage.Kind> PARTS_OF_RESTART =
@@ -106,7 +107,10 @@ final class NoFalseNegatives implements Guarantee {
             .anyMatch(upMillis -> upMillis >= 0 && upMillis < Bounds.COPIED_NEGATIVE_MILLIS);
   }
 
-  /** Returns whether the answer may repeat what this gateway believes about one of its peers. */
+  /**
+   * Returns whether the host is a gateway and the answer may be based on its exported view of a
+   * peer's instances.
+   */
   private static boolean mayExport(GroundTruth truth, String host, Answered answer) {
     return truth.gateways().contains(host)
         && truth.instances(answer.service()).stream()
@@ -135,8 +139,9 @@ final class NoFalseNegatives implements Guarantee {
       String host = key.observer().host();
       String[] path = isRemote ? new String[] {host, Outage.WAN} : new String[] {host};
       for (Span healthy : healthyAndReachable(truth, instance, isRemote)) {
-        // Instances registered before the run settled are known to be visible, but an outage from
-        // that time may still have effects.
+        // Instances registered before the cluster settled are known to be visible from then on.
+        // Periods that follow an outage still get the full bound, because even an early outage may
+        // have lingering effects.
         boolean beginsWithChange =
             truth.changes(instance).stream()
                 .anyMatch(one -> one.atMillis() == healthy.fromMillis());
@@ -187,7 +192,7 @@ final class NoFalseNegatives implements Guarantee {
     return outage.kind() != Outage.Kind.OVERFULL && outage.kind() != Outage.Kind.OUTNUMBERED;
   }
 
-  /** Returns the part of an outage that the grace period of an announced restart does not cover. */
+  /** Returns the part of an outage that is not covered by an announced restart's grace period. */
   private static Optional<Outage> afterGrace(GroundTruth truth, Outage outage) {
     long fromMillis =
         truth
@@ -204,7 +209,10 @@ final class NoFalseNegatives implements Guarantee {
         : Optional.of(new Outage(fromMillis, outage.untilMillis(), outage.host(), outage.kind()));
   }
 
-  /** Returns whether all peers stayed healthy, so that they received and kept the announcement. */
+  /**
+   * Returns whether all peers stayed healthy during a restart, and therefore received and retained
+   * its announcement.
+   */
   private static boolean isUndisturbed(GroundTruth truth, Outage restart) {
     return truth.disruptions(truth.peers(restart.host()).toArray(String[]::new)).stream()
         .noneMatch(

@@ -9,8 +9,8 @@ import io.paceline.faults.history.Instance;
  */
 record Span(long fromMillis, long untilMillis, Instance instance, String reason) {
   /**
-   * Returns whether this period covers the entire query, because the member may have computed its
-   * answer at any point during the query.
+   * Returns whether this period covers the entire query. A partial overlap is not enough, because
+   * the answer may have been computed at any point during the query.
    */
   boolean covers(Answered answer) {
     return fromMillis <= answer.atMillis() && answer.untilMillis() < untilMillis;

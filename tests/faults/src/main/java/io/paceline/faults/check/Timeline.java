@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The part of a history that explains a violation. */
+/** Formats the part of a history that is relevant to a violation. */
 public final class Timeline {
   /** How far back a timeline goes. This exceeds every bound. */
   private static final long BEFORE_MILLIS = 70_000;
@@ -23,7 +23,7 @@ public final class Timeline {
 
   private Timeline() {}
 
-  /** A fact as a line of text. */
+  /** Formats a fact as a timestamped line of text. */
   public static String line(Fact fact) {
     return String.format(Locale.ROOT, "%10s  %s", time(fact.atMillis()), fact.describe());
   }
@@ -33,9 +33,9 @@ public final class Timeline {
   }
 
   /**
-   * Formats the faults around a series of violations, the changes to the affected instances, and
-   * each answer of the first observer that differs from that observer's previous answer. Violations
-   * are marked with an arrow.
+   * Formats the timeline for a series of violations. It shows the surrounding faults, the changes
+   * to the affected instances and the first observer's answers, omitting consecutive duplicates.
+   * Violations are marked with an arrow.
    */
   static String of(List<Violation> series, GroundTruth truth) {
     Fact first = series.get(0).evidence();

@@ -24,8 +24,8 @@ public final class Verdict {
       List.of(new NoResourceLeaks(), new MembersSurvive());
 
   /**
-   * Wrong answers about the same service share a timeline if the time between them is shorter than
-   * this.
+   * The maximum gap between wrong answers about the same service for them to be grouped into one
+   * timeline.
    */
   private static final long SERIES_GAP_MILLIS = 10_000;
 
@@ -52,12 +52,15 @@ public final class Verdict {
     return new Verdict(history, OF_PROCESSES.stream());
   }
 
-  /** Whether every guarantee held, and was checked often enough. */
+  /** Returns whether every guarantee held and was checked often enough. */
   public boolean passed() {
     return findings.values().stream().allMatch(Findings::hold);
   }
 
-  /** Whether a guarantee was violated before the given time, even if the run is not over yet. */
+  /**
+   * Returns whether any guarantee was violated before the given time. This can be used while the
+   * run is still in progress.
+   */
   public boolean isViolatedBefore(long millis) {
     return findings.values().stream()
         .flatMap(found -> found.violations().stream())
@@ -77,7 +80,7 @@ public final class Verdict {
     return text.toString();
   }
 
-  /** A headline and a timeline for each series of violations. */
+  /** Returns a heading and a timeline for each series of violations. */
   public List<String> timelines() {
     List<String> timelines = new ArrayList<>();
     findings.forEach(

@@ -17,8 +17,8 @@ import java.util.Map;
 
 /**
  * Checks guarantee 3: after the faults, every observer's last answer is current and lists exactly
- * the healthy instances. These are the local instances if there are any, and otherwise the remote
- * ones. The Consul catalog lists only the instances of its own datacenter.
+ * the healthy instances. Members must list the local instances if there are any, and the remote
+ * ones otherwise. The Consul catalog only lists instances in its own datacenter.
  */
 public final class ViewsConverge implements Guarantee {
   private record Query(Observer observer, String service) {}
@@ -74,7 +74,7 @@ public final class ViewsConverge implements Guarantee {
     return new Findings(last.size(), violations, gaps);
   }
 
-  /** Returns the convergence deadline. A pause of any member extends it. */
+  /** Returns the convergence deadline, which is extended if any member is paused. */
   public static long deadline(GroundTruth truth, long fromMillis) {
     String[] hosts =
         truth.facts(Watching.class).map(one -> one.observer().host()).toArray(String[]::new);

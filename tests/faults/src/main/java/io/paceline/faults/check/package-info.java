@@ -1,4 +1,7 @@
-/** The guarantees of docs/explanation/guarantees.md, as pure functions of a recorded history. */
+/**
+ * Checks the guarantees in docs/explanation/guarantees.md. Each check is a pure function of a
+ * recorded history.
+ */
 @NullMarked
 package io.paceline.faults.check;
 

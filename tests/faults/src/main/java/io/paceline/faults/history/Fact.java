@@ -3,8 +3,8 @@ package io.paceline.faults.history;
 import java.util.List;
 
 /**
- * One entry of a history: something that was done to the system, or observed in it. Times are
- * milliseconds since the start of the run, on one monotonic clock.
+ * A history entry, recording either an action on the system or an observation of it. Times are in
+ * milliseconds since the start of the run, measured on a single monotonic clock.
  */
 public sealed interface Fact {
   long atMillis();
@@ -12,7 +12,7 @@ public sealed interface Fact {
   /** Describes this fact as one line of the timeline. */
   String describe();
 
-  /** The nemesis began a fault. */
+  /** The nemesis injected a fault. */
   record Injected(long atMillis, String fault, String target) implements Fact {
     @Override
     public String describe() {
@@ -27,7 +27,10 @@ public sealed interface Fact {
       GATEWAY,
       /** The member answers from the Consul catalog. */
       READS_CONSUL,
-      /** The Consul servers gossip with the member, and decide whether its node is alive. */
+      /**
+       * The member is in Consul's LAN gossip pool, so the servers determine whether its node is
+       * alive.
+       */
       IN_LAN_POOL
     }
 
@@ -37,7 +40,7 @@ public sealed interface Fact {
     }
   }
 
-  /** The longest round trip of a simulated cluster. Real runs never record this fact. */
+  /** The longest round-trip time in a simulated cluster. Real runs never record this fact. */
   record Delayed(long atMillis, long roundTripMillis) implements Fact {
     @Override
     public String describe() {
@@ -60,15 +63,18 @@ public sealed interface Fact {
     }
   }
 
-  /** A period in which a host did not work normally. Outages of one host may overlap. */
+  /** A period during which a host was impaired. A host's outages may overlap. */
   record Outage(long atMillis, long untilMillis, String host, Outage.Kind kind) implements Fact {
-    /** The pseudo-host for an outage of all hosts, such as an overloaded test machine. */
+    /** The pseudo-host for outages that affect every host, such as an overloaded test machine. */
     public static final String ALL_HOSTS = "all hosts";
 
-    /** The pseudo-host for an outage of any Consul servers, and for the client that polls them. */
+    /**
+     * The pseudo-host that represents the Consul servers. It is used both for their outages and for
+     * the client that polls them.
+     */
     public static final String CONSUL = "consul";
 
-    /** The pseudo-host for an outage of the link between the datacenters. */
+    /** The pseudo-host for WAN link outages. */
     public static final String WAN = "the WAN";
 
     /** Returns the pseudo-host for an outage of one gateway's WAN connections. */
@@ -109,7 +115,7 @@ public sealed interface Fact {
     }
   }
 
-  /** A host got an address, and lost its previous one. */
+  /** A host was assigned an address, replacing any previous one. */
   record Addressed(long atMillis, String host, String address) implements Fact {
     @Override
     public String describe() {
@@ -123,7 +129,7 @@ public sealed interface Fact {
     public enum State {
       /** A request that changes the instance is in flight, or the request's outcome is unknown. */
       UNCERTAIN,
-      /** The instance is registered, and passes its checks. */
+      /** The instance is registered and its checks are passing. */
       HEALTHY,
       /**
        * The instance is draining, so it may be offered only if its service has no other instance.
@@ -142,7 +148,7 @@ public sealed interface Fact {
     }
   }
 
-  /** A client began to follow these services, by repeated queries or by a subscription. */
+  /** A client started watching these services, by polling or through a subscription. */
   record Watching(long atMillis, Observer observer, List<String> services) implements Fact {
     @Override
     public String describe() {
@@ -151,8 +157,8 @@ public sealed interface Fact {
   }
 
   /**
-   * A query for the healthy instances of a service, from its start to its end. For a watch or a
-   * blocking query, the reply is what the client believed at that time.
+   * A completed query for a service's healthy instances, with its start and end times. For a watch
+   * or a blocking query, the reply is the client's view at that time.
    */
   record Answered(long atMillis, long untilMillis, Observer observer, String service, Reply reply)
       implements Fact {

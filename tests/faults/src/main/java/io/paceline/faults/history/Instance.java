@@ -1,11 +1,11 @@
 package io.paceline.faults.history;
 
 /**
- * An instance of a service.
+ * A service instance.
  *
- * @param port the port, which identifies the instance in answers because no port is used twice in a
- *     run
- * @param host the host at whose address the instance listens
+ * @param port the port, which is unique within a run and therefore identifies the instance in
+ *     answers
+ * @param host the host that the instance runs on
  * @param owner the member that publishes the instance, or the instance's own host if it is
  *     registered in Consul directly
  */

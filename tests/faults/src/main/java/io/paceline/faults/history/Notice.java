@@ -1,10 +1,10 @@
 package io.paceline.faults.history;
 
 /**
- * How long the owner of an instance may take to notice that the instance is dead.
+ * How long an instance's owner may take to detect that the instance is dead.
  *
- * @param needsProbe whether the owner must run a check to notice. If so, the time starts over when
- *     the owner restarts, whereas a TTL keeps running while the process is down
+ * @param needsProbe whether detection requires running a check. If so, the countdown restarts when
+ *     the owner restarts, unlike a TTL, which keeps running while the owner is down
  */
 public record Notice(long millis, boolean needsProbe) {
   public static final Notice AT_ONCE = after(0);

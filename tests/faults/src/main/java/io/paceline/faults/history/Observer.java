@@ -1,11 +1,11 @@
 package io.paceline.faults.history;
 
-/** A client that queries one API of the process on its own host. */
+/** A client that queries the process on its own host through one particular API. */
 public record Observer(String host, String datacenter, Api api) {
   public enum Api {
-    /** Lookups in Java. Only an embedded member has this client. */
+    /** Lookups through the Java API. Only used with embedded members. */
     JAVA,
-    /** Watches in Java. */
+    /** Watches through the Java API. */
     WATCH,
     DNS,
     HTTP,

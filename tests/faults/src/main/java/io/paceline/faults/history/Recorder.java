@@ -6,9 +6,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/** The clock of a run, and its history so far. Thread-safe. */
+/** Records a run's history and provides its clock. Thread-safe. */
 public final class Recorder {
-  /** An outage that has begun. */
+  /** A handle for ending an ongoing outage. */
   public interface OpenOutage {
     void end();
   }
@@ -24,12 +24,12 @@ public final class Recorder {
   private final List<Begun> open = new ArrayList<>(); // guarded by this
   private final List<Fact> facts = new ArrayList<>(); // guarded by this
 
-  /** Starts a history on the real clock. */
+  /** Creates a recorder that uses the system's monotonic clock. */
   public Recorder() {
     this(() -> System.nanoTime() / 1_000_000);
   }
 
-  /** Starts a history on the given monotonic clock, such as that of a simulation. */
+  /** Creates a recorder that uses the given monotonic clock, such as a simulated one. */
   public Recorder(LongSupplier clockMillis) {
     this.clockMillis = clockMillis;
     this.startMillis = clockMillis.getAsLong();
@@ -60,7 +60,10 @@ public final class Recorder {
     facts.add(begun.until(nowMillis()));
   }
 
-  /** Returns the facts in chronological order. Ongoing outages end at the current time. */
+  /**
+   * Returns the facts in chronological order. Ongoing outages are reported as ending at the current
+   * time.
+   */
   public synchronized List<Fact> history() {
     List<Fact> history = new ArrayList<>(facts);
     open.forEach(begun -> history.add(begun.until(nowMillis())));

@@ -20,13 +20,13 @@ public record Reply(Kind kind, List<Endpoint> endpoints, String detail) {
     STALE,
     /** The service has no healthy instance: NXDOMAIN, no records, or an empty list. */
     NEGATIVE,
-    /** The member says that it does not know. */
+    /** The member reports that the service's state is unknown. */
     UNKNOWN,
     /** No response arrived. */
     NONE
   }
 
-  /** Where a client would connect. */
+  /** The address and port that a client would connect to. */
   public record Endpoint(String address, int port) {
     /** Expands an abbreviated IPv6 address, because the APIs abbreviate addresses differently. */
     public Endpoint {
@@ -49,7 +49,10 @@ public record Reply(Kind kind, List<Endpoint> endpoints, String detail) {
     endpoints = endpoints.stream().sorted(Comparator.comparingInt(Endpoint::port)).toList();
   }
 
-  /** Creates a successful reply. An empty one is negative, even if it is marked as stale. */
+  /**
+   * Creates a successful reply. A reply without endpoints counts as negative, even if it is marked
+   * as stale.
+   */
   public static Reply of(List<Endpoint> endpoints, boolean stale, String detail) {
     Kind found = stale ? Kind.STALE : Kind.CURRENT;
     return new Reply(endpoints.isEmpty() ? Kind.NEGATIVE : found, endpoints, detail);

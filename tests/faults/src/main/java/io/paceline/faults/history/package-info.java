@@ -1,4 +1,4 @@
-/** The facts that a run records for the checker. */
+/** The facts recorded during a run for the checker to verify. */
 @NullMarked
 package io.paceline.faults.history;
 

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The packaged agent, used through its HTTP API. */
+/** Runs the packaged agent and controls it through its HTTP API. */
 final class AgentDaemon implements MemberDaemon {
   private static final int ALIVE = 1;
 
@@ -49,7 +49,10 @@ final class AgentDaemon implements MemberDaemon {
     return command;
   }
 
-  /** Sets options of the form {@code --NAME=VALUE} that replace the usual ones from now on. */
+  /**
+   * Overrides the default options for subsequent starts. Each option has the form {@code
+   * --NAME=VALUE}.
+   */
   void startWith(List<String> added) {
     addedOptions = added;
   }
@@ -64,7 +67,10 @@ final class AgentDaemon implements MemberDaemon {
     return new HealthQuery(http).find(service);
   }
 
-  /** Requests an empty result, because large ones would add several MiB to the response cache. */
+  /**
+   * Queries with a tag that matches nothing, because full results would add several MiB to the
+   * response cache.
+   */
   @Override
   public void touch(String service) throws IOException {
     http.get("/v1/health/service/" + service + "?tag=none");
@@ -75,7 +81,7 @@ final class AgentDaemon implements MemberDaemon {
     http.put("/v1/agent/service/register", definition(deployment)).ok();
   }
 
-  /** Returns the JSON of a registration, for a request or a file. */
+  /** Returns the JSON service definition, for use in a request or a file. */
   static Map<String, Object> definition(Deployment deployment) {
     String interval = Deployment.CHECK_INTERVAL.toSeconds() + "s";
     String timeout = Deployment.CHECK_TIMEOUT.toSeconds() + "s";
@@ -147,7 +153,7 @@ final class AgentDaemon implements MemberDaemon {
     return JsonParser.parseString(json).getAsJsonObject().get(name).getAsString();
   }
 
-  /** Returns whether the agent knows at least this many members, and all of them are alive. */
+  /** Returns whether the agent sees at least {@code count} members and all of them are alive. */
   boolean seesAllAlive(int count) throws IOException {
     List<JsonElement> members =
         JsonParser.parseString(http.get("/v1/agent/members").ok()).getAsJsonArray().asList();

@@ -18,8 +18,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The applications of one machine. They register, pass or fail their checks, get replaced, and
- * record the actual state of each instance. Each request is retried until it succeeds. Thread-safe.
+ * Simulates the applications on one machine, which register, pass or fail their health checks, and
+ * get replaced. Records the actual state of each instance. Each request is retried until it
+ * succeeds. Thread-safe.
  */
 public final class Applications {
   /** How an instance is checked. */
@@ -31,7 +32,7 @@ public final class Applications {
     HANGING
   }
 
-  /** A way for an instance to stop receiving requests temporarily while it stays registered. */
+  /** A way to take an instance out of rotation temporarily without deregistering it. */
   public enum Withdrawal {
     FAILING_CHECK,
     DRAIN,
@@ -46,7 +47,10 @@ public final class Applications {
    */
   record Service(String name, Registrar registrar, Check check, boolean churns) {}
 
-  /** The delay before a crashed instance is deregistered. Until then only its check hides it. */
+  /**
+   * The delay before a crashed instance is deregistered. Until then, only its failing health check
+   * keeps it out of query results.
+   */
   private static final long CLEANUP_MILLIS = 45_000;
 
   private static final long HEARTBEAT_MILLIS = 2_000;
@@ -115,7 +119,8 @@ public final class Applications {
         instance.reconcile();
       }
     } catch (IOException expectedDuringFaults) {
-      // Every instance that the request could have changed is recorded as uncertain.
+      // Safe to ignore, because any instance affected by the request is already recorded as
+      // uncertain.
     }
     instances.forEach(Running::noticeLapse);
   }
@@ -130,17 +135,25 @@ public final class Applications {
     }
   }
 
-  /** Replaces the instances that churn. Those with a check crash. */
+  /**
+   * Replaces all instances that are eligible for churn. Instances with a health check crash instead
+   * of deregistering.
+   */
   public synchronized void crash() {
     churning().forEach(one -> replace(one, true));
   }
 
-  /** Returns the instances that may be replaced, which excludes those withdrawn by a fault. */
+  /**
+   * Returns the instances that are eligible for churn, excluding any that a fault has withdrawn.
+   */
   private List<Running> churning() {
     return alive().stream().filter(one -> one.service.churns() && !one.isWithdrawn()).toList();
   }
 
-  /** Withdraws the instance whose clients require a tag, and restores it afterwards. */
+  /**
+   * Takes an instance out of rotation while the step runs. Picks the instance that clients query by
+   * tag.
+   */
   public void withdrawn(Withdrawal how, Machine.Step meanwhile) throws IOException {
     Running instance;
     synchronized (this) {
@@ -169,7 +182,7 @@ public final class Applications {
         .orElseThrow();
   }
 
-  /** Deregisters every instance, and starts a replacement for each. */
+  /** Deregisters every instance and starts a replacement for each. */
   public synchronized void redeploy() {
     alive().forEach(one -> replace(one, false));
   }
@@ -210,7 +223,8 @@ public final class Applications {
     boolean isAlive = true;
     private boolean isRegistered;
     private Changed.State recorded = Changed.State.UNCERTAIN;
-    private long heartbeatMillis; // when the last successful one was sent
+    // When the last successful heartbeat was sent.
+    private long heartbeatMillis;
     private long deregisterAtMillis;
 
     /** The earlier instance with the same ID, whose registration this instance replaces. */
@@ -267,7 +281,7 @@ public final class Applications {
       return wanted != null;
     }
 
-    /** Sets the desired withdrawal, or restores the instance if the argument is null. */
+    /** Sets how the instance should be withdrawn. Passing null puts it back into rotation. */
     void want(@Nullable Withdrawal how) {
       become(Changed.State.UNCERTAIN, Notice.AT_ONCE, how == null ? "it returns" : "it withdraws");
       if (how == null && wanted != Withdrawal.FAILING_CHECK) {
@@ -335,7 +349,8 @@ public final class Applications {
       Instance instance =
           new Instance(
               service.name(), deployment.port(), machine.name(), owner, machine.datacenter());
-      if (service.check() != Check.HANGING) { // no client asks for those
+      // Instances with hanging checks aren't recorded because no client queries them.
+      if (service.check() != Check.HANGING) {
         recorder.add(new Changed(atMillis, instance, state, notice, cause));
       }
     }

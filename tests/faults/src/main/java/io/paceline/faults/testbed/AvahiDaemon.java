@@ -7,7 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A device that announces its services by multicast DNS. Avahi watches a folder of definitions. */
+/**
+ * Runs Avahi to simulate a device that announces its services over multicast DNS. Services are
+ * registered by writing files to a directory that Avahi watches.
+ */
 final class AvahiDaemon implements Machine.Daemon, Registrar {
   private static final String CONFIG = "[server]\nhost-name=%s\nenable-dbus=no\nuse-ipv6=%s\n";
   private static final String SERVICE =
@@ -34,7 +37,10 @@ final class AvahiDaemon implements Machine.Daemon, Registrar {
         "--no-rlimits");
   }
 
-  /** Avahi reads the folder at startup, so there is no need to wait for it. */
+  /**
+   * Always returns true. Services can be registered before Avahi is up because it reads the
+   * directory at startup.
+   */
   @Override
   public boolean responds() {
     return true;
@@ -53,8 +59,8 @@ final class AvahiDaemon implements Machine.Daemon, Registrar {
   }
 
   /**
-   * Allows one second for a goodbye packet to take effect (RFC 6762 section 10.1), and the
-   * remaining time for the import.
+   * Allows 10 seconds: one for the goodbye packet to take effect (RFC 6762 section 10.1) and the
+   * rest for the change to be imported.
    */
   @Override
   public Notice notice() {

@@ -6,7 +6,10 @@ import io.paceline.faults.history.Recorder.OpenOutage;
 import java.io.IOException;
 import java.util.List;
 
-/** The link between the datacenters. Each method records its outage. Thread-safe. */
+/**
+ * The WAN link between the datacenters. Every fault injected through this class is recorded as an
+ * outage. Thread-safe.
+ */
 public final class Backbone {
   private final List<Lan> lans;
   private final Recorder recorder;

@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Threads that each repeat a step until they are stopped together. The threads are never
- * interrupted, so a fault always runs to completion. If a step throws, all threads stop.
+ * A group of threads, each of which runs a step in a loop until the group is stopped. The threads
+ * are never interrupted, so a fault always runs to completion. If a step throws, all threads stop.
  */
 public final class Background {
   private final CountDownLatch stopped = new CountDownLatch(1);
@@ -51,13 +51,13 @@ public final class Background {
     return stopped.getCount() == 0;
   }
 
-  /** Tells the threads to stop after their current steps, and does not wait for that. */
+  /** Signals the threads to stop after their current step, without waiting for them. */
   public void cancel() {
     stopped.countDown();
   }
 
   /**
-   * Waits until each thread has finished its current step.
+   * Stops the threads and waits for each to finish its current step.
    *
    * @throws IOException if a step has failed
    */

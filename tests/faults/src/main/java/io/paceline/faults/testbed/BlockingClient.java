@@ -8,9 +8,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Follows services with blocking queries, as a proxy does. A {@link Lookup} returns the last
- * response without sending a request. The queries block for longer than any bound, so a missed
- * wakeup in the agent shows up as an outdated answer. Thread-safe.
+ * Watches services with blocking queries, as a proxy does. A {@link Lookup} returns the last
+ * response without sending a request. The wait time exceeds every time limit that the test checks,
+ * so a missed wakeup in the agent shows up as an outdated answer. Thread-safe.
  */
 final class BlockingClient implements Lookup {
   private static final Duration WAIT = Duration.ofMinutes(5);
@@ -23,7 +23,7 @@ final class BlockingClient implements Lookup {
     http = new LocalHttp(machine, Map.of(), WAIT.multipliedBy(2));
   }
 
-  /** Starts a thread that follows one service, and passes on each response. */
+  /** Starts a thread that watches a service and passes each response to {@code responses}. */
   void follow(String service, Background threads, Consumer<Reply> responses) {
     threads.repeat(
         "the blocking queries for " + service,

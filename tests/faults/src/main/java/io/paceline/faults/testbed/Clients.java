@@ -13,16 +13,21 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The clients that record answers. Each member has two polling clients and one subscribing client.
+ * Runs clients that query the members and record the answers. Each member has two polling clients
+ * and one subscribing client.
  *
- * <p>A member loads some services only on demand, so one client could hide a fault from another.
- * Therefore one service of each datacenter is only polled, and one is only subscribed to.
+ * <p>A member loads some services only on demand, so one client's queries could mask a bug that
+ * affects another client. To avoid this, each datacenter has one service that is only polled and
+ * one that is only subscribed to.
  *
  * @param threads the threads that poll
  * @param subscribers the threads that wait in blocking queries
  */
 record Clients(Recorder recorder, Background threads, Background subscribers) {
-  /** A service that never exists. Members must report it as absent despite unrelated faults. */
+  /**
+   * The name of a nonexistent service. Members must report it as absent even during unrelated
+   * faults.
+   */
   static final String NO_SUCH_SERVICE = "nothing";
 
   /** The interval at which a client polls each of its services. */
@@ -54,7 +59,8 @@ record Clients(Recorder recorder, Background threads, Background subscribers) {
           service,
           subscribers,
           reply -> {
-            if (!threads.isCancelled()) { // otherwise the end of the run has broken the query
+            // Ignore replies once the run is over, because shutdown aborts pending queries.
+            if (!threads.isCancelled()) {
               query(observer, asked -> reply, service);
             }
           });
@@ -62,7 +68,7 @@ record Clients(Recorder recorder, Background threads, Background subscribers) {
     poll(observer, client, services);
   }
 
-  /** Starts a thread that asks for each service in turn. */
+  /** Starts a thread that polls the services in round-robin order. */
   void poll(Observer observer, Lookup lookup, List<String> services) {
     recorder.add(new Watching(recorder.nowMillis(), observer, services));
     Iterator<String> next =

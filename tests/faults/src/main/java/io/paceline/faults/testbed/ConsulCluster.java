@@ -28,10 +28,16 @@ public final class ConsulCluster implements Registrar, Lookup {
 
   static final String MEMBER_TOKEN = "22222222-2222-2222-2222-222222222222";
 
-  /** The staleness limit, chosen to be below the bound for marking answers as stale. */
+  /**
+   * The maximum staleness of a Consul read. It is set below the deadline by which members must mark
+   * answers as stale.
+   */
   static final int MAX_STALE_SECONDS = 10;
 
-  /** This service runs in both datacenters, and needs gossip as a source to fail over (rule A1). */
+  /**
+   * A service that runs in both datacenters. It can fail over only if gossip is one of its sources
+   * (rule A1).
+   */
   static final String SHARED_SERVICE = "web";
 
   private static final String OPERATOR_TOKEN = "11111111-1111-1111-1111-111111111111";
@@ -42,7 +48,10 @@ public final class ConsulCluster implements Registrar, Lookup {
   private static final int GOSSIP_PORT = 8301;
   private static final int TLS_PORT = 8443;
 
-  /** The ACL rules from docs/reference/consul.md, with or without {@code --consul-lan}. */
+  /**
+   * The ACL rules from docs/reference/consul.md. They cover members running with or without {@code
+   * --consul-lan}.
+   */
   private static final String MEMBER_RULES =
       """
       node_prefix "" { policy = "read" }
@@ -65,10 +74,9 @@ public final class ConsulCluster implements Registrar, Lookup {
   private volatile int preferred;
 
   /**
-   * Creates a cluster that is not started yet.
+   * Creates the cluster without starting it.
    *
-   * @param pool the members that use the cluster. The servers share their gossip key with these
-   *     members
+   * @param pool the members that use the cluster and share a gossip key with its servers
    */
   ConsulCluster(
       List<Machine> servers, GossipPool pool, Set<Mode> modes, Path directory, Recorder recorder)
@@ -85,12 +93,12 @@ public final class ConsulCluster implements Registrar, Lookup {
     return servers;
   }
 
-  /** The host of the service that exists only in Consul. */
+  /** Returns the machine that hosts the Consul-only service. */
   Machine externalHost() {
     return servers.get(0);
   }
 
-  /** Returns the options with which a member reaches the servers. */
+  /** Returns the command-line options that a member needs to connect to the servers. */
   List<String> clientOptions() {
     if (!modes.contains(Mode.CONSUL_TLS)) {
       return List.of("--consul=" + String.join(",", addresses(one -> http(one).port())));
@@ -183,7 +191,9 @@ public final class ConsulCluster implements Registrar, Lookup {
     call(server -> server.put(path, body).ok());
   }
 
-  /** Runs a fault, and waits until Consul has a leader and knows the members' token again. */
+  /**
+   * Injects a fault, then waits until Consul has a leader and the members' ACL token exists again.
+   */
   public void disturb(Disturbance fault) throws IOException {
     List<Machine> leaderFirst = new ArrayList<>();
     Retry.until(
@@ -242,15 +252,15 @@ public final class ConsulCluster implements Registrar, Lookup {
     return get("/v1/acl/tokens").contains(MEMBER_ACCESSOR);
   }
 
-  /** Reads the leader's catalog. */
+  /** Looks up the service with a consistent read from the leader. */
   @Override
   public Reply find(String service) throws IOException {
     return call(server -> new HealthQuery(server).findConsistent(service));
   }
 
   /**
-   * Registers the instance. A paused server applies a write when it resumes, and such a late write
-   * must not undo a deregistration.
+   * Registers the instance unless it has a tombstone. A paused server applies pending writes when
+   * it resumes, so a delayed registration could otherwise undo a deregistration.
    */
   @Override
   public void register(Deployment deployment) throws IOException {

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What an application registers.
+ * A service instance that an application registers.
  *
- * @param checkUrls the URLs to check, each of which gets an HTTP check
+ * @param checkUrls the URLs to probe, one per HTTP check
  */
 record Deployment(
     String id,
@@ -18,7 +18,7 @@ record Deployment(
     List<String> checkUrls,
     boolean hasTtl,
     Map<String, String> meta) {
-  /** Every instance has this tag at first. */
+  /** The initial tag of every instance. */
   static final String TAG = "live";
 
   static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);

@@ -11,20 +11,20 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Starts an {@link EmbeddedMember}, and asks it to call the Java API. */
+/** Runs an {@link EmbeddedMember} and calls the Java API through its HTTP endpoints. */
 final class EmbeddedDaemon implements MemberDaemon {
   private final Path jar;
   private final Machine.Io<List<String>> options;
   private final LocalHttp http;
 
-  // The registrations to repeat after a restart, because they end with the process.
+  // Registrations are lost when the process exits, so they are kept here and replayed on restart.
   private final Map<String, Deployment> deployments = new ConcurrentHashMap<>();
   private final Set<String> drained = ConcurrentHashMap.newKeySet();
 
   /**
    * @param jar the agent jar, which contains all libraries
-   * @param options supplies the options at each start. They are the same as an agent's, but each
-   *     must have a value
+   * @param options supplies agent-style options each time the member starts; every option must have
+   *     a value
    */
   EmbeddedDaemon(Machine machine, Path jar, Machine.Io<List<String>> options) {
     this.jar = jar;

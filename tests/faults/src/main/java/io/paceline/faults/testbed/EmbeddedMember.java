@@ -32,7 +32,7 @@ import java.util.concurrent.Executors;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** An application that embeds Paceline. Each request to its HTTP port is one call of the API. */
+/** An application that embeds Paceline. Each HTTP request it receives maps to one Java API call. */
 public final class EmbeddedMember {
   private static final Gson JSON = new Gson();
 
@@ -43,7 +43,8 @@ public final class EmbeddedMember {
   private static final Duration DRAIN_TIME = Duration.ofMinutes(10);
 
   /**
-   * The one argument of the program, as JSON. It includes what to register and drain at startup.
+   * The program's settings, passed as a single JSON argument. Includes the instances to register
+   * and drain at startup.
    */
   record Settings(
       int port,
@@ -125,7 +126,7 @@ public final class EmbeddedMember {
     return listener;
   }
 
-  /** Builds its own copy of a service from the events of a watch. */
+  /** Maintains a local copy of a service's instances by applying watch events. */
   private static final class Listener implements ServiceCatalog.ServiceListener {
     private final Map<List<String>, ServiceEntry> entries = new HashMap<>();
     private @Nullable Freshness freshness;

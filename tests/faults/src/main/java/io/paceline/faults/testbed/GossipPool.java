@@ -8,9 +8,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
-/**
- * The members of one datacenter, and their gossip key. Only one fault at a time may rotate the key.
- */
+/** A datacenter's members and their gossip key. Only one fault at a time may rotate the key. */
 public final class GossipPool {
   private final String datacenter;
   private final Path keyFile;
@@ -48,19 +46,19 @@ public final class GossipPool {
     return members.stream().filter(member -> member.role() == role).findFirst().orElseThrow();
   }
 
-  /** The members that can be gateways. */
+  /** Returns the members that run as agents and can therefore act as gateways. */
   public List<MemberHost> agents() {
     return members.stream().filter(member -> member.role() != MemberHost.Role.EMBEDDED).toList();
   }
 
-  /** The key that a host without a stored keyring needs. */
+  /** Returns the current gossip key, for hosts that have no stored keyring. */
   String currentKey() {
     return key;
   }
 
   /**
-   * Replaces the key as docs/how-to/rotate-keys.md describes. The key file keeps the first key, so
-   * a member that restarts depends on its data directory.
+   * Rotates the key as described in docs/how-to/rotate-keys.md. The key file is not updated, so a
+   * restarted member must load the new key from its data directory.
    */
   public void rotateKey() throws IOException {
     String old = key;

@@ -19,7 +19,10 @@ record HealthQuery(LocalHttp http) implements Lookup {
     return reply(http.get(path(service)));
   }
 
-  /** Does a consistent read, the only kind that waits for a new leader to replay its log. */
+  /**
+   * Performs a consistent read. The other consistency modes don't wait for a new leader to replay
+   * its log.
+   */
   Reply findConsistent(String service) throws IOException {
     return reply(http.get(path(service) + "&consistent"));
   }

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The network of one datacenter. It is a bridge, so that multicast DNS works. The bridge is on the
+ * A datacenter's network, implemented as a bridge so that multicast DNS works. The bridge is on the
  * host that routes between the datacenters. Thread-safe.
  */
 final class Lan {
@@ -28,7 +28,8 @@ final class Lan {
     this.number = number;
     this.isIpv6 = isIpv6;
     router.ip("link add name " + datacenter + " up type bridge mcast_snooping 0");
-    // By default, a bridge uses a port's MAC address, and changes it when that port is removed.
+    // Pin the MAC address. By default, a bridge borrows it from a port and changes it when that
+    // port is removed.
     router.ip("link set dev " + datacenter + " address 02:00:00:00:00:0" + number);
     set("ipv6/conf/" + datacenter + "/accept_dad", 0);
     set(isIpv6 ? "ipv6/conf/all/forwarding" : "ipv4/conf/" + datacenter + "/forwarding", 1);
@@ -67,7 +68,8 @@ final class Lan {
 
   void plugIn(IsolatedHost host, String link) throws IOException {
     router.connect(host, link);
-    // Without its bridge, a port would otherwise answer for the router's address.
+    // Prevent the port from answering for the router's address while it is detached from the
+    // bridge.
     set("ipv4/conf/" + link + "/arp_ignore", 1);
     set("ipv4/conf/" + link + "/forwarding", 0);
     set("ipv6/conf/" + link + "/disable_ipv6", 1);
@@ -80,8 +82,8 @@ final class Lan {
   }
 
   /**
-   * Moves a host behind a wire with a round trip of 100 ± 10 ms. The wire is a program between two
-   * tap devices, because not every kernel has netem.
+   * Adds 100 ± 10 ms of round-trip latency to a host's link. Uses a user-space program between two
+   * tap devices because not every kernel has netem.
    */
   void delay(String link) throws IOException {
     router.ip("link add name br-" + link + " up type bridge mcast_snooping 0");
@@ -120,15 +122,12 @@ final class Lan {
     router.ip("link set dev " + link + " nomaster");
   }
 
-  /** Adds or deletes the rule by which the router silently drops all packets of this network. */
+  /** Adds or deletes a routing rule that silently drops all packets leaving this network. */
   void isolate(String verb) throws IOException {
     blackhole(verb, "iif " + datacenter);
   }
 
-  /**
-   * Adds or deletes the rules by which the router silently drops the packets to and from an
-   * address.
-   */
+  /** Adds or deletes routing rules that silently drop all packets to and from an address. */
   void firewall(String verb, String address) throws IOException {
     blackhole(verb, "from " + address);
     blackhole(verb, "to " + address);

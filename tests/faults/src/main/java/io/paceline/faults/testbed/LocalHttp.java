@@ -36,7 +36,7 @@ record LocalHttp(Machine machine, Map<String, String> headers, Duration timeout)
    * @param header returns the value of a header, or an empty string if the header is absent
    */
   record Response(int status, String body, UnaryOperator<String> header) {
-    /** The body of a successful response. */
+    /** Returns the body, or throws if the status is not 200. */
     String ok() throws IOException {
       if (status != 200) {
         throw new IOException("HTTP " + status + ": " + body.strip());
@@ -61,8 +61,8 @@ record LocalHttp(Machine machine, Map<String, String> headers, Duration timeout)
   }
 
   /**
-   * Sends a request with the JDK's older HTTP client, which, unlike the newer one, opens its
-   * sockets on the calling thread.
+   * Sends a request. Uses {@code HttpURLConnection} because, unlike the newer JDK client, it opens
+   * sockets on the calling thread and therefore in the machine's network namespace.
    */
   Response send(String method, String path, @Nullable Object body) throws IOException {
     URI uri = URI.create("http://127.0.0.1:" + port() + path);

@@ -4,9 +4,9 @@ import io.paceline.faults.history.Reply;
 import java.io.IOException;
 import java.util.Optional;
 
-/** One way to ask for the healthy instances of a service. */
+/** Looks up the healthy instances of a service through one particular API. */
 interface Lookup {
-  /** Returns the tag that queries for this service require, if they require one. */
+  /** Returns the tag to filter by when querying the service, if any. */
   static Optional<String> tagOf(String service) {
     return service.startsWith("api-") ? Optional.of(Deployment.TAG) : Optional.empty();
   }

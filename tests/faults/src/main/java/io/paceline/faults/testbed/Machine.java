@@ -55,12 +55,12 @@ public final class Machine {
     boolean responds() throws IOException;
   }
 
-  /** Code that does I/O. */
+  /** An operation that returns a value and may throw {@code IOException}. */
   interface Io<T> {
     T call() throws IOException;
   }
 
-  /** A part of a fault. */
+  /** An action that runs as part of a fault. */
   public interface Step {
     void run() throws IOException;
   }
@@ -74,9 +74,11 @@ public final class Machine {
   private final int namespace = LIBC.open(host.networkNamespace().toString(), O_CLOEXEC);
 
   private final AtomicInteger generation = new AtomicInteger(1);
-  private volatile @Nullable WallClock clock; // null if it has the real one
+  // Null if the daemon uses the real clock.
+  private volatile @Nullable WallClock clock;
   private volatile @Nullable Daemon daemon;
-  private volatile @Nullable ChildProcess process; // null while it is meant to be down
+  // Null while the daemon is intentionally stopped.
+  private volatile @Nullable ChildProcess process;
 
   /**
    * @param number a number from 1 to 12 that is unique among all machines
@@ -131,7 +133,7 @@ public final class Machine {
     host.check("sh", "-c", script);
   }
 
-  /** The content of a file on this host's own disk. */
+  /** Reads a file from this host's disk. */
   String read(String file) throws IOException {
     return host.run("cat", file);
   }
@@ -142,9 +144,12 @@ public final class Machine {
     Files.writeString(log, line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }
 
-  /** Gives the daemon a clock that can jump. Takes effect the next time the daemon starts. */
+  /**
+   * Makes the daemon use an adjustable wall clock. Takes effect the next time the daemon starts.
+   */
   void useFakeClock() throws IOException {
-    shell("mount -t tmpfs tmpfs /dev/shm"); // where libfaketime leaves files after a SIGKILL
+    // Use a private /dev/shm because libfaketime leaves files there after a SIGKILL.
+    shell("mount -t tmpfs tmpfs /dev/shm");
     clock = new WallClock(log.resolveSibling(name + ".clock"));
   }
 
@@ -162,7 +167,8 @@ public final class Machine {
   void launch(Daemon program) throws IOException {
     daemon = program;
     note("started");
-    // A shell's background job ignores SIGINT, and its children would inherit that.
+    // Restore default SIGINT handling. Background shell jobs ignore the signal, and child processes
+    // inherit that setting.
     List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT"));
     WallClock fake = clock;
     if (fake != null) {
@@ -188,14 +194,14 @@ public final class Machine {
     }
   }
 
-  /** Ends the daemon with a signal, such as KILL, and starts it again afterwards. */
+  /** Stops the daemon with a signal such as KILL, runs the step, and restarts the daemon. */
   public void stopped(String signal, Step meanwhile) throws IOException {
     stopped(signal, Outage.Kind.UNREACHABLE, meanwhile);
   }
 
   /**
-   * Stops and restarts the daemon, and records the whole time from the signal to the first response
-   * as an outage of this kind.
+   * Stops the daemon, runs the step, and restarts the daemon. Records an outage of the given kind
+   * from when the signal is sent until the daemon responds again.
    */
   void stopped(String signal, Outage.Kind kind, Step meanwhile) throws IOException {
     during(
@@ -212,7 +218,7 @@ public final class Machine {
     awaitStart();
   }
 
-  /** Stops the daemons one after another, and starts them again in the opposite order. */
+  /** Stops the daemons one by one, runs the step, and restarts them in reverse order. */
   public static void allStopped(List<Machine> machines, String signal, Step meanwhile)
       throws IOException {
     if (machines.isEmpty()) {
@@ -279,7 +285,7 @@ public final class Machine {
     shell(iptables + " -D " + packets + " -j DROP");
   }
 
-  /** Drops the machine's packets to and from other datacenters at the router. */
+  /** Blocks traffic between this machine and other datacenters at the router. */
   public void firewalled(Step meanwhile) throws IOException {
     OpenOutage partition = recorder.begin(Outage.linkOf(name), Outage.Kind.PARTITIONED);
     lan.firewall("add", address());
@@ -288,7 +294,7 @@ public final class Machine {
     partition.end();
   }
 
-  /** Shifts the daemon's wall clock, and later restores it. This does not count as an outage. */
+  /** Skews the daemon's wall clock while the step runs. This does not count as an outage. */
   public void withWrongClock(int offsetSeconds, Step meanwhile) throws IOException {
     requireNonNull(clock).setOffset(offsetSeconds);
     meanwhile.run();
@@ -302,12 +308,12 @@ public final class Machine {
     shell("rm " + DISK + "/filler");
   }
 
-  /** Deletes the data directory of a daemon that is stopped. */
+  /** Deletes the data directory. The daemon must be stopped. */
   public void eraseData() throws IOException {
     shell("rm -r " + DATA);
   }
 
-  /** Replaces the machine's address with one that was never used. */
+  /** Moves the machine to a previously unused IP address. */
   public void move() throws IOException {
     OpenOutage unreachable = recorder.begin(name, Outage.Kind.UNREACHABLE);
     host.ip("address delete " + lan.withPrefix(address()) + " dev " + name);
@@ -340,7 +346,7 @@ public final class Machine {
     }
   }
 
-  /** Kills the machine's processes, which removes the host. */
+  /** Tears down the host by killing its processes. */
   void close() {
     process = null;
     host.close();

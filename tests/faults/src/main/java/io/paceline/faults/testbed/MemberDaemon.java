@@ -4,16 +4,16 @@ import io.paceline.testing.ChildProcess;
 import java.io.IOException;
 import java.util.List;
 
-/** A JVM with a Paceline member: an agent, or an application that embeds the library. */
+/** A JVM that runs a Paceline member, either as an agent or embedded in an application. */
 interface MemberDaemon extends Machine.Daemon, Registrar, Lookup {
   int HEAP_MIB = 96;
 
-  /** Asks for a service only so that the member caches something about it. */
+  /** Queries a service just to populate the member's caches. */
   default void touch(String service) throws IOException {
     find(service);
   }
 
-  /** The live heap, after a full collection. */
+  /** Returns the live heap size in KiB after a full GC. */
   long heapKib() throws IOException;
 
   /** Returns the command line for a JVM with a small heap and minimal JIT compilation. */

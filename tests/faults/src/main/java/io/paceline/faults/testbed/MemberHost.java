@@ -8,22 +8,22 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A machine with a Paceline member, and the applications that register with it. */
+/** A machine that runs a Paceline member and the applications registered with it. */
 public final class MemberHost {
   /** A member's role in its datacenter. */
   public enum Role {
-    /** An agent and gateway candidate at a fixed address, through which the others join. */
+    /**
+     * An agent at a fixed address that other members use to join the pool. Also a gateway
+     * candidate.
+     */
     SEED,
-    /** An agent and gateway candidate that announces its restarts. */
+    /** An agent that notifies its peers before it restarts. Also a gateway candidate. */
     AGENT,
     /** An application that embeds the library. */
     EMBEDDED
   }
 
-  /**
-   * The maximum number of large instances to register, which is more than any testbed member
-   * accepts.
-   */
+  /** The maximum number of large instances to register. No testbed member accepts this many. */
   private static final int BULK_MAX = 1_000;
 
   private final Role role;
@@ -40,8 +40,8 @@ public final class MemberHost {
   }
 
   /**
-   * Returns 24 kB of metadata, so that a few hundred leaked records exceed the allowed heap growth.
-   * It differs for each ID, because the catalog deduplicates strings.
+   * Returns 24 kB of metadata, enough that leaking a few hundred records exceeds the heap growth
+   * limit. The values are unique to each ID because the catalog deduplicates strings.
    */
   private static Map<String, String> bulkyMeta(String id) {
     Map<String, String> meta = new HashMap<>();
@@ -67,7 +67,7 @@ public final class MemberHost {
     return daemon;
   }
 
-  /** Registers a name that never recurs, asks each API for it, and deregisters it. */
+  /** Registers a service under a unique name, queries it through each API, and deregisters it. */
   public void useNameOnce() throws IOException {
     String name = "preview-" + machine.name() + "-" + ++namesUsed;
     Deployment preview = new Deployment(name, 80).withMeta(bulkyMeta(name));
@@ -77,14 +77,17 @@ public final class MemberHost {
     Retry.untilDone(name + " is deregistered", () -> daemon.deregister(preview));
   }
 
-  /** Gives the member 160 checks whose target never responds. */
+  /** Runs the step while the member has 160 health checks against a target that never responds. */
   public void withHangingChecks(Machine.Step meanwhile) throws IOException {
     applications.startHangingChecks(daemon);
     meanwhile.run();
     applications.endHangingChecks();
   }
 
-  /** Registers large instances until the member refuses one, and deregisters them afterwards. */
+  /**
+   * Registers large instances until the member rejects one, runs the step, and then deregisters
+   * them.
+   */
   public void withFullCatalog(Machine.Step meanwhile) throws IOException {
     machine.during(
         Outage.Kind.OVERFULL,
@@ -104,9 +107,11 @@ public final class MemberHost {
   private List<Deployment> fill() throws IOException {
     List<Deployment> bulk = new ArrayList<>();
     while (bulk.size() < BULK_MAX) {
-      // Short tags are small on the wire and on the disk, but large in the peers' memory.
+      // Use many short tags, which take little space on the wire and on disk but a lot of memory on
+      // peers.
       List<String> tags = new ArrayList<>(Collections.nCopies(3_000, "a"));
-      tags.set(0, "bulk-" + bulk.size()); // equal lists would be stored once
+      // Make each list unique so that it isn't deduplicated.
+      tags.set(0, "bulk-" + bulk.size());
       Deployment next = new Deployment("bulk", bulk.size() + 1).withTags(tags);
       bulk.add(next);
       try {
@@ -119,15 +124,18 @@ public final class MemberHost {
     throw new IOException(machine.name() + " has no limit for its services");
   }
 
-  /** Stops an agent without a leave, as for an upgrade, and starts it again. */
+  /**
+   * Restarts the agent without leaving the cluster, as during an upgrade. Runs the step while the
+   * agent is down.
+   */
   public void restarted(Machine.Step meanwhile) throws IOException {
     Outage.Kind kind = role == Role.AGENT ? Outage.Kind.RESTARTING : Outage.Kind.UNREACHABLE;
     machine.stopped("INT", kind, meanwhile);
   }
 
   /**
-   * Restarts an agent with a different value for one option, runs the step, and restarts the agent
-   * with the usual value.
+   * Restarts the agent with one option overridden, runs the step, and restarts it again without the
+   * override.
    */
   public void withOption(String option, Machine.Step meanwhile) throws IOException {
     AgentDaemon agent = (AgentDaemon) daemon;

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The options with which the members start. An embedded member gets the same ones as an agent, as
- * environment variables. They are computed for each start, because addresses change.
+ * Builds the members' startup options. Embedded members receive the same options as agents, but
+ * through environment variables. The options are rebuilt on every start because addresses can
+ * change.
  */
 record MemberOptions(
     Set<Mode> modes,
@@ -54,7 +55,8 @@ record MemberOptions(
   }
 
   /**
-   * Returns the options that the twin has copied from the agents of Berlin. The twin has no seeds.
+   * Returns the options for the twin, which copies the Berlin agents' configuration but has no
+   * seeds.
    */
   List<String> ofTwin(Machine machine) {
     List<String> options = ofPool(berlin, machine);
@@ -65,7 +67,8 @@ record MemberOptions(
   private List<String> ofPool(GossipPool pool, Machine machine) {
     List<String> options = new ArrayList<>();
     options.add("--node=" + machine.name());
-    options.add("--bind=" + machine.name() + ":" + GOSSIP_PORT); // its interface
+    // Bind to the network interface, which is named after the machine.
+    options.add("--bind=" + machine.name() + ":" + GOSSIP_PORT);
     options.add("--dc=" + pool.datacenter());
     options.add("--data-dir=" + Machine.DATA);
     options.add("--dns=127.0.0.1:" + LocalDns.PORT);
@@ -113,12 +116,15 @@ record MemberOptions(
     List<String> options = new ArrayList<>();
     if (role == Role.SEED) {
       options.add("--service-dir=" + ServiceFiles.of(machine, directory).folder());
-      options.add("--restart-grace=0s"); // the default is 30 s if only SIGTERM makes it leave
+      // Disable the grace period, which defaults to 30 s for an agent that leaves the cluster only
+      // on SIGTERM.
+      options.add("--restart-grace=0s");
     } else {
       options.add("--restart-grace=" + Bounds.RESTART_GRACE_MILLIS + "ms");
     }
     if (pool.datacenter().equals(BERLIN)) {
-      // One agent browses the type that the other publishes: it must not import those instances.
+      // The seed browses for a service type that the other agent publishes, to verify that those
+      // instances aren't imported back.
       options.add("--mdns=" + machine.address());
       options.add(role == Role.SEED ? "--mdns-browse=_ipp._tcp,_web._tcp" : "--mdns-publish=web");
     }

@@ -6,37 +6,43 @@ import java.util.Set;
 
 /** A non-default way to configure the members. Each run combines some of these modes. */
 public enum Mode {
-  /** Changes nothing. */
+  /** The default configuration. */
   DEFAULTS,
-  /** Only Berlin runs, without links and without Consul. */
+  /** Only Berlin runs, with no WAN links and no Consul. */
   ONE_DATACENTER,
   /** All hosts have only IPv6 addresses. */
   IPV6,
-  /** The second agent of each datacenter is 100 ms away from all other hosts. */
+  /** The second agent in each datacenter has a 100 ms round-trip time to all other hosts. */
   DELAY,
   /** The members run with libfaketime, so that their clocks can jump. */
   FAKE_CLOCKS,
-  /** One seed and one WAN address of each member never respond. */
+  /** Each member is configured with one unreachable seed and one unreachable WAN address. */
   DEAD_ADDRESSES,
-  /** Berlin has no gossip key, but a cluster label and a list of allowed addresses. */
+  /** Berlin uses a cluster label and an address allowlist instead of a gossip key. */
   UNENCRYPTED,
-  /** The members of Berlin find each other by multicast DNS. */
+  /** Berlin members discover each other through multicast DNS. */
   MDNS_SEED,
-  /** Gateways dial only their join addresses, and members import everything at startup. */
+  /**
+   * Gateways connect only to their configured join addresses, and members import all remote
+   * services at startup.
+   */
   STATIC_LINKS,
-  /** DNS refuses stale answers, omits instances with a warning, and has TTLs. */
+  /**
+   * The DNS server never serves stale answers, omits instances in the warning state, and sets
+   * nonzero TTLs.
+   */
   STRICT_DNS,
-  /** The members of Paris are in the gossip pool of Consul's servers. */
+  /** Paris members join the Consul servers' LAN gossip pool. */
   CONSUL_LAN,
-  /** The members of Paris reach Consul over TLS. */
+  /** Paris members connect to Consul over TLS. */
   CONSUL_TLS,
-  /** The members of Paris read from Consul's leader. */
+  /** Paris members use consistent reads, which are served by the Consul leader. */
   CONSUL_CONSISTENT,
-  /** The members of Paris do not register in Consul. */
+  /** Paris members read from Consul but don't register with it. */
   CONSUL_READ_ONLY,
-  /** The members of Paris register in Consul, but answer from gossip alone. */
+  /** Paris members register with Consul but answer queries using only gossip data. */
   SOURCE_GOSSIP,
-  /** The members of Paris answer from Consul alone. */
+  /** Paris members answer queries using only Consul data. */
   SOURCE_CONSUL;
 
   /** The sets of compatible modes. Every mode is in at least one set. */

@@ -4,8 +4,8 @@ import io.paceline.faults.history.Notice;
 import java.io.IOException;
 
 /**
- * One way to publish an instance. Every call is safe to retry. After an exception, it is unknown
- * whether the call took effect.
+ * A mechanism for registering service instances. Every call is safe to retry. A call that throws
+ * may or may not have taken effect.
  */
 interface Registrar {
   void register(Deployment deployment) throws IOException;
@@ -17,12 +17,15 @@ interface Registrar {
     throw new UnsupportedOperationException("no TTL checks");
   }
 
-  /** Makes the instance drain until it is registered again. */
+  /** Marks the instance as draining until it is re-registered. */
   default void drain(Deployment deployment) throws IOException {
     throw new UnsupportedOperationException("no drains");
   }
 
-  /** Returns how long the owner may still show the instance after {@link #deregister} returns. */
+  /**
+   * Returns how long the owning member may keep listing the instance after {@link #deregister}
+   * returns.
+   */
   default Notice notice() {
     return Notice.AT_ONCE;
   }

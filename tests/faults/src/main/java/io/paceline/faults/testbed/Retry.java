@@ -7,8 +7,8 @@ import java.util.concurrent.locks.LockSupport;
 /** Retries a step until it succeeds, as an operator would. */
 final class Retry {
   /**
-   * The retry timeout. No guarantee depends on it, so it is generous. A JVM once took 2 minutes to
-   * start at a load average of 50.
+   * How long to keep retrying. The limit is generous because no guarantee depends on it, and a JVM
+   * once took 2 minutes to start at a load average of 50.
    */
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
@@ -16,7 +16,7 @@ final class Retry {
 
   private Retry() {}
 
-  /** Retries a step until it throws no exception. */
+  /** Retries a step until it completes without throwing. */
   static void untilDone(String goal, Machine.Step step) throws IOException {
     until(
         goal,
@@ -27,7 +27,9 @@ final class Retry {
   }
 
   /**
-   * @throws IOException if the step does not return true in time. The message names the goal
+   * Retries a step until it returns true.
+   *
+   * @throws IOException on timeout, with {@code goal} in the message
    */
   static void until(String goal, Machine.Io<Boolean> step) throws IOException {
     long startNanos = System.nanoTime();

@@ -25,7 +25,9 @@ record ServiceFiles(Path folder) implements Registrar {
     Files.deleteIfExists(file(deployment));
   }
 
-  /** The agent reads the folder at startup and every two seconds. */
+  /**
+   * Allows two seconds, because the agent scans the directory at startup and then at that interval.
+   */
   @Override
   public Notice notice() {
     return Notice.byProbe(2_000);

@@ -9,9 +9,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Records a pause whenever the kernel reports that a thread spent most of its time waiting for a
- * CPU. Slow responses do not count, because a hang in Paceline would then exempt itself from the
- * guarantees.
+ * Detects CPU starvation and records it as a pause. A process is starved if the kernel reports that
+ * one of its threads spent most of its time waiting for a CPU. Response times are deliberately
+ * ignored; otherwise a real hang in Paceline would be excused as starvation.
  */
 record Starvation(Recorder recorder, Background threads) {
   /**
@@ -46,7 +46,8 @@ record Starvation(Recorder recorder, Background threads) {
     try {
       ProcessorWait wait = new ProcessorWait(List.of(procFolder.call()));
       return threads.sleep(WINDOW) && wait.share() > STARVED_SHARE;
-    } catch (IOException down) { // which is recorded as an outage already
+      // The process is down, and that outage has already been recorded.
+    } catch (IOException down) {
       threads.sleep(WINDOW);
       return false;
     }

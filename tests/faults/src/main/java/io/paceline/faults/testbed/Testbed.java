@@ -25,8 +25,8 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /**
- * Two linked datacenters with all features enabled. The module's README has a diagram. The
- * namespaces have no names, so any number of testbeds can run at once. Needs root.
+ * Two linked datacenters with all features enabled. See the module's README for a diagram. The
+ * Linux namespaces are anonymous, so any number of testbeds can run concurrently. Requires root.
  */
 public final class Testbed implements AutoCloseable {
   /** The datacenter with Consul. */
@@ -37,7 +37,9 @@ public final class Testbed implements AutoCloseable {
 
   private static final int CONSUL_SERVERS = 3;
 
-  /** With this heap, an agent accepts more services than fit within its peers' memory limit. */
+  /**
+   * A heap size large enough for an agent to accept more services than its peers have memory for.
+   */
   private static final int LARGE_HEAP_MIB = 896;
 
   private static final String EXTERNAL_SERVICE = "legacy";
@@ -69,10 +71,10 @@ public final class Testbed implements AutoCloseable {
   private final Twin twin;
 
   /**
-   * Creates the hosts. Nothing runs on them yet, so if the constructor fails, they disappear when
-   * this JVM exits.
+   * Creates the hosts without starting any daemons. If the constructor fails, the hosts created so
+   * far are cleaned up when this JVM exits.
    *
-   * @param jar the agent under test; embedded members take their libraries from it
+   * @param jar the agent jar under test, which also provides the libraries for embedded members
    * @param directory an empty directory for logs and secrets
    */
   public Testbed(Path jar, Set<Mode> modes, Path directory, Recorder recorder) throws IOException {
@@ -101,7 +103,8 @@ public final class Testbed implements AutoCloseable {
     install(printer, avahi, berlin.member(Role.SEED).machine().name());
     deploy(printer, new Service("ipp", avahi, Check.NONE, false));
 
-    // The twin is on the Paris network, so that it stays linked while Berlin is partitioned.
+    // Put the twin on the Paris network so that it can still reach Paris while Berlin is
+    // partitioned.
     Machine copy = machine("twin", parisLan);
     AgentDaemon agent =
         new AgentDaemon(copy, jar, MemberDaemon.HEAP_MIB, () -> options.ofTwin(copy));
@@ -186,7 +189,7 @@ public final class Testbed implements AutoCloseable {
     deploy(machine, new Service(ConsulCluster.SHARED_SERVICE, daemon, Check.NONE, true));
   }
 
-  /** Starts all daemons, and waits until each responds. */
+  /** Starts all daemons and waits until they respond. */
   public void start() throws IOException {
     for (Map.Entry<Machine, Machine.Daemon> entry : daemons.entrySet()) {
       entry.getKey().launch(entry.getValue());
@@ -199,7 +202,9 @@ public final class Testbed implements AutoCloseable {
     }
   }
 
-  /** Lets the applications register, and starts the clients that record answers. */
+  /**
+   * Starts the threads that register the applications, and the clients that record query results.
+   */
   public void startClients(Background threads) {
     applications.forEach(
         (machine, own) -> threads.repeat(machine.name(), RECONCILE_PAUSE, own::reconcile));
@@ -216,7 +221,8 @@ public final class Testbed implements AutoCloseable {
       all.remove(EXTERNAL_SERVICE);
     }
     berlin.members().forEach(member -> clients.startAt(member, all));
-    // Services that are read only from Consul do not fail over (rule A1).
+    // Skip Berlin's services if Paris reads only from Consul, because such lookups don't fail over
+    // (rule A1).
     List<String> atParis =
         all.stream()
             .filter(name -> showsGossip(paris) || !servicesOfBerlin.contains(name))
@@ -240,7 +246,7 @@ public final class Testbed implements AutoCloseable {
     return Stream.concat(paris.members().stream(), berlin.members().stream()).toList();
   }
 
-  /** Lets each machine replace one of its instances now and then. */
+  /** Starts threads that periodically replace one instance on each machine. */
   public void startChurn(Background threads, SplittableRandom random) {
     for (Applications all : applications.values()) {
       SplittableRandom own = random.split();
@@ -249,7 +255,7 @@ public final class Testbed implements AutoCloseable {
     }
   }
 
-  /** Records the heap, threads and descriptors of each member. */
+  /** Records each member's heap usage, thread count and file descriptor count. */
   public void recordResources() throws IOException {
     for (MemberHost member : members()) {
       member.recordResources();
@@ -291,7 +297,9 @@ public final class Testbed implements AutoCloseable {
     return certificates;
   }
 
-  /** Waits until both agents of one datacenter have a current answer from the other. */
+  /**
+   * Waits until both agents in one datacenter return up-to-date results for a service in the other.
+   */
   public void awaitLink() throws IOException {
     GossipPool importer = showsGossip(paris) ? paris : berlin;
     String exporter = importer == paris ? BERLIN : PARIS;
@@ -309,7 +317,8 @@ public final class Testbed implements AutoCloseable {
       return;
     }
     isClosed = true;
-    subscribers.cancel(); // their queries end with the agents
+    // Don't wait for the subscribers. Their blocking queries fail once the agents are killed.
+    subscribers.cancel();
     machines.forEach(Machine::close);
     router.close();
     try {

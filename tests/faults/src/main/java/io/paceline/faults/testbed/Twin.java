@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * A pool of one agent that was set up from a copy of another datacenter's configuration, so it has
- * the same name, certificate and services. Its instances are not in the history, so an answer that
- * contains one of them is a violation.
+ * A single-agent pool set up from a copy of another datacenter's configuration, with the same
+ * datacenter name, certificate and services. Its instances are not recorded in the history, so any
+ * answer that includes one counts as a violation.
  */
 public final class Twin {
   private final Machine machine;

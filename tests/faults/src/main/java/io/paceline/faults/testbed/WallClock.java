@@ -13,7 +13,10 @@ import java.util.stream.Stream;
  * real clock.
  */
 record WallClock(Path file) {
-  /** Returns the arguments of {@code env} that make a program use this clock. */
+  /**
+   * Returns the environment variables that make a program use this clock, formatted as {@code env}
+   * arguments.
+   */
   List<String> environment() throws IOException {
     if (!Files.exists(file)) {
       setOffset(0);
@@ -23,7 +26,8 @@ record WallClock(Path file) {
         "FAKETIME_TIMESTAMP_FILE=" + file,
         "FAKETIME_CACHE_DURATION=1",
         "FAKETIME_DONT_FAKE_MONOTONIC=1",
-        "FAKETIME_FORCE_MONOTONIC_FIX=0", // with it, every timed wait of a JVM returns at once
+        // Disable this workaround because it makes every timed wait in the JVM return immediately.
+        "FAKETIME_FORCE_MONOTONIC_FIX=0",
         "NO_FAKE_STAT=1");
   }
 

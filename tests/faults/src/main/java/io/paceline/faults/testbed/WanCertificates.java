@@ -31,7 +31,10 @@ public final class WanCertificates {
         "--wan-verify-names");
   }
 
-  /** Replaces the CA and all certificates in the usual three steps, without a restart. */
+  /**
+   * Rotates the CA without a restart, in three steps: trust both CAs, reissue the certificates, and
+   * drop the old CA.
+   */
   public void rotate(Machine.Step betweenSteps) throws IOException {
     TestCa old = authority;
     authority = nextAuthority();

@@ -15,8 +15,8 @@ import java.nio.charset.StandardCharsets;
 import javax.net.ssl.SSLContext;
 
 /**
- * An application with an untrusted certificate. Its health checks exercise rarely used parts of the
- * JDK.
+ * A health check target with an untrusted TLS certificate. Checking it makes the agent exercise
+ * rarely used parts of the JDK.
  */
 public final class CheckedApplication implements AutoCloseable {
   private final InetSocketAddress anyPort =

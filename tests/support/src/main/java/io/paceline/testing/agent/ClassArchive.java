@@ -13,11 +13,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A class data archive for the packaged jar, recorded from one agent at first use. */
+/**
+ * A class data sharing (CDS) archive for the packaged jar. It is created on first use by running an
+ * agent once.
+ */
 final class ClassArchive {
   /**
-   * The JVM option that uses the archive. The archive extends the JDK's default archive, which some
-   * JDKs lack.
+   * The JVM option that loads the archive. If the JDK lacks the default CDS archive that ours
+   * builds on, the option disables sharing instead.
    */
   static final String OPTION =
       System.getProperty("java.vm.info").contains("sharing")
@@ -30,7 +33,8 @@ final class ClassArchive {
     Path jar = PacelineJar.path();
     Path archive = jar.resolveSibling("agent-" + Runtime.version() + ".jsa");
     try (FileChannel lock = FileChannel.open(Path.of(archive + ".lock"), CREATE, WRITE)) {
-      lock.lock(); // The JVMs of the tests share one archive.
+      // Take a file lock because all test JVMs share the archive.
+      lock.lock();
       if (archive.toFile().lastModified() < jar.toFile().lastModified()) {
         Files.move(record(jar), archive, REPLACE_EXISTING);
       }

@@ -15,7 +15,7 @@ public final class Dig {
     return ask(agent.dns(), question);
   }
 
-  /** Queries the DNS server at this host and port, and returns the full output. */
+  /** Queries the DNS server at the given host and port and returns the full output. */
   public String ask(String[] server, String... question) {
     List<String> words = new ArrayList<>();
     words.add(dig.toString());
@@ -29,7 +29,7 @@ public final class Dig {
     return result.out();
   }
 
-  /** Returns the record data of the answer section, one line per record, in order. */
+  /** Returns the data of each record in the answer section, sorted alphabetically. */
   public List<String> answer(RunningAgent agent, String... question) {
     return answer(agent.dns(), question);
   }

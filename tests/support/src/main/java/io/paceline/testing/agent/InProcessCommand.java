@@ -8,13 +8,13 @@ import java.io.PrintStream;
 import java.util.List;
 
 /**
- * Runs a CLI command in this process, because starting a JVM for each would dominate the test time.
- * It redirects standard output, so only one command runs at a time.
+ * Runs CLI commands in-process, because starting a JVM per command would dominate the test time.
+ * Commands run one at a time because they redirect standard output.
  */
 final class InProcessCommand {
   /**
-   * The CLI's main class. It is loaded by name, because the sidecar's own tests depend on this
-   * module.
+   * The CLI's main class. It is loaded reflectively to avoid a dependency cycle, since the
+   * sidecar's tests depend on this module.
    */
   private static final String COMMAND = "io.paceline.sidecar.cli.PacelineCommand";
 

@@ -35,7 +35,8 @@ public final class PacelineJar {
           .findFirst();
 
   /**
-   * The command timeout. Building the launcher takes minutes if other tests share the processors.
+   * The command timeout. It is long because building the launcher can take minutes when other tests
+   * compete for CPU.
    */
   private static final long COMMAND_SECONDS_MAX = 600;
 
@@ -73,7 +74,8 @@ public final class PacelineJar {
   }
 
   /**
-   * The command that starts the packaged jar. Tests run it hundreds of times, so it must be quick.
+   * Returns the command that starts the packaged agent. It is tuned for fast startup because tests
+   * run it hundreds of times.
    */
   public static List<String> program() {
     return IS_NATIVE
@@ -82,13 +84,14 @@ public final class PacelineJar {
   }
 
   /**
-   * Returns the launch command with extra options, which both a JVM and a native image must accept.
+   * Returns the launch command with extra options. The options must be valid for both a JVM and a
+   * native image.
    */
   public static List<String> programWith(String... options) {
     return IS_NATIVE ? command(List.of(options)).command() : byJava(path(), options);
   }
 
-  /** The command that starts a jar in a short-lived JVM. */
+  /** Returns the command that runs a jar in a JVM tuned for short runs. */
   public static List<String> byJava(Path jar, String... jvmOptions) {
     List<String> command = ChildProcess.java(jvmOptions);
     command.addAll(List.of("-jar", jar.toString()));
@@ -103,7 +106,7 @@ public final class PacelineJar {
     return jar;
   }
 
-  /** Runs any process, which must succeed, and returns its output. */
+  /** Runs a command, asserts that it succeeds, and returns its standard output. */
   public static String succeed(ProcessBuilder command) {
     Result result = finish(command);
     if (result.exitCode() != 0) {
@@ -131,7 +134,7 @@ public final class PacelineJar {
   private static Result finish(ProcessBuilder command, Path out, Path err) throws IOException {
     Process process = command.start();
     try {
-      process.getOutputStream().close(); // no input
+      process.getOutputStream().close(); // send EOF on stdin
       if (!process.waitFor(COMMAND_SECONDS_MAX, TimeUnit.SECONDS)) {
         throw new AssertionError(command.command() + " did not end");
       }
@@ -148,7 +151,7 @@ public final class PacelineJar {
     return text(Files.readAllBytes(file));
   }
 
-  /** The output of a command, with Unix line endings. */
+  /** Decodes command output and normalizes its line endings to LF. */
   public static String text(byte[] output) {
     return new String(output, StandardCharsets.UTF_8).replace("\r\n", "\n");
   }

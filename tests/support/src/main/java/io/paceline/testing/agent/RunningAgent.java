@@ -39,7 +39,7 @@ public final class RunningAgent implements AutoCloseable {
     return start(PacelineJar.program(), directory, name, options);
   }
 
-  /** Starts an agent with any launch command. */
+  /** Starts an agent with a custom launch command. */
   public static RunningAgent start(
       List<String> program, Path directory, String name, String... options) {
     List<String> words = new ArrayList<>(program);
@@ -66,14 +66,14 @@ public final class RunningAgent implements AutoCloseable {
 
   private static Matcher awaitBanner(ChildProcess process, Path out) {
     Matcher banner = BANNER.matcher("");
-    // Warnings of the JVM may come before the banner.
+    // Search the whole output, because JVM warnings may precede the banner.
     awaitOrKill(process, "the agent's start", () -> banner.reset(PacelineJar.text(out)).find());
     return banner;
   }
 
   /**
-   * Waits for a condition, and kills the process if the wait fails, because the caller has no agent
-   * to close yet.
+   * Waits for a condition and kills the process on failure. The process would otherwise leak,
+   * because the caller has nothing to close yet.
    */
   private static void awaitOrKill(
       ChildProcess process, String what, ChildProcess.Condition condition) {
@@ -85,7 +85,7 @@ public final class RunningAgent implements AutoCloseable {
     }
   }
 
-  /** Waits until the agent has the catalog of its cluster; before that, lookups may fail. */
+  /** Waits until the agent has loaded the cluster's catalog. Lookups may fail until then. */
   public RunningAgent awaitReady() {
     awaitOrKill(process, "/readyz", () -> Http.send("GET", url("/readyz"), "").statusCode() == 200);
     return this;
@@ -108,7 +108,7 @@ public final class RunningAgent implements AutoCloseable {
     return banner.group(4);
   }
 
-  /** Returns the URL of a path of the HTTP API. */
+  /** Returns the full URL for an HTTP API path. */
   public String url(String path) {
     return "http://" + http() + path;
   }
@@ -118,8 +118,8 @@ public final class RunningAgent implements AutoCloseable {
   }
 
   /**
-   * Waits for a log line that matches the regex. The agent writes its log in the background, so a
-   * line may arrive after a response.
+   * Waits for a log line that matches the regex. The agent logs asynchronously, so a line may
+   * appear after the corresponding request has completed.
    */
   public void awaitLog(String regex) {
     Pattern line = Pattern.compile(regex);
@@ -144,7 +144,7 @@ public final class RunningAgent implements AutoCloseable {
     return PacelineJar.IS_NATIVE ? PacelineJar.run(command) : InProcessCommand.run(command);
   }
 
-  /** Runs a command against this agent, with the packaged jar in a new process. */
+  /** Runs a CLI command against this agent in a separate process, using the packaged jar. */
   public Result cliProcess(String... words) {
     return PacelineJar.run(withAddress(words));
   }
@@ -165,7 +165,7 @@ public final class RunningAgent implements AutoCloseable {
     awaitReady();
   }
 
-  /** Sends SIGKILL, so the agent cannot leave. */
+  /** Sends SIGKILL, giving the agent no chance to leave the cluster gracefully. */
   public void kill() {
     process.kill();
   }
@@ -175,7 +175,7 @@ public final class RunningAgent implements AutoCloseable {
     process.terminate();
   }
 
-  /** Waits for the agent to exit, and returns its exit status. */
+  /** Waits for the agent to exit and returns its exit status. */
   public int awaitEnd() {
     return process.awaitExit();
   }
@@ -187,7 +187,8 @@ public final class RunningAgent implements AutoCloseable {
   @Override
   public void close() {
     if (PacelineJar.COVERAGE_OPTION.isPresent()) {
-      terminate(); // JaCoCo writes its data in a shutdown hook.
+      // Shut down gracefully first, because JaCoCo writes its data in a shutdown hook.
+      terminate();
       process.endsWithin(Duration.ofMinutes(1));
     }
     kill();

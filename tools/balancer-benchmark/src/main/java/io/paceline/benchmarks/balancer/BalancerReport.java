@@ -86,7 +86,8 @@ public final class BalancerReport {
                 "-XX:+UseSerialGC",
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
                 "-Djmh.shutdownTimeout=0",
-                // With two cores, JDK 17 would start a thread for each asynchronous response.
+                // Without this setting, JDK 17 starts a new thread for every asynchronous response
+                // on a two-core machine.
                 "-Djava.util.concurrent.ForkJoinPool.common.parallelism=2");
     if (quick) {
       options.warmupIterations(1).measurementIterations(1).jvmArgsAppend("-XX:TieredStopAtLevel=1");

@@ -6,7 +6,10 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** The CPU time of both sides in one JMH iteration, and the number of requests on each side. */
+/**
+ * Per-iteration JMH counters: the CPU time used by the baseline and by the measured variant, and
+ * the number of requests each handled.
+ */
 @State(Scope.Thread)
 @AuxCounters(AuxCounters.Type.EVENTS)
 public class CpuTotals {

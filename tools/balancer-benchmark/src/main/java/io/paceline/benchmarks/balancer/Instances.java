@@ -13,7 +13,7 @@ final class Instances {
    */
   static final int IN_FLIGHT_EACH = 2;
 
-  /** A tag that two thirds of the instances have. */
+  /** A tag carried by two thirds of the instances. */
   static final String TAG = "blue";
 
   private Instances() {}

@@ -35,16 +35,16 @@ import org.openjdk.jmh.annotations.Warmup;
 import org.openjdk.jmh.infra.Blackhole;
 
 /**
- * Compares the CPU time of a pick among 2,000 instances with that of a pick among 3. Each Paceline
- * pick also starts a request and completes the oldest one, which keeps the load steady. The two
- * sizes alternate and warm up as in {@link RequestBenchmark}.
+ * Compares the CPU cost of picking from 2,000 instances and from 3. To keep the load steady, each
+ * Paceline pick also starts a request and completes the oldest one. The two sizes are interleaved
+ * and warmed up as in {@link RequestBenchmark}.
  */
 @BenchmarkMode(Mode.SingleShotTime)
 @Warmup(iterations = 3)
 @Measurement(iterations = 5)
 @Fork(value = 1, jvmArgsAppend = "-Xbatch")
 @State(Scope.Thread)
-@SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup
+@SuppressWarnings("NullAway.Init") // fields are initialized by JMH
 public class PickBenchmark {
   private static final List<String> KEYS =
       IntStream.range(0, 100_000).mapToObj(i -> "user-" + i).toList();
@@ -78,8 +78,8 @@ public class PickBenchmark {
   }
 
   /**
-   * Returns the pick function to measure. The routing is built for each request, as in an
-   * application.
+   * Returns the pick function to measure. It builds the {@code Routing} on every request, as an
+   * application would.
    */
   private Function<String, Object> picker(int instances) {
     return switch (pick) {
@@ -110,7 +110,10 @@ public class PickBenchmark {
     };
   }
 
-  /** Armeria's default strategy, which does not track requests. */
+  /**
+   * Returns a pick function that uses Armeria's default strategy, which doesn't track in-flight
+   * requests.
+   */
   private static Function<String, Object> armeria(int instances) {
     ClientRequestContext request = ClientRequestContext.of(HttpRequest.of(HttpMethod.GET, "/"));
     EndpointGroup group =

@@ -30,22 +30,23 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Measures the CPU time of HTTP requests (half of them POSTs) to three instances on loopback. Runs
- * with and without Paceline alternate in one JVM, so they share compiled code and background noise.
+ * Measures the CPU cost of sending HTTP requests (half of them POSTs) to three loopback instances.
+ * Batches with and without Paceline are interleaved in one JVM so that they see the same compiled
+ * code and background noise.
  *
- * <p>It counts all Java threads except those of the servers, and so leaves out the JIT compiler and
- * the garbage collector.
+ * <p>CPU time is summed over all Java threads except the server threads. JIT compilation and
+ * garbage collection are not included.
  *
- * <p>The warm-up is 20,480 requests on each side, which is past the optimizing compiler's
- * threshold. With {@code -Xbatch}, the callers wait for the compiler instead of starving it, so the
- * warm-up does not depend on the machine's speed.
+ * <p>Each variant warms up with 20,480 requests, enough to trigger the optimizing compiler. {@code
+ * -Xbatch} makes callers wait for compilation instead of competing with it for CPU, so warm-up
+ * doesn't depend on the machine's speed.
  */
 @BenchmarkMode(Mode.SingleShotTime)
 @Warmup(iterations = 8)
 @Measurement(iterations = 6)
 @Fork(value = 1, jvmArgsAppend = "-Xbatch")
 @State(Scope.Thread)
-@SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup
+@SuppressWarnings("NullAway.Init") // fields are initialized by JMH
 public class RequestBenchmark {
   private static final int CALLERS = 8;
   private static final int REQUESTS_EACH = 32;

@@ -36,15 +36,16 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /**
- * Measures the CPU time of a pick by a Spring application's default load balancer, with Spring's
- * cache enabled. The two sides alternate and warm up as in {@link RequestBenchmark}.
+ * Measures the CPU cost of a pick through a Spring application's default load balancer, with
+ * Spring's cache enabled. Runs with and without Paceline are interleaved and warmed up as in {@link
+ * RequestBenchmark}.
  */
 @BenchmarkMode(Mode.SingleShotTime)
 @Warmup(iterations = 5)
 @Measurement(iterations = 10)
 @Fork(value = 1, jvmArgsAppend = "-Xbatch")
 @State(Scope.Thread)
-@SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup
+@SuppressWarnings("NullAway.Init") // fields are initialized by JMH
 public class SpringPickBenchmark {
   private static final int PICKS = 200_000;
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
@@ -85,8 +86,8 @@ public class SpringPickBenchmark {
             application.getBean(LoadBalancerClientFactory.class).getInstance(Deployment.SERVICE));
     sink.consume(pick(balancer)); // fills Spring's cache
 
-    // Each batch has new requests in flight, because a pick stops early at an instance that is due
-    // a trial.
+    // Start fresh in-flight requests for each batch. Otherwise an instance could become due for a
+    // trial request, and picks would stop early at that instance.
     var filter = application.getBean(ReactorLoadBalancerExchangeFilterFunction.class);
     List<Disposable> inFlight = new ArrayList<>();
     for (int i = 0; i < instances * Instances.IN_FLIGHT_EACH; i++) {

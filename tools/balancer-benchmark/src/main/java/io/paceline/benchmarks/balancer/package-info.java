@@ -1,4 +1,4 @@
-/** Measures what the balancer and the adapters cost for each request. */
+/** Measures the per-request overhead of the balancer and its adapters. */
 @NullMarked
 package io.paceline.benchmarks.balancer;
 

@@ -13,9 +13,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Simulates many hosts in one process. Each registers the {@code app} service and watches a range
- * of Consul services, which starts at {@code svc-(h * WATCHED)} for host {@code h}. Runs until the
- * process is killed.
+ * Simulates many hosts in one process. Each host {@code h} registers the {@code app} service and
+ * watches a range of Consul services starting at {@code svc-(h * WATCHED)}. Runs until the process
+ * is killed.
  *
  * <p>The arguments are {@code KIND WATCHED ENDPOINT...}, with one endpoint per host. A {@code
  * paceline} host connects to a comma-separated list of servers, and a {@code consul} host sends

@@ -16,9 +16,10 @@ import java.util.Map;
 import java.util.Scanner;
 
 /**
- * Runs embedded members. A member's view is its lookup of a service that all members register, and
- * a change is a new registration. {@code harness/cluster.py} describes the arguments, the input and
- * the output.
+ * Runs embedded members for the membership benchmarks. All members register a shared service and
+ * report its instances as their view of the cluster. To measure propagation, a member registers a
+ * new instance and each member reports when it sees it. See {@code harness/cluster.py} for the
+ * arguments and the input and output formats.
  */
 public final class PacelineMember {
   private static final String MEMBERS = "members";

@@ -24,7 +24,9 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
-/** Measures the memory use of a real agent whose catalog holds the instances of 1,000 nodes. */
+/**
+ * Measures the memory usage of a real agent whose catalog holds service instances from 1,000 nodes.
+ */
 final class CatalogMemory {
   static final int OWNERS = 1_000;
   static final String IP = "127.127.0.1";
@@ -51,7 +53,10 @@ final class CatalogMemory {
 
   private CatalogMemory() {}
 
-  /** Measures an agent that joins with the launcher's JVM options and the Helm memory limit. */
+  /**
+   * Starts an agent with the launcher's JVM options and the Helm chart's memory limit, and measures
+   * it as it joins the cluster.
+   */
   static Joined ofAgent(int instances) throws IOException, WireFormatException {
     InetSocketAddress address = new InetSocketAddress(IP, GOSSIP_PORT);
     try (StandIns standIns = new StandIns(OWNERS + 1, address);
@@ -96,7 +101,7 @@ final class CatalogMemory {
     }
   }
 
-  /** Reads every tenth service by HTTP and DNS, and then the whole catalog. */
+  /** Queries every tenth service over HTTP and DNS, then requests the whole catalog. */
   private static void readCatalog(int instances) {
     SimpleResolver dns = new SimpleResolver(new InetSocketAddress(IP, DNS_PORT));
     for (int i = 0; i < instances / 10; i += 10) {
@@ -110,7 +115,7 @@ final class CatalogMemory {
         throw new IllegalStateException(service + " lacks instances");
       }
     }
-    // The agent may reject these as too large, but must survive them.
+    // The agent may reject these requests because the results are too large, but it must not crash.
     for (String path : List.of("health/state/any", "paceline/health", "paceline/services")) {
       send(request("/v1/" + path)).join();
     }
@@ -126,7 +131,9 @@ final class CatalogMemory {
     }
   }
 
-  /** Retries a request until it succeeds, while the stand-ins keep responding to the agent. */
+  /**
+   * Retries a request until it succeeds, keeping the simulated peers responsive in the meantime.
+   */
   private static String read(String path, StandIns standIns)
       throws IOException, WireFormatException {
     for (long start = System.nanoTime(); ; requirePatience(start, path)) {

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Measures one Consul server, without clients, that holds the catalog of {@link CatalogMemory}. */
+/**
+ * Measures the memory usage of a single Consul server, with no clients, holding the same catalog as
+ * {@link CatalogMemory}.
+ */
 final class ConsulMemory {
   /** Consul allows 64 operations per transaction, and each instance needs up to three. */
   private static final int INSTANCES_PER_TRANSACTION = 20;

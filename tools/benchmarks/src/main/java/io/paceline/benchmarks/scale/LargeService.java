@@ -23,10 +23,16 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Measures the cost of a service update, including the first pick and DNS queries after it. */
+/**
+ * Measures the CPU cost of updating a large service, including the first load balancer pick and DNS
+ * queries after each update.
+ */
 final class LargeService {
 
-  /** Keeps the total work the same for every service size, so that JIT warm-up is comparable. */
+  /**
+   * The number of updates times the number of instances. Holding it constant keeps the total work,
+   * and therefore the JIT warm-up, comparable across service sizes.
+   */
   private static final int CHANGES_TIMES_INSTANCES = 1_000_000;
 
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
@@ -76,8 +82,8 @@ final class LargeService {
   }
 
   /**
-   * Returns the server's CPU time for a query. The client's constant cost would mask the growth of
-   * the server's cost.
+   * Returns the CPU time that the server spends on one query. The client's time is excluded because
+   * its fixed overhead would hide how the server's cost scales.
    */
   private static long serverNanos(DatagramSocket client, int type) throws IOException {
     Record question = Record.newRecord(Name.fromString("web.service.consul."), type, DClass.IN);

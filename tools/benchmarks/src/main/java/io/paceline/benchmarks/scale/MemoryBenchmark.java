@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Prints the samples of {@code tools/benchmarks/run memory}. */
+/** Runs the memory benchmark and prints the samples for {@code tools/benchmarks/run memory}. */
 public final class MemoryBenchmark {
   private static final double MIB = 1 << 20;
 

@@ -20,7 +20,8 @@ final class MemoryCgroup implements AutoCloseable {
             .filter(fields -> fields[1].equals("memory"))
             .map(fields -> Path.of(ROOT, "memory", fields[2]))
             .findFirst();
-    // In cgroup v2, a cgroup that contains processes cannot set limits on its children.
+    // On cgroup v2, create the cgroup under the root, because a cgroup that contains processes
+    // cannot set limits on its children.
     directory = Files.createTempDirectory(version1.orElse(Path.of(ROOT)), "paceline-");
     try {
       set(version1.isPresent() ? "memory.limit_in_bytes" : "memory.max", limitBytes);
@@ -31,14 +32,14 @@ final class MemoryCgroup implements AutoCloseable {
     }
   }
 
-  /** Returns a command that runs the given one in this cgroup. */
+  /** Wraps a command so that it runs in this cgroup. */
   List<String> enclose(String... command) {
     String processes = directory.resolve("cgroup.procs").toString();
     Stream<String> enter = Stream.of("sh", "-c", "echo $$ >\"$0\" && exec \"$@\"", processes);
     return Stream.concat(enter, Stream.of(command)).toList();
   }
 
-  /** Removes the cgroup, after its processes have ended. */
+  /** Removes the cgroup. All of its processes must have exited. */
   @Override
   public void close() throws IOException {
     Files.delete(directory);

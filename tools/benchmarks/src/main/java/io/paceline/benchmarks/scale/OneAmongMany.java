@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Measures one real agent among {@link StandIns}: the CPU time of its whole process, and its heap
- * after a collection. See {@code tools/benchmarks/scale/run}.
+ * Measures the process CPU time and post-GC heap size of one real agent in a cluster of simulated
+ * peers ({@link StandIns}). See {@code tools/benchmarks/scale/run}.
  */
 public final class OneAmongMany {
   private static final String NAME = "agent";
@@ -41,7 +41,8 @@ public final class OneAmongMany {
     int members = Integer.parseInt(arguments[0]);
     int seconds = Integer.parseInt(arguments[1]);
     List<String> command = new ArrayList<>(List.of(arguments).subList(2, arguments.length));
-    String ip = "127." + (128 + ProcessHandle.current().pid() % 127) + ".0.1"; // for parallel runs
+    // Derive the address from the PID so that parallel runs don't conflict.
+    String ip = "127." + (128 + ProcessHandle.current().pid() % 127) + ".0.1";
     try (StandIns standIns = new StandIns(members - 1, new InetSocketAddress(ip, PORT))) {
       command.addAll(
           List.of("--node=" + NAME, "--bind=" + ip + ":" + PORT, "--join=" + standIns.seed()));
@@ -88,8 +89,8 @@ public final class OneAmongMany {
   }
 
   /**
-   * Sends the agent its share of the cluster's traffic, and returns how many members the agent
-   * considers alive.
+   * Sends the agent the traffic it would receive in a real cluster. Returns the number of members
+   * that it considers alive.
    */
   private long run(int seconds, boolean churn) throws IOException, WireFormatException {
     long baseNanos = SwimConfig.lan().pushPull().interval().toNanos();
@@ -98,7 +99,8 @@ public final class OneAmongMany {
     long alive = 0;
     for (int second = 1; second <= seconds; second++) {
       standIns.ping(NAME);
-      if (churn && second % CHURN_SECONDS == 1 && second < seconds) { // a death takes a second
+      // Skip churn in the final second, because the agent needs a second to mark a member as dead.
+      if (churn && second % CHURN_SECONDS == 1 && second < seconds) {
         standIns.replaceOne();
       }
       standIns.serveUntil(start + second * SECOND_NANOS);
@@ -113,7 +115,10 @@ public final class OneAmongMany {
     return agent.info().totalCpuDuration().orElseThrow().toNanos();
   }
 
-  /** Reads the live heap size from a class histogram, which forces a GC. Keeps acking probes. */
+  /**
+   * Reads the live heap size from a class histogram, which forces a GC. The simulated peers keep
+   * answering the agent's probes in the meantime.
+   */
   static long heapBytes(Process agent, StandIns standIns) throws IOException, WireFormatException {
     Path histogram = Files.createTempFile("histogram", ".txt");
     try {

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/** Runs the rollout of {@link FleetRun} on real sockets, with all members in this JVM. */
+/** Runs the {@link FleetRun} rollout scenario over real sockets, with all members in this JVM. */
 final class SocketRollout {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 

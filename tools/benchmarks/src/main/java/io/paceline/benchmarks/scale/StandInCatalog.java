@@ -19,15 +19,15 @@ import java.util.function.ObjLongConsumer;
 import java.util.stream.IntStream;
 
 /**
- * Adds service instances to {@link StandIns}. A single {@link CatalogProtocol} holds all their logs
- * and responds on behalf of any of them.
+ * Adds service instances to the simulated peers in {@link StandIns}. A single {@link
+ * CatalogProtocol} holds every peer's catalog log and responds on their behalf.
  */
 final class StandInCatalog {
   private static final long PUBLISHED_NANOS = Duration.ofSeconds(1).toNanos();
 
   private StandInCatalog() {}
 
-  /** Gives every stand-in except the first the given number of instances. */
+  /** Registers {@code instancesEach} instances on every simulated peer except the first. */
   static void attach(StandIns standIns, int instancesEach, String agent, PeerAddress agentAddress) {
     List<CatalogPeer> all =
         standIns.members().stream().map(member -> peer(member.name(), member.address())).toList();
@@ -54,7 +54,8 @@ final class StandInCatalog {
           all.get(0),
           instances,
           (to, body, reliable) -> {
-            if (reliable) { // its log, and not its digests
+            // Forward only the peer's log, which is sent reliably, and drop its digests.
+            if (reliable) {
               holder.onMessage(PUBLISHED_NANOS, null, body);
             }
           });
@@ -100,7 +101,7 @@ final class StandInCatalog {
       carry(to, body, true);
     }
 
-    /** Ignores a fetch, because the stand-ins need no logs from the agent. */
+    /** Does nothing, because the simulated peers never need to fetch logs from the agent. */
     @Override
     default void exchange(PeerAddress to, Bytes body, ObjLongConsumer<Bytes> response) {}
 

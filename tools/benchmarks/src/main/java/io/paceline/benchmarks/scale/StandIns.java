@@ -46,9 +46,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates the peers of one agent. Each stand-in has its own loopback address but no engine. The
- * stand-ins ack the agent's pings, answer its push/pulls, refute its suspicions, and ignore its
- * other broadcasts. Not thread-safe.
+ * Simulates an agent's peers. Each simulated peer, or stand-in, has its own loopback address but
+ * doesn't run a gossip engine. The stand-ins ack the agent's pings, answer its push/pulls, refute
+ * its suspicions, and ignore its other broadcasts. Not thread-safe.
  */
 final class StandIns implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 30_000;
@@ -71,8 +71,8 @@ final class StandIns implements AutoCloseable {
   private long pushPulls;
 
   /**
-   * Binds the addresses that follow the agent's. A single wildcard listener accepts all TCP
-   * connections, which halves the number of file descriptors.
+   * Binds a UDP socket for each peer, on consecutive IP addresses after the agent's. The peers
+   * share one wildcard TCP listener to halve the number of file descriptors.
    */
   StandIns(int count, InetSocketAddress agent) throws IOException {
     this.agent = agent;
@@ -106,12 +106,15 @@ final class StandIns implements AutoCloseable {
     return List.copyOf(members);
   }
 
-  /** Sets the receiver of the agent's catalog messages, which are ignored by default. */
+  /** Sets the handler for catalog messages from the agent. By default, they are ignored. */
   void catalog(UnaryOperator<Bytes> receiver) {
     catalog = receiver;
   }
 
-  /** Sends the agent a catalog message, over a stream if delivery must be reliable. */
+  /**
+   * Sends a catalog message to the agent, over TCP if {@code reliable} is true and over UDP
+   * otherwise.
+   */
   void sendCatalog(Bytes body, boolean reliable) {
     Message message = new Message.UserMessage(body);
     try {
@@ -140,7 +143,7 @@ final class StandIns implements AutoCloseable {
     return pushPulls;
   }
 
-  /** Pings the agent from a random stand-in. */
+  /** Pings the agent from a random peer. */
   void ping(String agentName) throws IOException {
     int from = random.nextInt(members.size());
     send(
@@ -148,7 +151,10 @@ final class StandIns implements AutoCloseable {
         new Ping(from, agentName, members.get(from).name(), members.get(from).address()));
   }
 
-  /** Has one stand-in suspected and declared dead, and gives its address to a new stand-in. */
+  /**
+   * Simulates churn by reporting one peer as suspect and then dead, and announcing a new peer at
+   * the same address.
+   */
   void replaceOne() throws IOException {
     int index = named % members.size();
     PushPullNode old = members.get(index);
@@ -177,7 +183,7 @@ final class StandIns implements AutoCloseable {
     from.send(ByteBuffer.wrap(packets.encode(List.of(message), false)), agent);
   }
 
-  /** Opens a push/pull; returns how many members are alive in the agent's reply. */
+  /** Performs a push/pull with the agent and returns the number of live members in its reply. */
   long pushPull() throws IOException, WireFormatException {
     try (Socket socket = new Socket(agent.getAddress(), agent.getPort())) {
       socket.getOutputStream().write(streams.encode(state(), true));
@@ -197,7 +203,7 @@ final class StandIns implements AutoCloseable {
         false, members, SerfCodec.encode(new SerfState(2, lTimes, List.of(), 1, List.of(), 1)));
   }
 
-  /** Answers the agent until {@link System#nanoTime} has reached the deadline. */
+  /** Responds to the agent's messages until {@link System#nanoTime} reaches the deadline. */
   void serveUntil(long deadlineNanos) throws IOException, WireFormatException {
     do {
       selector.select(Math.max(1, (deadlineNanos - System.nanoTime()) / 1_000_000));
@@ -231,7 +237,10 @@ final class StandIns implements AutoCloseable {
     return members.stream().anyMatch(member -> member.name().equals(name));
   }
 
-  /** Refutes a suspicion. On a busy machine, a push/pull can delay an ack enough to cause one. */
+  /**
+   * Refutes a suspicion. On a busy machine, handling a push/pull can delay an ack long enough for
+   * the agent to suspect a peer.
+   */
   private void refute(Suspect suspect) throws IOException {
     for (int i = 0; i < members.size(); i++) {
       PushPullNode old = members.get(i);

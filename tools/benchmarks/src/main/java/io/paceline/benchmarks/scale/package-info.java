@@ -1,4 +1,4 @@
-/** One real agent in a large cluster of stand-ins. */
+/** Benchmarks one real agent in a large cluster of simulated peers. */
 @NullMarked
 package io.paceline.benchmarks.scale;
 

@@ -15,10 +15,10 @@ import java.util.function.Predicate;
 /** The requests that a caller process has logged, in completion order. Thread-safe. */
 final class CallLog implements Predicate<String> {
   /**
-   * How a call ended.
+   * The outcome of a request.
    *
-   * @param ports the ports of the instances that the call is known to have been sent to
-   * @param error the error, or an empty string if the call succeeded
+   * @param ports the ports of the instances that were tried, where known
+   * @param error the error, or an empty string if the request succeeded
    */
   record Result(String client, List<Integer> ports, String error) {}
 
@@ -39,7 +39,10 @@ final class CallLog implements Predicate<String> {
 
   private final List<Call> calls = new ArrayList<>();
 
-  /** Interns results to save memory: a million requests have only a few dozen distinct ones. */
+  /**
+   * Interned results. Interning saves memory because a million requests produce only a few dozen
+   * distinct results.
+   */
   private final Map<String, Result> results = new HashMap<>();
 
   private long announced = -1;
@@ -67,7 +70,7 @@ final class CallLog implements Predicate<String> {
     return new Result(words[0], ports, words.length > 2 ? words[2] : "");
   }
 
-  /** Describes how many requests each client sent, and lists the failures by cause. */
+  /** Returns a summary of request counts by client and failure counts by cause. */
   static String summarize(List<Call> calls) {
     StringBuilder text = new StringBuilder();
     calls.stream()

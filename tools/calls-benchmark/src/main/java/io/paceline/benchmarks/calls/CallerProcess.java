@@ -28,7 +28,7 @@ record CallerProcess(ChildProcess process, CallLog log) {
     }
   }
 
-  /** Covers the caller's 5 s ramp-up. */
+  /** The warm-up time, which must exceed the caller's 5 s ramp-up. */
   private static final Duration WARM_UP = Duration.ofSeconds(6);
 
   /** Starts a caller with the given JVM arguments. */

@@ -8,7 +8,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Runs one trial on one system, and prints the samples for {@code tools/benchmarks/run}. */
+/** Runs one trial against one system and prints the samples for {@code tools/benchmarks/run}. */
 public final class CallsBenchmark implements Callable<Integer> {
   enum Trial {
     FAULTS,

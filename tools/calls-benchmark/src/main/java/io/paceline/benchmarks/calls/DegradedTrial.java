@@ -13,7 +13,10 @@ import java.util.function.Predicate;
  * @param duration how long each of the two phases lasts
  */
 record DegradedTrial(OrdersDeployment deployment, Duration duration) {
-  /** The request rate is low in the slow phase, which gives a balancer little to learn from. */
+  /**
+   * Requests per second during the slow-response phase. The low rate gives a balancer few samples
+   * for detecting the slow instance.
+   */
   private static final int SLOW_RATE = 20;
 
   void run(int rejectingRate, ObjDoubleConsumer<String> samples) throws Exception {
@@ -26,7 +29,10 @@ record DegradedTrial(OrdersDeployment deployment, Duration duration) {
     return 100.0 * calls.stream().filter(counts).count() / calls.size();
   }
 
-  /** Degrades the instance and returns the requests, including those before the balancer adapts. */
+  /**
+   * Degrades the instance and returns all requests sent from that moment on, without giving the
+   * balancer time to adapt first.
+   */
   private List<Call> calls(String path, int rate) throws Exception {
     CallerProcess caller =
         deployment.startCaller(path, new CallerProcess.Load(rate, 50, Duration.ofSeconds(2)));

@@ -4,7 +4,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Counts the requests that the instances report having received. Thread-safe. */
+/** Counts the requests that the instances received, based on their log output. Thread-safe. */
 final class ExecutionLog implements Predicate<String> {
   private final Set<String> executed = new HashSet<>();
   private int duplicates;

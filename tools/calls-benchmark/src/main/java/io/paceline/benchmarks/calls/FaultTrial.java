@@ -27,7 +27,7 @@ final class FaultTrial {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration IDLE = Duration.ofSeconds(10);
 
-  /** The kinds of fault. The first five hit one instance. */
+  /** The fault types. The first five affect a single instance. */
   enum Kind {
     CRASH,
     SHUTDOWN,
@@ -49,9 +49,11 @@ final class FaultTrial {
   }
 
   /**
-   * A fault and the requests sent from just before it until the next fault.
+   * A fault and the requests attributed to it, from shortly before its injection until the next
+   * fault.
    *
-   * @param effectiveNanos when the fault took effect; earlier requests count as in flight
+   * @param effectiveNanos when the fault took effect; requests that started earlier count as in
+   *     flight
    */
   record Fault(Kind kind, long effectiveNanos, List<Call> calls) {
     void report(ObjDoubleConsumer<String> samples) {
@@ -74,7 +76,7 @@ final class FaultTrial {
   private final Random random;
   private final CallerProcess caller;
 
-  /** Creates a trial. The same seed gives each system the same faults. */
+  /** Creates a trial. A given seed produces the same sequence of faults for every system. */
   FaultTrial(OrdersDeployment deployment, RoutedNetwork network, int rate, long seed)
       throws Exception {
     this.deployment = deployment;
@@ -84,7 +86,10 @@ final class FaultTrial {
     this.caller = deployment.startCaller("/", new CallerProcess.Load(rate, THREADS, TIMEOUT));
   }
 
-  /** Runs the control, injects the given number of faults, and logs why requests failed. */
+  /**
+   * Runs a fault-free baseline, injects {@code count} faults, and logs the causes of failed
+   * requests.
+   */
   void run(int count, ObjDoubleConsumer<String> samples) throws Exception {
     List<Injection> injections = new ArrayList<>(List.of(inject(Kind.NONE)));
     for (Kind kind : schedule(count)) {
@@ -106,7 +111,9 @@ final class FaultTrial {
     samples.accept("duplicates", deployment.executions().duplicates());
   }
 
-  /** Returns shuffled rounds that each contain every kind of fault once. */
+  /**
+   * Returns {@code count} fault types in random order, using every type once before repeating any.
+   */
   private List<Kind> schedule(int count) {
     List<Kind> kinds = new ArrayList<>();
     while (kinds.size() < count) {

@@ -19,7 +19,7 @@ final class Installation {
   @Option(names = "--consul")
   String consul = "";
 
-  /** The directory with the classes of the applications. */
+  /** Returns the directory containing the application classes. */
   private static Path applications() {
     return Path.of(
         URI.create(

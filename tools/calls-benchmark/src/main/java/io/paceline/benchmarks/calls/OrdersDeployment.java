@@ -89,7 +89,10 @@ final class OrdersDeployment {
     instances.get(0).process().await("every execution", () -> executions.calls() >= succeeded);
   }
 
-  /** Starts a caller that sends POSTs to this path, and waits until all instances get its calls. */
+  /**
+   * Starts a caller that sends POSTs to the given path and waits until every instance is receiving
+   * them.
+   */
   CallerProcess startCaller(String path, CallerProcess.Load load) throws Exception {
     CallLog log = new CallLog();
     List<String> command = java(load.properties(), springCaller(path));
@@ -100,7 +103,10 @@ final class OrdersDeployment {
     return caller;
   }
 
-  /** Degrades or restores the first instance. The request path selects slowness or rejection. */
+  /**
+   * Degrades or restores the first instance. While degraded, it either responds slowly or rejects
+   * requests, depending on the request path.
+   */
   void setDegraded(boolean isDegraded) throws IOException {
     if (isDegraded) {
       Files.createFile(degradedMarker(FIRST_PORT));
@@ -113,7 +119,10 @@ final class OrdersDeployment {
     return group.file("degraded-" + port);
   }
 
-  /** Starts one instance. Starting all eight at once could exceed a registry's timeouts. */
+  /**
+   * Starts an instance and waits until it is ready. Starting all eight at once could slow them down
+   * enough to trigger registry timeouts.
+   */
   private void startInstance(Host host) throws IOException {
     int port = FIRST_PORT + instances.size();
     List<String> command = java(springOrders(host, port));

@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
 
 /** Injects and repairs faults. */
 record OrdersFaults(RoutedNetwork network, Host callerHost) {
-  /** Blocks until the faults are repaired, and returns the time at which they had taken effect. */
+  /**
+   * Injects the faults, waits for the fault duration, and repairs them. Returns the time at which
+   * they took effect.
+   */
   long inject(Map<Instance, Kind> victims) throws IOException, InterruptedException {
     List<String> rules = new ArrayList<>();
     for (var victim : victims.entrySet()) {

@@ -12,13 +12,13 @@ import java.util.function.Predicate;
 
 /** Starts a trial's processes, logs their output to one directory, and kills them when closed. */
 final class ProcessGroup implements AutoCloseable {
-  /** What each of the benchmark's own programs prints when it has started. */
+  /** The line that each benchmark application prints once it has started. */
   static final String READY = "ready for calls";
 
   /**
-   * The JVM command for all systems. Bytecode verification and the optimizing compiler are off
-   * because ten JVMs share two cores. With a common pool parallelism of 1, the JDK HTTP client
-   * would start a thread per request.
+   * The JVM command for all systems. Bytecode verification and the optimizing compiler are disabled
+   * because ten JVMs share two cores. Common pool parallelism is raised to 2 because the JDK HTTP
+   * client would otherwise start a thread per request.
    */
   private static final List<String> JVM =
       List.of(
@@ -39,7 +39,7 @@ final class ProcessGroup implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(onInterrupt);
   }
 
-  /** The command that starts a JVM with these arguments. */
+  /** Returns the command that starts a JVM with the given arguments. */
   static List<String> java(Object... arguments) {
     return command(JVM, command(arguments));
   }

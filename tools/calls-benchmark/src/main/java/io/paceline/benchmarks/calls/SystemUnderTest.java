@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 
-/** The systems that are compared, each with its tuning files. */
-@SuppressWarnings("ImmutableEnumChecker") // List.of
+/** The systems being compared and their tuning files. */
+@SuppressWarnings("ImmutableEnumChecker") // List.of returns an immutable list
 enum SystemUnderTest {
   PACELINE("paceline.properties"),
   CONSUL("consul.properties"),

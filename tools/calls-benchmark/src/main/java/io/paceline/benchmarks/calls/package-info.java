@@ -1,6 +1,6 @@
 /**
- * Counts failed requests for Paceline and the alternatives. It starts real processes and reads what
- * they print. An instance is identified by its port.
+ * A benchmark that counts failed requests under Paceline and alternative systems by running real
+ * processes and parsing their output. Instances are identified by port.
  */
 @NullMarked
 package io.paceline.benchmarks.calls;

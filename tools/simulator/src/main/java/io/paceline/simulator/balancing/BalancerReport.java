@@ -16,9 +16,12 @@ import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.LongStream;
 
-/** Runs random situations with every balancer, and compares each with round robin. */
+/** Runs every balancer through random situations and compares the results with round robin. */
 public final class BalancerReport {
-  /** Covers each combination of a duration and a distribution five times. */
+  /**
+   * The number of runs per named situation, enough to cover each combination of duration and
+   * distribution five times.
+   */
   private static final int NAMED_RUNS = 60;
 
   private static final double UNEVEN = 1.25;
@@ -31,7 +34,7 @@ public final class BalancerReport {
     this.standings = standings;
   }
 
-  /** Runs one situation for each seed in the inclusive range. */
+  /** Runs one random situation for each seed in the inclusive range. */
   public static BalancerReport of(long firstSeed, long lastSeed) {
     return new BalancerReport(
         firstSeed,
@@ -39,7 +42,10 @@ public final class BalancerReport {
             LongStream.rangeClosed(firstSeed, lastSeed).mapToObj(Situation::random).toList()));
   }
 
-  /** Prints the tables and the situations in which Paceline does worse, and writes two charts. */
+  /**
+   * Prints the summary tables and the situations where Paceline does worse than round robin, and
+   * writes two charts.
+   */
   public void write(PrintStream out, Path folder) throws IOException {
     out.println(summary());
     out.println(namedSituations());

@@ -1,15 +1,16 @@
 package io.paceline.simulator.balancing;
 
 /**
- * What the callers saw in one run.
+ * The client-side results of one run.
  *
- * @param failed the calls that did not get the answer of a healthy instance, or got a 500
+ * @param failed the number of calls that returned a 500 or didn't get the response a healthy
+ *     instance would give
  * @param p99 the 99th percentile latency in seconds. A failed call counts as taking the full
  *     timeout, because otherwise a balancer could improve its p99 by failing calls quickly
- * @param p99Max the upper end of the p99 confidence interval (three standard deviations)
- * @param sentToFaulty the attempts that went to an instance during its fault
- * @param imbalance the call count of the busiest healthy instance, divided by the mean across
- *     healthy instances
+ * @param p99Max the upper bound of the p99 confidence interval (three standard deviations)
+ * @param sentToFaulty the number of attempts sent to an instance while it was faulty
+ * @param imbalance the busiest healthy instance's call count divided by the mean across healthy
+ *     instances
  */
 record CallResults(
     int calls, int failed, double p99, double p99Max, int sentToFaulty, double imbalance) {

@@ -12,7 +12,7 @@ import java.util.PriorityQueue;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** One run of a situation with one kind of balancer, in virtual time. */
+/** Simulates one situation with one kind of balancer, in virtual time. */
 final class CallSimulation {
   private record InFlight(Request request, Pick pick, Reply reply) {}
 

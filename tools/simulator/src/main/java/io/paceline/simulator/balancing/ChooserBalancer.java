@@ -16,7 +16,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps Paceline's production balancer with default settings, reporting results like an adapter.
+ * Wraps Paceline's production balancer with default settings, and reports call outcomes to it as a
+ * client adapter would.
  */
 final class ChooserBalancer implements CallBalancer {
   private static final String SERVICE = "orders";

@@ -5,7 +5,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** The balancers that are compared. */
+/** The balancers under comparison. */
 enum Contender {
   PACELINE("Paceline"),
   ROUND_ROBIN("round robin"),
@@ -26,7 +26,7 @@ enum Contender {
     return List.copyOf(EnumSet.complementOf(EnumSet.of(CONTROL)));
   }
 
-  /** Returns the balancer of one caller. */
+  /** Creates a balancer for a single caller. */
   CallBalancer create(ServiceCatalog catalog, int instances, RandomGenerator random) {
     return switch (this) {
       case PACELINE -> new ChooserBalancer(catalog, "caller-" + random.nextLong());

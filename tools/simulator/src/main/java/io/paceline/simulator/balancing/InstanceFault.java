@@ -28,11 +28,11 @@ record InstanceFault(Kind kind, double severity, double from, double until) {
     COLD,
     /** A fraction of the requests, given by {@code severity}, fail with status 500. */
     FAILING,
-    /** Each call is rejected at once, with the status {@code severity}. */
+    /** Each call is rejected immediately, with {@code severity} as the status code. */
     REJECTING
   }
 
-  /** Returns a fault that begins in the first half of a run with this duration. */
+  /** Returns a random fault that begins in the first half of a run of the given length. */
   static InstanceFault random(RandomGenerator random, double seconds) {
     Kind kind = Kind.values()[random.nextInt(1, Kind.values().length)];
     double severity =

@@ -7,8 +7,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * Typical faults, for which the balancer has fixed goals. One caller makes the calls, and the
- * instances have spare workers. The fault begins after 10 s.
+ * Typical fault scenarios in which the balancer must meet fixed targets. Each has a single caller,
+ * instances with spare workers, and a fault that begins after 10 s.
  */
 enum NamedSituation {
   ONE_SILENT("one of 8 goes silent for 5 s; 200 calls a second", 8, 1, Kind.HUNG, 0, 200, 5),
@@ -45,9 +45,9 @@ enum NamedSituation {
   }
 
   /**
-   * Returns how many calls go to the faulty instances during the fault, averaged over several runs.
-   * The seed of a run picks the mean duration of a call, from 2 to 50 ms, and the distribution of
-   * the durations.
+   * Returns the number of calls sent to faulty instances during the fault, averaged over several
+   * runs. Each run's seed determines the mean call duration (2 to 50 ms) and how durations are
+   * distributed.
    */
   double meanSentToFaulty(Contender contender, long firstSeed, int runs) {
     return LongStream.range(firstSeed, firstSeed + runs)

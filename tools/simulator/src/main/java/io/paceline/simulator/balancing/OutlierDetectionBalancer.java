@@ -6,9 +6,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * Round robin with Envoy's outlier detection and its default values. Five 5xx, timeouts or connect
- * failures in a row eject an instance, and so does a success rate far below the others'. At most a
- * tenth of the instances are ejected, but ejecting one is always allowed ({@code
+ * Round robin with Envoy's outlier detection, using Envoy's defaults. An instance is ejected after
+ * five consecutive 5xx responses, timeouts or connect failures, or if its success rate is far below
+ * average. At most 10% of the instances are ejected, but ejecting one is always allowed ({@code
  * always_eject_one_host}).
  */
 final class OutlierDetectionBalancer extends ReferenceBalancer {

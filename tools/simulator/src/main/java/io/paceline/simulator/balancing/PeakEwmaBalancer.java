@@ -4,14 +4,14 @@ import java.util.BitSet;
 import java.util.random.RandomGenerator;
 
 /**
- * Finagle's and Linkerd's peak EWMA balancer, which picks the cheaper of two random instances. The
- * cost is a moving average of the latency, times the outstanding calls plus one. The average jumps
- * to each peak, and decays towards 0 while there are no responses.
+ * Finagle's and Linkerd's peak EWMA balancer, which picks the cheaper of two random instances. An
+ * instance's cost is its moving average latency multiplied by (outstanding calls + 1). The average
+ * rises immediately on a latency spike and decays toward 0 while there are no responses.
  */
 final class PeakEwmaBalancer extends ReferenceBalancer {
   private static final double DECAY_SECONDS = 10;
 
-  /** The cost of an instance that has outstanding calls, and has never responded. */
+  /** The cost of an instance that has outstanding calls but has never responded. */
   private static final double PENALTY = 1e9;
 
   private final RandomGenerator random;

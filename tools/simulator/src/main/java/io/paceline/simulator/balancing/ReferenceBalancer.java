@@ -5,9 +5,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The base class for the balancers that Paceline is compared with. It retries refused requests on
- * untried instances without a retry budget. None of the originals goes that far by default, but it
- * means that only instance selection is compared.
+ * Base class for the balancers that Paceline is compared with. It retries refused requests on
+ * untried instances, with no retry budget. None of the real implementations retries this
+ * aggressively by default, but doing so limits the comparison to instance selection.
  */
 abstract class ReferenceBalancer implements CallBalancer {
   /** The number of this caller's outstanding calls at each instance. */

@@ -3,7 +3,7 @@ package io.paceline.simulator.balancing;
 import io.paceline.simulator.balancing.InstanceFault.Kind;
 import java.util.PriorityQueue;
 
-/** An instance with a fixed number of workers, and one queue in front of them. */
+/** An instance with a fixed number of workers that share a single queue. */
 final class SimulatedInstance {
   /** The status of a call that could not connect. Every balancer may retry it. */
   static final int REFUSED = -1;
@@ -17,12 +17,13 @@ final class SimulatedInstance {
   private static final double WARM_UP_CALLS = 50;
 
   /**
-   * A call, which is the same for every balancer.
+   * A simulated request. Every balancer is given the same requests.
    *
    * @param start the start time in seconds
    * @param work the processing time at a healthy instance, in seconds
    * @param status the status that a healthy instance returns
-   * @param luck a value from 0 to 1 that decides whether a partly failing instance fails this call
+   * @param luck a value from 0 to 1 that determines whether an intermittently failing instance
+   *     fails this request
    */
   record Request(int caller, double start, double work, int status, double luck) {}
 
@@ -66,7 +67,8 @@ final class SimulatedInstance {
       return new Reply(503, now);
     }
     if (start >= deadline) {
-      return new Reply(NO_RESPONSE, deadline); // skipped, because the caller has given up
+      // Skip the request because the caller has already timed out.
+      return new Reply(NO_RESPONSE, deadline);
     }
     double end = start + request.work() * slowness(active);
     if (areAllBusy) {
@@ -85,7 +87,7 @@ final class SimulatedInstance {
     };
   }
 
-  /** Applies a kill or a freeze that begins while the call is in flight. */
+  /** Adjusts the reply if the instance dies or hangs while the call is in flight. */
   private Reply interrupted(Reply reply, double now) {
     if (now >= fault.from() || reply.time() <= fault.from()) {
       return reply;

@@ -13,19 +13,19 @@ import java.util.stream.Collectors;
 /**
  * A service, its callers and its faults. All times are in seconds.
  *
- * @param seed determines the calls: when they arrive, at which caller, and how much work they need
- * @param calls how many calls all callers make together
+ * @param seed determines each call's arrival time, caller and amount of work
+ * @param calls the total number of calls across all callers
  * @param rate the total number of calls per second. Calls arrive at random, whether or not earlier
- *     ones have ended
- * @param work how the durations of the calls vary
- * @param meanWork the mean duration of a call at a healthy instance that has a free worker
- * @param workers how many calls an instance works on at once
+ *     ones have completed
+ * @param work the call duration distribution
+ * @param meanWork the mean call duration on a healthy instance with a free worker
+ * @param workers the number of calls that an instance can process concurrently
  * @param maxWait the longest that a call may wait for a worker without being rejected with 503;
  *     infinite for an instance that never sheds load
  * @param timeout how long a caller waits for a response
- * @param notFoundShare the share of the calls whose right answer is 404, at every instance
- * @param errorShare the share of the calls that fail with 500, at every instance
- * @param faults the fault of each instance
+ * @param notFoundShare the fraction of calls that legitimately return 404 on any instance
+ * @param errorShare the fraction of calls that fail with 500 on any instance
+ * @param faults the faults, one per instance
  */
 record Situation(
     long seed,

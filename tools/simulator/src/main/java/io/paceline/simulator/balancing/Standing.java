@@ -4,9 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/** How one balancer did in some situations, compared with round robin. */
+/** A balancer's results across a set of situations, compared with round robin. */
 record Standing(Contender contender, List<Match> matches) {
-  /** Added to both counts of failed calls, so that 2 against 0 is not an infinite ratio. */
+  /**
+   * Added to both failure counts so that, for example, 2 failures versus 0 yields a finite ratio.
+   */
   private static final double FAILED_OFFSET = 10;
 
   /** The results of the balancer and of round robin in one situation. */
@@ -24,7 +26,7 @@ record Standing(Contender contender, List<Match> matches) {
     }
   }
 
-  /** Runs the situations, and returns the standings in the order of the contenders. */
+  /** Runs the situations and returns one standing per contender, in declaration order. */
   static List<Standing> ofAll(List<Situation> situations) {
     List<CallResults> roundRobin =
         situations.stream().map(it -> CallSimulation.run(it, Contender.ROUND_ROBIN)).toList();

@@ -18,10 +18,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Checks convergence. Every running node must see exactly the running nodes as alive, with their
- * current incarnation and tags, and exactly the services that they registered. Its catalog must be
- * current, unless half of the nodes are down, because the remaining nodes may then suspect their
- * own network.
+ * Checks that the cluster has converged. Every running node must see all running nodes, and no
+ * others, as alive, with their current incarnations, tags and registered services. Its catalog must
+ * also be current. This last check is skipped if at least half of the nodes are down, because the
+ * survivors may then assume that their own network has failed.
  */
 public final class Agreement {
   private static final Comparator<ServiceInstance> BY_OWNER_AND_ID =
@@ -40,7 +40,8 @@ public final class Agreement {
 
   /** Describes the first difference found, or returns empty if all nodes agree. */
   public Optional<String> difference() {
-    Map<String, Member> up = new HashMap<>(); // never iterated, for determinism
+    // Never iterated, so hash order cannot affect the run.
+    Map<String, Member> up = new HashMap<>();
     List<ServiceInstance> services = new ArrayList<>();
     for (VirtualNode node : simulation.nodes()) {
       if (node.isUp()) {

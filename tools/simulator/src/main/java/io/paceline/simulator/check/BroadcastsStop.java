@@ -18,21 +18,24 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that no node sends a broadcast more often than the retransmit limit for the members that
- * it knows. The limit applies separately to alive members and to dead ones, which need the
- * broadcast to refute.
+ * Checks that no node sends a broadcast more often than the retransmit limit for its member count
+ * allows. The limit applies separately to alive members and to dead ones, which need the broadcast
+ * in order to refute it.
  *
- * <p>A broadcast is one message object. An equal message created later, for example for a new
- * suspicion, is another broadcast. Without the codec, a peer may return the same object, which is
- * broadcast again if the member was purged or has rejoined. The count for a member is therefore
- * reset when the node's view of that member changes. That can happen within the same input, so a
- * violation is reported only after the input.
+ * <p>Broadcasts are compared by identity, so an equal message created later, for example for a new
+ * suspicion, is counted separately. When the codec is bypassed, a peer may send back the same
+ * object, and the node rebroadcasts it if the member was purged or has rejoined. A member's count
+ * is therefore reset whenever the node's view of that member changes. Because the reset may come
+ * later in the same input, violations are reported only after the input has been processed.
  */
 public final class BroadcastsStop implements Checker {
   private static final Set<MessageType> BROADCAST_TYPES =
       EnumSet.of(MessageType.ALIVE, MessageType.SUSPECT, MessageType.DEAD, MessageType.USER);
 
-  /** Counting restarts beyond this size, so that finished broadcasts do not accumulate. */
+  /**
+   * The maximum number of broadcasts tracked per node. The counts are cleared at this size so that
+   * finished broadcasts do not accumulate.
+   */
   private static final int COUNTED_MAX = 4096;
 
   private final Simulation simulation;
@@ -100,7 +103,7 @@ public final class BroadcastsStop implements Checker {
     return 2 * SwimMath.retransmitLimit(multiplier(), 2);
   }
 
-  /** The retransmit limit for the whole cluster, which bounds the limit of every node. */
+  /** Returns the retransmit limit for the full cluster size, an upper bound on any node's limit. */
   private int transmitsMax() {
     return 2 * SwimMath.retransmitLimit(multiplier(), simulation.nodes().size());
   }

@@ -17,26 +17,32 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Checks that forged messages leave no trace after a minute. All members must agree on the truth,
- * and no counter may be stuck. Each member must still be able to change its tags and services, and
- * to reach all others with an event and a key operation.
+ * Checks that the cluster fully recovers from forged messages within a minute. All members must
+ * converge on the actual state, and no counter may be stuck. Each member must still be able to
+ * change its tags and services, and its events and key operations must still reach every other
+ * member.
  */
 public final class ForgeriesHeal implements Checker {
   private static final Duration HEALING = Duration.ofMinutes(1);
 
-  /** Longer than the timeout of a key operation, which reports its responses only when it ends. */
+  /**
+   * How long to wait for a broadcast to spread. This exceeds the key operation timeout because
+   * responses are reported only when the operation completes.
+   */
   private static final Duration SPREADING = Duration.ofSeconds(7);
 
   /**
-   * The number of broadcasts to try, at least one of which must reach each member. Among nine
-   * healthy members, about one broadcast in twenty misses a member, and no push/pull repairs a
-   * query.
+   * The number of broadcasts to try, at least one of which must reach each member. Even in a
+   * healthy nine-member cluster, about one broadcast in twenty misses a member, and push/pull does
+   * not redeliver queries.
    */
   private static final int ATTEMPTS = 3;
 
   private final Simulation simulation;
-  private final Set<String> reached = new HashSet<>(); // never iterated, for determinism
-  private final Set<String> responded = new HashSet<>(); // never iterated, for determinism
+  // Never iterated, so hash order cannot affect the run.
+  private final Set<String> reached = new HashSet<>();
+  // Never iterated, so hash order cannot affect the run.
+  private final Set<String> responded = new HashSet<>();
   private int rounds;
 
   /** Attaches the checker to a simulation. All nodes must be up when {@link #verify} is called. */
@@ -50,7 +56,7 @@ public final class ForgeriesHeal implements Checker {
     simulation.run(HEALING);
     requireTruth("a minute after the last forgery");
     simulation.nodes().forEach(this::requireVoice);
-    // a broadcast may miss a member, which the next push/pull repairs
+    // A member may miss a broadcast, so allow time for it to catch up at the next push/pull.
     simulation.runUntil(new Agreement(simulation)::holds, HEALING);
     requireTruth("after later changes");
   }

@@ -9,8 +9,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Checks that no view of a member returns to an older incarnation or exceeds the member's own
- * highest incarnation. A member that was purged may start over.
+ * Checks that a member's incarnation, as seen by any node, never decreases and never exceeds the
+ * highest value the member itself has used. A purged member may start over.
  */
 public final class IncarnationsNeverDecrease implements Checker {
   private record Known(long incarnation, boolean down, long sinceNanos) {}

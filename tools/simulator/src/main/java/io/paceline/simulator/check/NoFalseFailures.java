@@ -6,8 +6,8 @@ import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
 
 /**
- * Checks that no member is suspected or declared dead while the network is lossless and every
- * process runs. Use this checker only in runs without faults.
+ * Checks that no member is suspected or declared dead while the network is lossless and all
+ * processes are running. Use this checker only in runs without faults.
  */
 public final class NoFalseFailures implements Checker {
   private final Simulation simulation;

@@ -17,10 +17,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Checks that no node hides the instances of a member that it can reach (rule S1). A hidden member
- * must be {@linkplain Simulation#isReachable unreachable} at that moment, or have been so when the
- * node pinged it. All of its instances must be hidden, and its services must no longer be current,
- * to avoid a false negative.
+ * Checks that no node hides a reachable member's instances (rule S1). A member may be hidden only
+ * if it is {@linkplain Simulation#isReachable unreachable} now or was unreachable when the node
+ * pinged it. In that case all of its instances must be hidden and, to avoid false negatives, the
+ * affected services must no longer be reported as current.
  */
 public final class ReachableIsNotHidden implements Checker {
   private final Simulation simulation;
@@ -84,7 +84,10 @@ public final class ReachableIsNotHidden implements Checker {
         .anyMatch(NodeEntry::crashed);
   }
 
-  /** Returns whether the node can reach the member, whose name a forger may have made up. */
+  /**
+   * Returns whether the node can reach the member. The member may not exist if its name came from a
+   * forged message.
+   */
   private boolean reaches(VirtualNode node, String member) {
     return simulation.nodes().stream()
         .anyMatch(other -> other.name().equals(member) && simulation.isReachable(node, other));

@@ -16,14 +16,15 @@ import java.util.TreeMap;
 
 /**
  * Checks that an instance stays in its owner's catalog until it is deregistered, and that replicas
- * never regress. Each registration and deregistration is numbered, and the number that a replica
- * shows never decreases.
+ * never regress. Each registration and deregistration is assigned a revision number, and the
+ * revision visible at a replica must never decrease.
  *
- * <p>An owner without a data directory loses its epoch on restart. A replica shows the previous run
- * until the owner learns of the higher epoch, so history is then compared within one run only.
+ * <p>An owner without a data directory loses its epoch on restart, and replicas keep showing its
+ * previous run until it learns of the higher epoch. For such an owner, revisions are compared only
+ * within a single run.
  *
- * <p>A replica may hide the instances of a failed owner and show them again, but not with older
- * records.
+ * <p>A replica may hide a failed owner's instances and later restore them, but must not revert to
+ * older records.
  */
 public final class ServicesNeverRegress implements Checker {
   private record Key(String owner, String id) {}
@@ -160,7 +161,8 @@ public final class ServicesNeverRegress implements Checker {
   private void recordRemoval(VirtualNode node, ServiceInstance instance, CatalogSnapshot after) {
     Key key = new Key(instance.node().orElseThrow(), instance.id());
     boolean shown =
-        after.services().stream() // it may have moved to another service
+        // Search all services, since the instance may have moved to another one.
+        after.services().stream()
             .flatMap(view -> view.entries().stream())
             .anyMatch(entry -> isOf(key, entry.instance()));
     boolean ownerUp =

@@ -30,7 +30,9 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.TypeConversionException;
 
-/** The simulator's command line, which runs or replays seeds and runs the experiments. */
+/**
+ * The simulator's command-line entry point, for running or replaying seeds and running experiments.
+ */
 @Command(
     name = "simulator.jar",
     description = "Simulates clusters under random, reproducible faults.",

@@ -1,4 +1,4 @@
-/** The command line of {@code simulator.jar}. */
+/** The command-line interface for {@code simulator.jar}. */
 @NullMarked
 package io.paceline.simulator.cli;
 

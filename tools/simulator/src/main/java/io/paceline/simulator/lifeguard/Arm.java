@@ -11,7 +11,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** A named configuration of the engine that an experiment compares with others. */
+/** One arm of an experiment: a named engine configuration to compare with others. */
 record Arm(String name, SwimConfig swim, Set<Mechanism> removed) {
   /**
    * The paper's settings: α = 5, β = 6, K = α - 2 = 3, and S = 8 (probes take up to 9x as long).

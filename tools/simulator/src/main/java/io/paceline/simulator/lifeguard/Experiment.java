@@ -67,7 +67,10 @@ final class Experiment {
     return Samples.of(counts(arm, Anomaly.BLOCKED).stream().mapToDouble(metric)).mean();
   }
 
-  /** The results of the Threshold experiment. Healthy members cannot tell the anomalies apart. */
+  /**
+   * Returns a metric's values from the Threshold experiment. Only one kind of anomaly is run,
+   * because all kinds look the same to healthy members.
+   */
   Samples seconds(Arm arm, ToDoubleFunction<Trial.Detection> metric) {
     List<List<Trial.Detection>> trials =
         detections.computeIfAbsent(

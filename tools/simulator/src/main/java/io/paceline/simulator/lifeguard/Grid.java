@@ -6,13 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The values that an experiment combines. A round runs each pair of D and I with one C. The next
- * round uses a different C, so covering the grid takes one round per value of C.
+ * An experiment's parameter grid. In each round, every (D, I) pair runs with a single value of C.
+ * That value rotates from round to round, so covering the grid takes one round per value of C.
  *
- * @param members the size of the cluster
- * @param concurrent C: how many members have anomalies, all at the same times
- * @param durationsMillis D: how long an anomaly lasts, ascending
- * @param intervalsMillis I: the time between two anomalies
+ * @param members the cluster size
+ * @param concurrent C: the number of members that suffer an anomaly simultaneously
+ * @param durationsMillis D: the anomaly durations, in ascending order
+ * @param intervalsMillis I: the intervals between anomalies
  */
 record Grid(
     int members,
@@ -20,7 +20,10 @@ record Grid(
     List<Integer> durationsMillis,
     List<Integer> intervalsMillis) {
 
-  /** The paper's grid, ordered so that consecutive rounds mix few and many slow members. */
+  /**
+   * The paper's grid, ordered so that consecutive rounds mix small and large numbers of slow
+   * members.
+   */
   static final Grid PAPER =
       new Grid(
           128,
@@ -32,10 +35,10 @@ record Grid(
   static final Grid REDUCED =
       new Grid(128, List.of(8, 16), List.of(16384, 32768), List.of(4, 64, 1024));
 
-  /** The parameters of one simulation. All arms get the same ones. */
+  /** The parameters for one simulation, shared by all arms. */
   record Cell(long seed, int members, int concurrent, Duration duration, Duration interval) {}
 
-  /** One round of the Interval experiment. */
+  /** Returns the cells for one round of the Interval experiment. */
   List<Cell> intervalCells(long seed) {
     SeededRandom seeds = new SeededRandom(seed);
     List<Cell> cells = new ArrayList<>();
@@ -49,8 +52,8 @@ record Grid(
   }
 
   /**
-   * Returns a round of the Threshold experiment. Only the longest anomaly is needed, because
-   * shorter ones would truncate the same run.
+   * Returns the cells for one round of the Threshold experiment. Only the longest anomaly is
+   * needed, because a shorter one would just produce a prefix of the same run.
    */
   List<Cell> thresholdCells(long seed) {
     SeededRandom seeds = new SeededRandom(seed).split();

@@ -53,9 +53,9 @@ public final class LifeguardReport {
   }
 
   /**
-   * Creates a report with one round for each seed.
+   * Creates a report with one round per seed.
    *
-   * @param onlyReduced whether the reduced grid replaces the paper's
+   * @param onlyReduced whether to use the reduced grid instead of the paper's full grid
    */
   public static LifeguardReport of(boolean onlyReduced, long firstSeed, long lastSeed) {
     Experiment reduced = new Experiment(Grid.REDUCED, firstSeed, lastSeed);
@@ -122,9 +122,9 @@ public final class LifeguardReport {
   }
 
   /**
-   * Compares arms under all anomalies. The earliest detection time equals the longest pause that
-   * all slow members survive. False positives and messages are slow to measure, so they use the
-   * reduced grid.
+   * Compares the arms under each kind of anomaly. The earliest detection time is also the longest
+   * that slow members can pause without any being declared dead. False positives and message counts
+   * take a long time to measure, so they use the reduced grid.
    */
   private MarkdownTable additions() {
     MarkdownTable table =

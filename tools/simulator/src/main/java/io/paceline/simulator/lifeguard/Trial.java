@@ -61,13 +61,16 @@ final class Trial implements Checker {
             .withNetwork(LOOPBACK)
             .withChecks(SimulationOptions.Checks.NONE);
     simulation = ConvergedStart.cluster(cell.seed(), options, cell.members());
-    slow = simulation.nodes().subList(0, cell.concurrent()); // each engine shuffles its peers
+    // Any subset will do, because each engine shuffles its peers.
+    slow = simulation.nodes().subList(0, cell.concurrent());
     slow.forEach(node -> reports.put(node.name(), new LinkedHashMap<>()));
     simulation.watch(this);
     simulation.run(QUIET);
   }
 
-  /** Repeats the anomaly until one ends at least two minutes after the start. */
+  /**
+   * Runs the Interval experiment, repeating the anomaly until at least two minutes have elapsed.
+   */
   Counts interval() {
     Traffic traffic = Traffic.of(simulation);
     runAnomaly();
@@ -81,7 +84,7 @@ final class Trial implements Checker {
         cell, falsePositives, atHealthy, messages / memberSeconds, traffic.bytes() / memberSeconds);
   }
 
-  /** Runs a single anomaly. */
+  /** Runs the Threshold experiment, which consists of a single anomaly. */
   List<Detection> threshold() {
     slow.forEach(anomaly::begin);
     simulation.runUntil(() -> reports.values().stream().allMatch(this::isFull), cell.duration());

@@ -9,10 +9,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reflective access to the private members of one of the engine's objects. Every method throws
- * {@link LinkageError} if the engine no longer has the member.
+ * Reflective access to an engine object's private members. Every method throws {@link LinkageError}
+ * if the requested member no longer exists.
  *
- * @param value the object, or a {@link Class} to access its constructor and its static members
+ * @param value the object, or a {@link Class} to access its constructor and static members
  */
 public record Internals(Object value) {
   /** Returns a class by its name relative to {@code io.paceline.gossip}. */
@@ -42,12 +42,12 @@ public record Internals(Object value) {
     }
   }
 
-  /** Calls a method, and returns its result. If the method is void, returns this object. */
+  /** Calls a method and returns its result, or this object if the method is void. */
   public Internals call(String name, @Nullable Object... arguments) {
     return call(method(name), arguments);
   }
 
-  /** Calls a method that was looked up before, which is faster in a loop. */
+  /** Calls an already resolved method, which avoids repeated lookups in a loop. */
   public Internals call(Method method, @Nullable Object... arguments) {
     try {
       Object result = method.invoke(value, unwrap(arguments));

@@ -13,17 +13,21 @@ import java.util.function.Consumer;
 import org.objectweb.asm.tree.MethodNode;
 
 /**
- * An addition to SWIM that an experiment can remove from the engine, to measure its effect. A real
- * node uses all mechanisms. With only the first three, the engine follows memberlist's rules.
+ * A SWIM extension that an experiment can remove from the engine to measure its effect. Production
+ * nodes use all of them. With only the first three enabled, the engine follows memberlist's rules.
  */
 public enum Mechanism {
-  /** Lifeguard section IV-A: nacks, and probes that last longer while local health is degraded. */
+  /**
+   * Lifeguard section IV-A: members send nacks, and probe more slowly while local health is
+   * degraded.
+   */
   LHA_PROBE,
   /**
-   * Lifeguard section IV-B: a suspicion starts with a long timeout, which confirmations shorten.
+   * Lifeguard section IV-B: the suspicion timeout starts out long and shrinks as confirmations
+   * arrive.
    */
   LHA_SUSPICION,
-  /** Lifeguard section IV-C: a ping to a suspect carries the suspicion. */
+  /** Lifeguard section IV-C: the suspicion is piggybacked on pings to the suspect. */
   BUDDY_SYSTEM,
   /**
    * Rule M4: suspicions are resent before they expire, and stale ones are answered with the
@@ -42,9 +46,9 @@ public enum Mechanism {
   LONGEST_SILENT_FIRST,
   /** Rule M13: peers are checked for a blocked protocol. */
   PATH_CHECKS,
-  /** Rule M12: a suspect or dead member receives only its own state. */
+  /** Rule M12: a suspect or dead member is sent only gossip about itself. */
   ADDRESS_REUSE_GUARD,
-  /** Rule M9: a dead member is alive again only after an ack. */
+  /** Rule M9: a dead member is not marked alive again until it has sent an ack. */
   VERIFIED_RETURN,
   /** Rule M5: a member that gets no nack at all slows its probes and restarts its suspicions. */
   LAG_AWARE_SUSPICION,

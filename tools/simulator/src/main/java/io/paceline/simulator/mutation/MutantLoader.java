@@ -24,7 +24,7 @@ public final class MutantLoader extends ClassLoader {
     mutations.forEach(this::requireFits);
   }
 
-  /** Returns a loader whose engine lacks the given mechanisms. */
+  /** Returns a loader for an engine with the given mechanisms removed. */
   public static MutantLoader without(Set<Mechanism> mechanisms) {
     return new MutantLoader(mechanisms.stream().flatMap(each -> each.removal().stream()).toList());
   }
@@ -33,7 +33,8 @@ public final class MutantLoader extends ClassLoader {
    * Runs a task on the mutated classes. The task and its result are copied between the class
    * loaders, so they must consist of records, enums, lists and JDK value types, without nulls.
    */
-  @SuppressWarnings("unchecked") // the copy of the result has the caller's classes again
+  // Safe because the result is copied back to the caller's class loader.
+  @SuppressWarnings("unchecked")
   public <T> T run(Supplier<T> task) {
     try {
       return (T) copy(((Supplier<?>) copy(task, this)).get(), getParent());
@@ -54,7 +55,8 @@ public final class MutantLoader extends ClassLoader {
       Class<?> type = target.loadClass(constant.getDeclaringClass().getName());
       return new Internals(type).get(constant.name()).value();
     }
-    Class<?> type = target.loadClass(value.getClass().getName()); // fails for a lambda
+    // This throws if the value is a lambda.
+    Class<?> type = target.loadClass(value.getClass().getName());
     if (type.isInstance(value)) {
       return value;
     }
@@ -71,7 +73,10 @@ public final class MutantLoader extends ClassLoader {
         .newInstance(values.toArray());
   }
 
-  /** Applies the mutation eagerly, because an error during a run would look like a detected bug. */
+  /**
+   * Applies the mutation eagerly. If it failed to apply mid-run, the error would be mistaken for a
+   * detected bug.
+   */
   private void requireFits(Mutation wanted) {
     try {
       loadClass(wanted.className());

@@ -78,7 +78,7 @@ record Mutation(String effect, String className, String method, Consumer<MethodN
         });
   }
 
-  /** Redirects calls to another method with the same class and signature. */
+  /** Redirects calls to another method in the same class with the same signature. */
   static Consumer<MethodNode> redirects(String called, String replacement) {
     return atCallsOf(called, (code, call) -> call.name = replacement);
   }
@@ -130,7 +130,10 @@ record Mutation(String effect, String className, String method, Consumer<MethodN
     return writer.toByteArray();
   }
 
-  /** Makes the method return what the given code leaves on the stack. */
+  /**
+   * Replaces the method body with the given code, followed by a return of the value left on the
+   * stack.
+   */
   private static void replaceBody(MethodNode method, InsnList body) {
     method.instructions.clear();
     method.tryCatchBlocks.clear();

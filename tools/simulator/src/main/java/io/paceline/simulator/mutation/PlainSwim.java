@@ -18,7 +18,10 @@ public final class PlainSwim {
     return intervalNanos(probeCycle);
   }
 
-  /** Each missing nack degrades local health, even if other nacks have arrived. */
+  /**
+   * Returns the local health penalty for a probe round. Every missing nack counts, even if other
+   * nacks have arrived.
+   */
   public static int healthDelta(Object probeRound) {
     Internals round = new Internals(probeRound);
     int expected = (int) round.get("nacksExpected").value();

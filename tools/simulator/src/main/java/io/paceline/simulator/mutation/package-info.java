@@ -1,7 +1,6 @@
 /**
- * Changes the production engine from the outside, so that the engine needs no simulator-specific
- * switches. This package injects deliberate bugs, removes mechanisms for experiments, and gives
- * access to private state.
+ * Patches the production engine externally so that it needs no simulator-specific switches. This
+ * package injects deliberate bugs, removes mechanisms for experiments, and exposes private state.
  */
 @NullMarked
 package io.paceline.simulator.mutation;

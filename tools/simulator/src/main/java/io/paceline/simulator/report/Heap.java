@@ -4,7 +4,7 @@ package io.paceline.simulator.report;
 public final class Heap {
   private Heap() {}
 
-  /** The bytes in use after a full collection. */
+  /** Returns the heap bytes in use after a full GC. */
   public static long usedBytes() {
     System.gc();
     Runtime runtime = Runtime.getRuntime();

@@ -25,15 +25,15 @@ import org.jfree.data.xy.XYSeries;
 import org.jfree.data.xy.XYSeriesCollection;
 import org.w3c.dom.Document;
 
-/** A line chart, which JFreeChart draws and Batik writes as SVG. Not thread-safe. */
+/** A line chart, rendered with JFreeChart and exported to SVG with Batik. Not thread-safe. */
 public final class LineChart {
   private static final Dimension SIZE = new Dimension(800, 380);
 
-  /** Okabe and Ito's palette, which color-blind readers can tell apart. */
+  /** The colorblind-safe Okabe-Ito palette. */
   private static final List<Integer> COLORS =
       List.of(0x000000, 0xe69f00, 0x56b4e9, 0xcc79a7, 0xd55e00, 0x009e73, 0x0072b2);
 
-  /** An axis whose range follows the data. */
+  /** An axis that scales automatically to fit the data. */
   public record Axis(String title, boolean isLogarithmic) {
     /** Returns a linear axis that starts at 0. */
     public static Axis linear(String title) {
@@ -67,12 +67,15 @@ public final class LineChart {
     this.yAxis = yAxis;
   }
 
-  /** Adds a point to the line of that name. */
+  /** Adds a point to the named line. */
   public void add(String line, double x, double y) {
     lines.computeIfAbsent(line, XYSeries::new).add(x, y);
   }
 
-  /** Writes the chart. The machine needs a font, because the layout measures text. */
+  /**
+   * Writes the chart to a file. At least one font must be installed, because layout needs font
+   * metrics.
+   */
   public void write(Path file) throws IOException {
     SVGGraphics2D svg = new SVGGraphics2D(emptyDocument());
     svg.setSVGCanvasSize(SIZE);

@@ -14,7 +14,10 @@ public final class MarkdownTable {
     text.append("|---".repeat(columns)).append("|\n");
   }
 
-  /** Formats a number with thousands separators in any locale, or as a dash if it is not finite. */
+  /**
+   * Formats a number with thousands separators, regardless of locale. Returns a dash if the number
+   * is not finite.
+   */
   public static String number(double value, int decimals) {
     return Double.isFinite(value) ? String.format(Locale.ROOT, "%,." + decimals + "f", value) : "-";
   }

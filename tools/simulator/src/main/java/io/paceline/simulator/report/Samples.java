@@ -3,7 +3,10 @@ package io.paceline.simulator.report;
 import java.util.Arrays;
 import java.util.stream.DoubleStream;
 
-/** Measured values and their statistics, which are NaN if there are too few values. Immutable. */
+/**
+ * An immutable collection of measurements. A statistic is NaN if there are too few values to
+ * compute it.
+ */
 public final class Samples {
   private final double[] sorted;
 

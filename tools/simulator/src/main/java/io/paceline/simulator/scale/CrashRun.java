@@ -24,9 +24,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The {@code crash} command, which measures how long the instance of a killed process stays in any
- * catalog, and what an idle member sends, with and without watches (rule S1). The network is
- * lossless, and engines need no CPU time.
+ * The {@code crash} command. Measures how long it takes for a killed process's instance to
+ * disappear from all catalogs, and how much traffic an idle member sends with and without crash
+ * watches (rule S1). Assumes a lossless network and zero processing time.
  */
 public final class CrashRun implements Checker {
   /** The idle measurement window. It equals the mean lifetime of a watch connection. */
@@ -54,10 +54,13 @@ public final class CrashRun implements Checker {
   /** Time for a registration to reach every member. */
   private static final Duration SPREAD = Duration.ofSeconds(4);
 
-  /** The times until the last member has removed the instance. */
+  /**
+   * How long it takes all members to remove the instance, when connections to its owner are refused
+   * and when they go unanswered.
+   */
   record Hidden(Duration refused, Duration silent) {}
 
-  /** What an idle member sends. */
+  /** An idle member's outbound traffic. */
   record Idle(double packetsPerSecond, double bytesPerSecond) {}
 
   private record KillTask(long seed, int members) implements Supplier<Hidden> {

@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
  * {@link Traffic#bytes}. Each instance supports one measurement.
  */
 public final class FleetRun {
-  /** The traffic of a rollout is counted for this long. */
+  /** The period over which rollout traffic is measured. */
   public static final Duration WINDOW = Duration.ofSeconds(20);
 
   /** The default of {@code GossipConfig.leaveTimeout}, after which {@code close()} gives up. */
@@ -41,10 +41,10 @@ public final class FleetRun {
   /**
    * The result of a rollout.
    *
-   * @param failed the members that any peer has reported as failed
-   * @param slowestStop the longest drain and leave
-   * @param converged the time until all views had exactly the new members and their instances
-   * @param bytesPerMember the bytes sent during the {@link #WINDOW}, divided by the cluster's size
+   * @param failed the number of members reported as failed by any peer
+   * @param slowestStop the longest time a member took to drain and leave
+   * @param converged the time until all views matched the new set of members and instances
+   * @param bytesPerMember the bytes sent during the {@link #WINDOW}, divided by the cluster size
    * @param compressedBytesPerMember the bytes per member after compression, estimated from every
    *     tenth member
    */
@@ -59,7 +59,7 @@ public final class FleetRun {
   private final List<VirtualNode> first;
   private int registered;
 
-  /** Starts a cluster whose members know each other. */
+  /** Starts an already converged cluster. */
   public FleetRun(long seed, int members) {
     SimulationOptions options = SimulationOptions.lan().withChecks(SimulationOptions.Checks.NONE);
     simulation =
@@ -98,7 +98,8 @@ public final class FleetRun {
       simulation.run(STEP);
     }
     Duration converged = simulation.now().minus(start);
-    simulation.run(WINDOW); // a suspicion may still expire
+    // Keep running in case a pending suspicion expires.
+    simulation.run(WINDOW);
     return new Rollout(
         stops.failed.size(),
         stops.last.minus(start),
@@ -107,7 +108,10 @@ public final class FleetRun {
         OptionalLong.of(10 * sample.bytes() / first.size()));
   }
 
-  /** Returns the bytes that an owner sends until all members have acknowledged its drain. */
+  /**
+   * Returns the number of bytes an owner sends from the start of its drain until all members have
+   * acknowledged it.
+   */
   public long drainBytes(int instances) {
     VirtualNode owner = first.get(0);
     register(owner, instances);
@@ -132,7 +136,8 @@ public final class FleetRun {
   }
 
   /**
-   * Returns the factor by which idle traffic has grown, 15 minutes after members joined and left.
+   * Returns the factor by which idle traffic has grown 15 minutes after the given number of members
+   * join and leave.
    */
   public double idleGrowth(int formerMembers) {
     long before = idleBytes();

@@ -10,14 +10,14 @@ import java.util.Map;
 public final class SampleFleet {
   private SampleFleet() {}
 
-  /** Returns the name of a pod, which has 33 characters. */
+  /** Returns a 33-character pod name. */
   public static String pod(int number) {
     return "checkout-service-7d9f8b6c5d-" + Integer.toString(1_679_616 + 79 * number, 36);
   }
 
   /**
-   * Returns an instance with ten meta pairs, five tags and a check. Its ID, its address and one
-   * pair are unique. Ten instances form a service.
+   * Returns an instance with ten metadata entries, five tags and a health check. The ID, the
+   * address and one metadata entry are unique to the instance. Each service has ten instances.
    */
   public static ServiceInstance.Builder instance(int number) {
     String service = "service-" + number / 10;

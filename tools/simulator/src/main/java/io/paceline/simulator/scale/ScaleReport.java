@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The {@code scale} command, which measures clusters of several sizes, one after the other, for the
- * tables and charts of docs/explanation/scale.md. Not thread-safe.
+ * The {@code scale} command, which measures several cluster sizes in sequence to produce the tables
+ * and charts in docs/explanation/scale.md. Not thread-safe.
  */
 public final class ScaleReport {
   /** The minimum cluster size. In a smaller cluster, churn would outpace convergence. */
@@ -41,15 +41,17 @@ public final class ScaleReport {
   ScaleReport() {}
 
   /**
-   * Runs the standard sizes below {@code membersMax}, then that size. Prints the tables at the end.
+   * Runs each standard cluster size below {@code membersMax}, then {@code membersMax} itself, and
+   * prints the tables.
    *
-   * @param charts the directory for the SVG files; created if it is missing
+   * @param charts the directory for the SVG files; created if missing
    * @throws InvariantViolation if a cluster does not converge
    */
   public static void run(long seed, int membersMax, Path charts, PrintStream out)
       throws IOException {
     Files.createDirectories(charts);
-    new ScaleRun(seed, Math.min(WARM_UP_MEMBERS, membersMax)).run(); // for the JIT compiler
+    // Warm up the JIT compiler.
+    new ScaleRun(seed, Math.min(WARM_UP_MEMBERS, membersMax)).run();
     ScaleReport report = new ScaleReport();
     Stream.concat(SIZES.stream().filter(size -> size < membersMax), Stream.of(membersMax))
         .forEach(

@@ -25,9 +25,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * Measures one cluster size, starting converged, with the LAN profile and no packet loss. Each step
- * is a replacement: the oldest member loses power, a new one joins, and another registers a
- * service.
+ * Measures a cluster of one size. The cluster starts converged and uses the LAN profile with no
+ * packet loss. Each step replaces a member: the oldest member loses power, a new one joins, and
+ * another registers a service.
  */
 final class ScaleRun implements Checker {
   private static final Duration SETTLE = Duration.ofSeconds(3);
@@ -35,8 +35,8 @@ final class ScaleRun implements Checker {
   private static final Duration CHURN_INTERVAL = Duration.ofSeconds(5);
 
   /**
-   * The size above which a cluster gets fewer replacements, because one replacement among 10,000
-   * members takes about a million packets.
+   * Clusters above this size run fewer replacements, because a single replacement in a
+   * 10,000-member cluster takes about a million packets.
    */
   private static final int LARGE_ABOVE = 1_000;
 
@@ -79,9 +79,9 @@ final class ScaleRun implements Checker {
   }
 
   /**
-   * Runs both phases.
+   * Runs the quiet phase and then the churn phase.
    *
-   * @throws InvariantViolation if the members do not agree in the end
+   * @throws InvariantViolation if the cluster does not converge
    */
   Result run() {
     Phase quiet = quiet(members > LARGE_ABOVE ? REPLACEMENTS_IF_LARGE : REPLACEMENTS);
@@ -96,7 +96,8 @@ final class ScaleRun implements Checker {
     for (int i = 0; i < count; i++) {
       replacements.begin();
       await(replacements::isComplete);
-      simulation.run(SETTLE.plusMillis(random.nextInt(1_000))); // at any point of a probe interval
+      // Add jitter so that replacements start at random points in the probe interval.
+      simulation.run(SETTLE.plusMillis(random.nextInt(1_000)));
     }
     return replacements.phase(idle);
   }
@@ -184,11 +185,11 @@ final class ScaleRun implements Checker {
   }
 
   /**
-   * What one member sends and computes in one virtual second, on average.
+   * The average traffic and CPU usage per member per virtual second.
    *
    * @param bytes the uncompressed bytes sent, including IPv4, UDP and TCP headers
-   * @param cpuMicros the CPU time of the simulation thread, including the virtual network but
-   *     excluding garbage collection
+   * @param cpuMicros the simulation thread's CPU time, including the virtual network but excluding
+   *     garbage collection
    */
   record Cost(double packets, double bytes, double cpuMicros) {
     private static final int PACKET_HEADER_BYTES = 28;
@@ -223,8 +224,8 @@ final class ScaleRun implements Checker {
   }
 
   /**
-   * Measures how long changes of one kind take to reach the last member. It waits for the members
-   * that have been running since the change was made.
+   * Measures how long one kind of change takes to reach all members. Members that start or stop
+   * after the change are not waited for.
    */
   private static final class Convergence {
     private static final Duration RESOLUTION = Duration.ofMillis(10);

@@ -34,7 +34,9 @@ public final class SteadyStateRun {
     SimulationOptions options =
         SimulationOptions.lan().withChecks(SimulationOptions.Checks.SECONDS);
     Simulation simulation = ConvergedStart.cluster(seed, options, nodes);
-    System.gc(); // promoting n² members takes seconds, once, and would distort the measurement
+    // Collect now, because the one-time promotion of n² member entries to the old generation takes
+    // seconds and would distort the measurement.
+    System.gc();
     out.printf(
         Locale.ROOT, "start: %d nodes in %.2f s%n", nodes, (System.nanoTime() - start) / 1e9);
 

@@ -1,4 +1,7 @@
-/** The {@code scale} command: convergence, detection and cost by cluster size. */
+/**
+ * The {@code scale} command, which measures convergence, failure detection and cost at different
+ * cluster sizes.
+ */
 @NullMarked
 package io.paceline.simulator.scale;
 

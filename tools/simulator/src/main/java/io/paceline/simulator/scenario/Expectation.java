@@ -22,7 +22,10 @@ public final class Expectation {
     this.within = within;
   }
 
-  /** Advances virtual time until the expectation holds, for at most this long. */
+  /**
+   * Returns an expectation that advances virtual time by up to {@code bound} while waiting for its
+   * condition to hold.
+   */
   public Expectation within(Duration bound) {
     return new Expectation(scenario, node, bound);
   }
@@ -33,7 +36,8 @@ public final class Expectation {
   }
 
   /**
-   * Expects the service on exactly these owners, in any order. Pass none to expect no instances.
+   * Expects the service to be hosted by exactly the given members, in any order. Pass no members to
+   * expect no instances.
    */
   public Scenario finds(String service, String... owners) {
     List<String> wanted = List.of(owners).stream().sorted().toList();

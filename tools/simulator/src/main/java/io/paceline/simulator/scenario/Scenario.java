@@ -108,7 +108,7 @@ public final class Scenario {
 
   // ---- the network ----
 
-  /** Partitions the cluster into two halves, with one of these members in each. */
+  /** Partitions the cluster into two halves, with the given members on opposite sides. */
   public Scenario partition(String one, String other) {
     List<VirtualNode> first = new ArrayList<>(List.of(node(one)));
     List<VirtualNode> second = new ArrayList<>(List.of(node(other)));
@@ -147,14 +147,20 @@ public final class Scenario {
     return this;
   }
 
-  /** Drops one protocol from one member to another. The reverse direction is unaffected. */
+  /**
+   * Drops traffic on the given transport from one member to another. The reverse direction is
+   * unaffected.
+   */
   public Scenario drop(Transport transport, String from, String to) {
     step("drop " + transport + " " + from + " -> " + to);
     simulation.block(node(from), node(to), transport);
     return this;
   }
 
-  /** Drops one protocol between a member and all its peers, as a firewall would. */
+  /**
+   * Drops traffic on the given transport between a member and all of its peers, as a firewall
+   * would.
+   */
   public Scenario drop(Transport transport, String name) {
     step("drop " + transport + " of " + name);
     VirtualNode one = node(name);
@@ -193,7 +199,10 @@ public final class Scenario {
     return this;
   }
 
-  /** Delays each packet by one to two times the minimum, plus a random delay with this mean. */
+  /**
+   * Delays each packet by one to two times {@code least}, plus a random delay that averages {@code
+   * mean}.
+   */
   public Scenario delay(Duration least, Duration mean) {
     step("delay " + text(least) + " + " + text(mean));
     simulation.network(simulation.networkOptions().withDelay(least, mean));

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Injects faults at random times until it is stopped, then repairs them. One partition is in force
- * at a time; a node that is down may be started again. Not thread-safe.
+ * Injects faults at random times until stopped, then repairs them. At most one partition is active
+ * at a time, and nodes that go down may be restarted. Not thread-safe.
  */
 final class FaultInjector {
   private static final int UP_MIN = 2;
@@ -70,7 +70,10 @@ final class FaultInjector {
     keepSeedUp();
   }
 
-  /** Restarts the first seed if it is down. It may still have been leaving when faults ended. */
+  /**
+   * Restarts the first seed node if it is down. This can happen even after the repair, if the node
+   * was in the middle of leaving.
+   */
   void keepSeedUp() {
     VirtualNode seed = simulation.nodes().get(0);
     if (!seed.isUp()) {
@@ -158,7 +161,8 @@ final class FaultInjector {
 
   private void bridge() {
     List<VirtualNode> mixed = shuffled();
-    List<VirtualNode> apart = mixed.subList(1, mixed.size()); // the first reaches both
+    // The first node is the bridge and can reach both halves.
+    List<VirtualNode> apart = mixed.subList(1, mixed.size());
     int middle = apart.size() / 2;
     partition(
         () ->
@@ -251,9 +255,9 @@ final class FaultInjector {
     BRIDGE,
     /** One node can receive but not send, or the reverse. */
     ONE_WAY,
-    /** Some links hold packets back and then deliver them at once. */
+    /** Some links buffer packets and then deliver them in a burst. */
     CLOG,
-    /** Many packets are lost everywhere for a while. */
+    /** The whole network temporarily suffers heavy packet loss. */
     LOSS_BURST,
     /** A node leaves gracefully. */
     LEAVE,

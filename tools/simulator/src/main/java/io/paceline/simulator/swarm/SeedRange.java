@@ -75,7 +75,7 @@ public final class SeedRange {
     return outcome(Duration.ofNanos(System.nanoTime() - start));
   }
 
-  /** The reports of the seeds that failed so far. */
+  /** Returns a report for each seed that has failed so far. */
   public synchronized List<SwarmReport> failures() {
     return List.copyOf(failures);
   }

@@ -5,6 +5,6 @@ public interface SeedRun {
   /** Describes the settings and faults for this seed without running it. */
   String plan();
 
-  /** Runs the seed. An invariant violation is reported, not thrown. */
+  /** Runs the simulation. Invariant violations are returned in the report rather than thrown. */
   SwarmReport run();
 }

@@ -144,17 +144,17 @@ public final class Swarm implements SeedRun {
   }
 
   /**
-   * The deadline for convergence after the last repair. It is the sum of the worst cases of these
-   * steps:
+   * Returns the time allowed for convergence after the last repair. This is the sum of the
+   * worst-case times for the following steps:
    *
    * <ol>
-   *   <li>streams that hang when the network heals time out;
-   *   <li>halves that declared each other dead reconnect: the seeds and the failed members are
-   *       tried in turn, see {@link #RECONNECT};
-   *   <li>a stopped member is probed within two rounds over all members; each probe interval is
-   *       stretched by the local health multiplier, which drops by one per successful probe;
-   *   <li>the suspicion reaches its maximum timeout;
-   *   <li>log2 n rounds of push/pull with a random member repair missed broadcasts.
+   *   <li>Streams that are still hung when the network heals time out.
+   *   <li>Partitions that declared each other dead reconnect, trying seeds and failed members in
+   *       turn (see {@link #RECONNECT}).
+   *   <li>A stopped member is probed within two passes over the member list. Each probe interval is
+   *       scaled by the local health multiplier, which drops by one per successful probe.
+   *   <li>The suspicion reaches its maximum timeout.
+   *   <li>Missed broadcasts are recovered by log2 n rounds of push/pull with random members.
    * </ol>
    */
   private static Duration livenessBound(SwimConfig swim, int nodes) {

@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The randomly drawn plan of one seed's run. Each option is disabled for many seeds, because a
- * constant fault can mask bugs.
+ * The randomly generated plan for one seed. Each option is disabled for many seeds, because a fault
+ * that is always present can mask bugs.
  *
- * @param profile the name of the SWIM profile
- * @param options the simulation's settings
+ * @param profile the SWIM profile name
+ * @param options the simulation settings
  * @param faults the enabled faults
- * @param faultEvery the mean time between two faults
- * @param workEvery the mean time between two user operations, or zero to disable them
+ * @param faultEvery the mean time between faults
+ * @param workEvery the mean time between user operations, or zero to disable them
  */
 record SwarmPlan(
     String profile,
@@ -76,7 +76,7 @@ record SwarmPlan(
     return faults;
   }
 
-  /** Whether the plan has no faults, so that no member may be suspected. */
+  /** Returns whether the plan has no faults, in which case no member should ever be suspected. */
   boolean isFaultFree() {
     return faults.isEmpty() && options.network().equals(NetworkOptions.calm());
   }

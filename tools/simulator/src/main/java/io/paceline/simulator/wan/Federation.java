@@ -33,7 +33,7 @@ final class Federation {
 
   private final List<Site> linked = new ArrayList<>();
 
-  /** The node whose tags are not set yet. */
+  /** The node currently being started, if any. Its tags have not been set yet. */
   private @Nullable VirtualNode starting;
 
   Federation(Simulation simulation) {
@@ -49,7 +49,8 @@ final class Federation {
 
           @Override
           public void onStopping(VirtualNode node) {
-            if (node.hasLeft()) { // the process ends after its leave
+            // The process exits after leaving.
+            if (node.hasLeft()) {
               member(node).stop();
               network.onStopped(member(node));
             }
@@ -92,7 +93,7 @@ final class Federation {
     return members.values().stream().map(member -> member.site).distinct().toList();
   }
 
-  /** The sites that are meant to be linked. */
+  /** Returns the sites that the checkers expect to be linked. */
   List<Site> linkedSites() {
     return linked;
   }
@@ -101,7 +102,7 @@ final class Federation {
     return members.values().stream().filter(member -> linked.contains(member.site)).toList();
   }
 
-  /** Tells the checkers that a site is no longer meant to be linked. */
+  /** Tells the checkers that the site should no longer be linked. */
   void exclude(Site site) {
     linked.remove(site);
   }
@@ -139,7 +140,8 @@ final class Federation {
     starting = null;
     node.command(new Command.SetTags(member.tags()));
     if (seeds.isEmpty()) {
-      member.onCatalog(node.catalog()); // a pool of one has joined
+      // A member with no seeds forms its own pool, so treat it as already joined.
+      member.onCatalog(node.catalog());
     } else {
       node.command(new Command.Join(seeds));
     }

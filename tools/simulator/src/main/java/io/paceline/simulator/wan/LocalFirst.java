@@ -7,9 +7,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Checks that failover prefers the local datacenter whenever it has an instance. Otherwise, once
- * faults are repaired, it must pick the lowest-latency datacenter that has one. Assumes that all
- * instances are passing.
+ * Checks that failover picks the local datacenter whenever it has an instance. Otherwise, once
+ * faults are repaired, failover must pick the lowest-latency datacenter that has one. Assumes that
+ * all instances are passing.
  */
 final class LocalFirst implements WanChecker {
   private final Federation federation;

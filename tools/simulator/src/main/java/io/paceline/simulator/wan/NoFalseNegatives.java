@@ -24,7 +24,8 @@ final class NoFalseNegatives implements WanChecker {
   private final Federation federation;
   private final List<String> exported;
   private final Map<Offer, Duration> lastLacked =
-      new HashMap<>(); // never iterated, for determinism
+      // Never iterated, so hash order cannot affect the run.
+      new HashMap<>();
 
   NoFalseNegatives(Federation federation, List<String> exported) {
     this.federation = federation;

@@ -17,11 +17,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that removed instances do not return. An instance may appear only under its own
- * datacenter, and never among that datacenter's imports. Once a member has seen an instance
- * removed, the instance may return only if its origin had it after the removal. An instance must
- * not outlive its source by more than the stale time. Instance IDs must be unique in the
- * simulation.
+ * Checks that removed instances do not reappear. An instance may be listed only under its own
+ * datacenter, and must never be imported back into that datacenter. Once a member has seen an
+ * instance removed, the instance may reappear only if it existed at its origin after the removal.
+ * An imported copy must not outlive the original by more than the stale time. Instance IDs must be
+ * unique across the simulation.
  */
 final class NothingReturns implements WanChecker {
   /**
@@ -50,7 +50,8 @@ final class NothingReturns implements WanChecker {
     noteAtOrigin(node, before);
     noteAtOrigin(node, after);
     if (federation.member(node).config.isCandidate()) {
-      // A pool serves a restarted member's old services until it receives the new log.
+      // Track instances that reappear at their origin. This happens because a pool serves a
+      // restarted member's old services until it receives the new log.
       List<String> had = ids(before);
       List<String> has = ids(after);
       has.stream()
@@ -97,7 +98,8 @@ final class NothingReturns implements WanChecker {
           .filter(id -> !shown.contains(id))
           .forEach(id -> removed.put(id, federation.simulation.now()));
     }
-    // Forget the removals of an expired datacenter, because it is imported again from scratch.
+    // Discard the removals recorded for an expired datacenter, because it will be re-imported from
+    // scratch.
     removed
         .keySet()
         .removeIf(

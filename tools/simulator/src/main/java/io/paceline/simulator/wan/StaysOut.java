@@ -5,9 +5,9 @@ import io.paceline.wan.engine.WanStatus;
 import java.util.List;
 
 /**
- * Checks that once faults are repaired, a pool that was unlinked or shut down is neither listed nor
- * connected. Also checks that no member accepts the gateways of a second pool that uses a linked
- * datacenter's name.
+ * Checks that once faults are repaired, no member lists or stays connected to a pool that was
+ * unlinked or shut down. Also checks that if a second pool reuses a linked datacenter's name, no
+ * member accepts its gateways.
  */
 final class StaysOut implements WanChecker {
   private final Federation federation;

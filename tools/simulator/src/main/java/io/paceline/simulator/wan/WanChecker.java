@@ -4,7 +4,7 @@ import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.simulator.Checker;
 import java.util.List;
 
-/** An invariant of linked datacenters. */
+/** Checks an invariant across linked datacenters. */
 interface WanChecker extends Checker {
   /** Called when a member's view of the other datacenters changes. */
   default void onImportsChanged(WanMember member, List<RemoteDatacenter> before) {}

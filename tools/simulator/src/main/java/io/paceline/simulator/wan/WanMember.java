@@ -26,7 +26,7 @@ import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Drives the WAN engine of one member, as a node does on real sockets. */
+/** Drives one member's WAN engine, as a production node would over real sockets. */
 @SuppressWarnings("ReferenceEquality") // engines return the same object if nothing changed
 final class WanMember implements WanOutbox {
   final Site site;
@@ -36,7 +36,10 @@ final class WanMember implements WanOutbox {
   /** The WAN configuration to use the next time this member starts. */
   WanConfig config = WanConfig.builder().build();
 
-  /** The contents of the data directory. Tests clear it to simulate a member without one. */
+  /**
+   * The contents of the data directory. Tests clear this to simulate a member with no data
+   * directory.
+   */
   List<String> stored = List.of();
 
   boolean hostAnswers = true;

@@ -21,7 +21,7 @@ import java.util.function.Predicate;
 
 /**
  * Simulates long-lived WAN connections that deliver encoded messages in order. As with TCP, data is
- * buffered during a partition and delivered afterward, unless the sender has given up.
+ * buffered during a partition and delivered afterward, unless the sender has closed the connection.
  */
 final class WanNetwork {
   /** Per-message overhead: TCP/IP and Ethernet for a segment and its ack, plus TLS and framing. */
@@ -41,7 +41,8 @@ final class WanNetwork {
   long bytesBetweenSites;
 
   private final Simulation simulation;
-  private final Map<String, WanMember> byHost = new HashMap<>(); // never iterated, for determinism
+  // Never iterated, so hash order cannot affect the run.
+  private final Map<String, WanMember> byHost = new HashMap<>();
   private final List<BiPredicate<WanMember, WanMember>> cuts = new ArrayList<>();
   private Predicate<WanMember> cannotDial = member -> false;
   private final Set<End> open = new LinkedHashSet<>();
@@ -51,7 +52,8 @@ final class WanNetwork {
   private final SeededRandom random;
 
   /** The time at which each site's uplink queue will be empty. */
-  private final Map<Site, Duration> busyUntil = new HashMap<>(); // never iterated, for determinism
+  // Never iterated, so hash order cannot affect the run.
+  private final Map<Site, Duration> busyUntil = new HashMap<>();
 
   WanNetwork(Simulation simulation) {
     this.random = new SeededRandom(simulation.seed());
@@ -88,7 +90,7 @@ final class WanNetwork {
     loss = lossProbability;
   }
 
-  /** Returns how long a message waits for the uplink and for TCP's retransmissions. */
+  /** Returns the delay that uplink queueing and TCP retransmissions add to a message. */
   private Duration queueing(Site from, Site to, int bytes) {
     Duration now = simulation.now();
     Duration sent =
@@ -119,7 +121,9 @@ final class WanNetwork {
     }
   }
 
-  /** Ends the streams of a stopped member. Peers notice that only if its host is still up. */
+  /**
+   * Closes a stopped member's streams. Peers are notified only if the member's host is still up.
+   */
   void onStopped(WanMember member) {
     open.stream().filter(end -> end.owner.equals(member)).toList().forEach(End::close);
   }

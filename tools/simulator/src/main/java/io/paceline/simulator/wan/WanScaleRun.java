@@ -31,8 +31,9 @@ import java.util.stream.Stream;
  * change per second. Members of {@code dc1} import from {@code dc2}, and the stand-ins import
  * everything.
  *
- * <p>The stand-in is checked in the same run: {@code dc2} must get the same data from the stand-in
- * {@code dc3} as from the full pool. The other stand-ins also change their size every second.
+ * <p>The run also verifies that the stand-ins are realistic: {@code dc2} must receive the same data
+ * from the {@code dc3} stand-in as from the fully simulated pool. All other stand-ins are also
+ * resized every second.
  */
 public final class WanScaleRun {
   private static final int INSTANCES = 10;
@@ -72,9 +73,10 @@ public final class WanScaleRun {
   }
 
   /**
-   * Runs once with three datacenters and once with the given number, and prints a table.
+   * Runs once with three datacenters and once with the given number, then prints a table.
    *
-   * @return whether a member's traffic has not grown, and the stand-in matches the full pool
+   * @return true if per-member traffic stayed flat and the stand-in matched the fully simulated
+   *     pool
    */
   public static boolean run(
       long seed, int datacenters, int nodes, Duration duration, PrintStream out) {
@@ -196,7 +198,10 @@ public final class WanScaleRun {
         .sum();
   }
 
-  /** Measures the heap that these members' WAN engines use by releasing them and forcing a GC. */
+  /**
+   * Measures the heap retained by these members' WAN engines, by releasing the engines and forcing
+   * a GC.
+   */
   private long heapBytes(List<WanMember> members) {
     long before = Heap.usedBytes();
     members.forEach(WanMember::stop);
@@ -212,8 +217,9 @@ public final class WanScaleRun {
   }
 
   /**
-   * A pool as other datacenters see it: two gateways with the production WAN engine. Their member
-   * list and catalog are computed instead of gossiped.
+   * Simulates only the part of a pool that other datacenters see: two gateways running the
+   * production WAN engine. Their member list and catalog are generated directly rather than
+   * gossiped.
    */
   private static final class StandInPool {
     final Site site;

@@ -41,15 +41,17 @@ public final class WanSwarm implements SeedRun {
   private enum Event {
     NONE,
     /**
-     * During the faults, the other pools' gateway candidates unlist the last datacenter one by one.
+     * During the fault phase, the other pools' gateway candidates remove the last datacenter from
+     * their lists, one at a time.
      */
     UNLINK,
     /** Links are limited to 1 Mbit/s with 2% packet loss. */
     POOR_LINKS,
-    /** During the faults, a second pool with the name of the first datacenter tries to link. */
+    /** During the fault phase, a second pool tries to link under the first datacenter's name. */
     TWIN,
     /**
-     * After the repair, the last datacenter's members leave and the other datacenters unlist it.
+     * After the repair, the last datacenter's members leave, and the other datacenters remove it
+     * from their lists.
      */
     SHUT_DOWN,
     /**
@@ -192,8 +194,8 @@ public final class WanSwarm implements SeedRun {
   }
 
   /**
-   * Rolls out a datacenter list that omits the last datacenter, at random times within the given
-   * period.
+   * Removes the last datacenter from the other pools' datacenter lists. Each gateway candidate is
+   * reconfigured at a random time within the given period.
    */
   private void unlist(Site last, Duration period) {
     for (WanMember member : federation.members()) {
@@ -314,7 +316,8 @@ public final class WanSwarm implements SeedRun {
                   .id("i" + registrations++)
                   .node(node.name())
                   .build()));
-    } else if (random.nextBoolean() || node.index() % nodes == nodes - 1) { // a lasting instance
+      // The last node in each pool never deregisters, so its instance is long-lived.
+    } else if (random.nextBoolean() || node.index() % nodes == nodes - 1) {
       node.command(new Command.Register(own.toBuilder().port(own.port() + 1).build()));
     } else {
       node.command(new Command.Deregister(own.id()));
@@ -340,7 +343,8 @@ public final class WanSwarm implements SeedRun {
       default -> {
         if (victim.isRunning()) {
           federation.crash(victim, random.nextBoolean());
-          // Keep the data in TWIN runs: without it, a pool accepts the first claimant of a name.
+          // Never wipe stored state in TWIN runs, because a pool with no stored state accepts
+          // whichever pool claims a name first.
           if (random.nextInt(3) == 0 && plan.event() != Event.TWIN) {
             victim.stored = List.of();
           }

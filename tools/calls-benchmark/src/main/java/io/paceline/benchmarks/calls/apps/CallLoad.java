@@ -26,13 +26,12 @@ import java.util.function.IntConsumer;
  * line follows the last call.
  */
 public final class CallLoad {
-  /** One way to call a service. */
+  /** A client that sends requests to the service under test. */
   public interface Client {
     /**
      * Sends one request and throws if it fails.
      *
-     * @param ports receives the port of each instance that the request is known to have been sent
-     *     to
+     * @param ports receives the port of each instance that was tried, where known
      */
     void call(IntConsumer ports) throws Exception;
   }
@@ -42,7 +41,10 @@ public final class CallLoad {
 
   static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("load.timeout", 1));
 
-  /** The ramp-up time for the request rate. A cold JVM takes a second for its first requests. */
+  /**
+   * How long the request rate takes to ramp up. The load starts low because the first requests on a
+   * cold JVM take a second.
+   */
   private static final long RAMP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final long PRINT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -64,15 +66,15 @@ public final class CallLoad {
   }
 
   /**
-   * Runs the load generator on the standard streams, configured by the system properties {@code
-   * load.rate} and {@code .threads}.
+   * Runs the load generator on standard input and output, configured by the {@code load.rate} and
+   * {@code load.threads} system properties.
    */
   static void runProcess(Map<String, Client> clients) throws IOException, InterruptedException {
     new CallLoad(Integer.getInteger("load.rate"), Integer.getInteger("load.threads"), System.out)
         .run(clients, System.in);
   }
 
-  /** Sends requests until the input is closed, then waits for those still in flight. */
+  /** Sends requests until the input is closed, then waits for in-flight requests to finish. */
   public void run(Map<String, Client> clients, InputStream input)
       throws IOException, InterruptedException {
     List<Thread> threads = new ArrayList<>();
@@ -141,7 +143,7 @@ public final class CallLoad {
     out.print(text);
   }
 
-  /** Schedules one client's requests, skipping any slot for which no thread is free. */
+  /** Paces one client's requests. A request is skipped if all threads are busy when it is due. */
   private final class Schedule {
     private long dueNanos = startNanos;
 

@@ -27,11 +27,17 @@ import java.util.Map;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ApplicationContext;
 
-/** Extends {@link SpringCaller} on Paceline with JDK HTTP client, gRPC and HAProxy traffic. */
+/**
+ * Runs {@link SpringCaller} on Paceline, and also sends requests through the JDK HTTP client, gRPC
+ * and HAProxy.
+ */
 public final class FourClients {
   private FourClients() {}
 
-  /** Runs the caller. Takes Spring properties and {@code --proxy=PORT}, the HAProxy port. */
+  /**
+   * Runs the caller. The arguments are Spring properties, including {@code --proxy=PORT} for the
+   * HAProxy port.
+   */
   public static void main(String[] args) throws Exception {
     ApplicationContext context = SpringApplication.run(SpringCaller.class, args);
     ServiceCatalog catalog = context.getBean(PacelineLifecycle.class).paceline().catalog();
@@ -69,7 +75,8 @@ public final class FourClients {
       HttpURLConnection connection = (HttpURLConnection) url.openConnection();
       connection.setRequestMethod("POST");
       connection.setReadTimeout((int) CallLoad.TIMEOUT.toMillis());
-      try (InputStream body = connection.getInputStream()) { // throws for an error status
+      // getInputStream() throws if the response has an error status.
+      try (InputStream body = connection.getInputStream()) {
         ports.accept(Integer.parseInt(new String(body.readAllBytes(), UTF_8)));
       }
     };

@@ -20,9 +20,10 @@ import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
 
 /**
- * A Spring application that calls {@code orders} with a load-balanced {@link RestClient}. It finds
- * the instances in the registry whose starter is on the class path. The calls are POSTs, which the
- * JDK's client does not retry on its own, and each has a unique number as its body.
+ * A Spring application that calls the {@code orders} service with a load-balanced {@link
+ * RestClient}. The Spring Boot starter on the class path determines which registry it uses.
+ * Requests are POSTs so that the JDK client doesn't retry them automatically, and each carries a
+ * unique ID in its body.
  */
 @EnableAutoConfiguration
 public final class SpringCaller {
@@ -35,7 +36,7 @@ public final class SpringCaller {
     return RestClient.builder().requestFactory(factory(transport(settings), TIMEOUT));
   }
 
-  /** A plain client for a registry's own requests, which must not be load-balanced. */
+  /** A plain client for requests to the registry itself, which must not be load-balanced. */
   @Bean
   @Primary
   RestClient.Builder plain() {
@@ -52,7 +53,7 @@ public final class SpringCaller {
   }
 
   private static JdkClientHttpRequestFactory factory(HttpClient client, Duration read) {
-    // Without an executor, Spring starts a thread for the body of each request.
+    // Pass an executor, because Spring otherwise starts a new thread to write each request body.
     var factory = new JdkClientHttpRequestFactory(client, Executors.newCachedThreadPool());
     factory.setReadTimeout(read);
     return factory;
@@ -88,7 +89,9 @@ public final class SpringCaller {
       PORTS.add(id, ports);
       try {
         String responder = rest.post().uri(url + "?" + id).body(id).retrieve().body(String.class);
-        ports.accept(Integer.parseInt(requireNonNull(responder))); // a proxy hides it otherwise
+        // Also record the port from the response body, because a proxy hides which instance handled
+        // the request.
+        ports.accept(Integer.parseInt(requireNonNull(responder)));
       } finally {
         PORTS.remove(id);
       }

@@ -17,8 +17,8 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * A Spring application that answers each call with its port. It registers with the registry whose
- * starter is on the class path.
+ * A Spring application that responds to each request with its port number. The Spring Boot starter
+ * on the class path determines which registry it uses.
  */
 @EnableAutoConfiguration
 @RestController
@@ -39,7 +39,7 @@ public final class SpringOrders {
     this.stopDelay = settings.getProperty("orders.stop-delay", Duration.class, Duration.ZERO);
   }
 
-  /** Logs the request before responding, so that the execution is counted even after a kill. */
+  /** Logs the request before responding so that it is counted even if the process is killed. */
   @PostMapping("/")
   String order(@RequestBody(required = false) String id) {
     print("executed " + id);
@@ -61,7 +61,10 @@ public final class SpringOrders {
     return ResponseEntity.ok(port);
   }
 
-  /** A minimal health endpoint for the other systems. Actuator would slow startup and requests. */
+  /**
+   * A minimal health endpoint for the systems that Paceline is compared with. It stands in for
+   * Actuator, which would slow down startup and request handling.
+   */
   @GetMapping("/actuator/health")
   ResponseEntity<String> health() {
     print("checked");
@@ -70,7 +73,8 @@ public final class SpringOrders {
   }
 
   /**
-   * Delays shutdown like a Kubernetes {@code preStop} hook, as part of the other systems' tuning.
+   * Delays shutdown, like a Kubernetes {@code preStop} hook. The delay is configured only for the
+   * systems that Paceline is compared with.
    */
   @EventListener
   void beforeStop(ContextClosedEvent event) throws InterruptedException {
